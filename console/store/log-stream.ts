@@ -30,17 +30,16 @@ export class LogStream {
   readonly #query: URLSearchParams;
   readonly #queue = new LogQueue();
   readonly #end: () => void;
-  readonly #timer: ReturnType<typeof setInterval>;
   readonly #position = new LogPosition();
   /** Hosts whose containers' lines don't come, by container. */
   readonly #missing = new Map<string, string>();
   #hasHeard = false;
+  #nextTake: ReturnType<typeof setTimeout> | undefined;
 
   /** @param query of the log routes of the API; it is followed unless an `until` or `previous` is given */
   constructor(path: string, query: URLSearchParams) {
     this.#path = path;
     this.#query = query;
-    this.#timer = setInterval(() => this.#take(), TAKE_MS);
     this.#end = whileWatched((over) => void this.#keepReading(over));
   }
 
@@ -51,7 +50,7 @@ export class LogStream {
 
   stop(): void {
     this.#end();
-    clearInterval(this.#timer);
+    clearTimeout(this.#nextTake);
   }
 
   async #keepReading(over: AbortSignal): Promise<void> {
@@ -105,6 +104,7 @@ export class LogStream {
         if (isFollowed) timer = setTimeout(() => silence.abort(), SILENCE_MS);
         const { messages, isEnd } = cut(next.value);
         this.#queue.push(messages);
+        this.#takeSoon();
         if (isEnd) return true;
         this.#hasHeard = true;
       }
@@ -125,6 +125,16 @@ export class LogStream {
       query.set('since', since);
     }
     return query.toString();
+  }
+
+  /** Counted from the last take, not by a fixed beat: a slow tab has no turns to make up for, and a quiet one rests. */
+  #takeSoon(): void {
+    if (this.#queue.isEmpty) return;
+    this.#nextTake ??= setTimeout(() => {
+      this.#nextTake = undefined;
+      this.#take();
+      this.#takeSoon();
+    }, TAKE_MS);
   }
 
   #take(): void {

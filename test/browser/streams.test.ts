@@ -1,5 +1,5 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { LogForward } from '../../protocol/schemas/log-forward.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
@@ -102,29 +102,44 @@ it('the whole log is a file', async () => {
   expect(download.suggestedFilename()).toBe('team-talk.log');
 });
 
+/**
+ * A busy machine's flood may be slower than a tab, so the first 5 MB of a log reach this one all at once, and heartbeats until then.
+ * Slowing the tab by a made-up clock will not do: under load its timers come half a minute late.
+ */
+const LOG_IN_A_BURST = `{
+  const plainFetch = fetch;
+  window.fetch = async (...request) => {
+    const response = await plainFetch(...request);
+    if (!response.url.includes('/logs?')) return response;
+    const held = [];
+    let bytes = 0;
+    const transform = (chunk, out) => {
+      held.push(chunk);
+      bytes += chunk.length;
+      if (bytes < 5e6) out.enqueue(new TextEncoder().encode(':\\n\\n'));
+      else for (const one of held.splice(0)) out.enqueue(one);
+    };
+    window.fetch = plainFetch;
+    return new Response(response.body.pipeThrough(new TransformStream({ transform })), response);
+  };
+}`;
+
 it('a container that floods its log says how much was left out, and the tab goes on working', async () => {
   const first = cluster.host(1);
   await deployed(first, 'team/loud', { spec: sh(loud) });
   const { page: tab } = await openPage(browser);
-  await tab.clock.install();
+  onTestFinished(async () => {
+    await tab.close();
+    await first.api('DELETE', '/v1/groups/team/apps/loud');
+  });
+  await tab.addInitScript(LOG_IN_A_BURST);
   await signIn(tab, url(1), await first.token());
   await tab.goto(`${url(1)}/#/apps/team/loud/logs`);
-  await tab.locator('.log-row').first().waitFor();
-  // A busy machine's flood may be slower than a tab: this one gets a tenth of a second for each that passes.
-  await tab.clock.pauseAt(Date.now() + 1_000);
-  const leftOut = tab.getByRole('status').getByText('lines left out');
-  const isLeftOut = async () => {
-    await tab.clock.runFor(100);
-    return leftOut.isVisible();
-  };
-  await expect.poll(isLeftOut, { interval: 1_000 }).toBe(true);
-  await tab.clock.resume();
+  await tab.getByRole('status').getByText('lines left out').waitFor();
   expect(await tab.locator('.log-row').count()).toBeLessThan(150);
   await tab.getByText('older ones no longer kept here').waitFor();
   await tab.getByRole('searchbox', { name: 'Only lines with this text' }).fill('nothing like it');
   await tab.getByText('No line has this text').waitFor();
-  await tab.close();
-  await first.api('DELETE', '/v1/groups/team/apps/loud');
 });
 
 it('a shell runs in a container of another host: typed into, resized, left by the keyboard', async () => {
