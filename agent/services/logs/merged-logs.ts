@@ -13,7 +13,7 @@ interface Cursor {
   at: number;
   isLive: boolean;
   isEnded: boolean;
-  pending: Promise<Cursor> | undefined;
+  isAsked: boolean;
 }
 
 /** Entries of one turn, at most: between turns others get the event loop. */
@@ -24,6 +24,7 @@ export class MergedLogs {
   readonly #cursors = new Set<Cursor>();
   readonly #signal: AbortSignal;
   #wake: (() => void) | undefined;
+  #failure: { readonly error: unknown } | undefined;
 
   constructor(signal: AbortSignal) {
     this.#signal = signal;
@@ -33,7 +34,7 @@ export class MergedLogs {
   /** @param isLive there is no history to wait for */
   add(pieces: AsyncIterable<Piece>, isLive: boolean): void {
     const iterator = pieces[Symbol.asyncIterator]();
-    this.#cursors.add({ pieces: iterator, entries: [], at: 0, isLive, isEnded: false, pending: undefined });
+    this.#cursors.add({ pieces: iterator, entries: [], at: 0, isLive, isEnded: false, isAsked: false });
     this.#wake?.();
   }
 
@@ -49,7 +50,7 @@ export class MergedLogs {
           if (cursor.isEnded) this.#cursors.delete(cursor);
         }
         if (this.#cursors.size === 0 && !isOpen) return;
-        await this.#any();
+        await this.#more([...this.#cursors]);
       }
     } finally {
       for (const { pieces } of this.#cursors) void pieces.return?.()?.catch(() => {});
@@ -64,7 +65,7 @@ export class MergedLogs {
       if (waiting.length > 0) {
         if (turn.length > 0) yield turn;
         turn = [];
-        await Promise.race([Promise.all(waiting.map(pull)), aborted(this.#signal)]);
+        await this.#more(waiting);
         if (this.#signal.aborted) return;
         continue;
       }
@@ -89,13 +90,36 @@ export class MergedLogs {
     return oldest;
   }
 
-  /** Until one of them has more, or another one came. */
-  #any(): Promise<unknown> {
-    const changed = new Promise<void>((resolve) => {
-      this.#wake = resolve;
-    });
-    if (this.#signal.aborted) return Promise.resolve();
-    return Promise.race([changed, ...[...this.#cursors].map(pull)]);
+  /**
+   * Until one of them has more, or another one came. They wake it: a race of their promises would leave something at a silent log
+   * for each line of the others.
+   */
+  async #more(cursors: readonly Cursor[]): Promise<void> {
+    // While the reader was busy, an answer may have come.
+    const isDry = (cursor: Cursor) => isEmpty(cursor) && !cursor.isEnded;
+    for (const cursor of cursors) if (isDry(cursor) && !cursor.isAsked) void this.#ask(cursor);
+    if (cursors.every(isDry) && this.#failure === undefined && !this.#signal.aborted) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  async #ask(cursor: Cursor): Promise<void> {
+    cursor.isAsked = true;
+    try {
+      const { done, value } = await cursor.pieces.next();
+      if (done === true) cursor.isEnded = true;
+      else {
+        [cursor.entries, cursor.at] = [value.entries, 0];
+        cursor.isLive ||= value.isLive;
+      }
+    } catch (error) {
+      this.#failure = { error };
+    }
+    cursor.isAsked = false;
+    this.#wake?.();
   }
 }
 
@@ -111,22 +135,3 @@ function take(cursor: Cursor, count: number): void {
   cursor.at += count;
   if (isEmpty(cursor)) [cursor.entries, cursor.at] = [[], 0];
 }
-
-function pull(cursor: Cursor): Promise<Cursor> {
-  cursor.pending ??= cursor.pieces.next().then(({ done, value }) => {
-    cursor.pending = undefined;
-    if (done === true) cursor.isEnded = true;
-    else {
-      [cursor.entries, cursor.at] = [value.entries, 0];
-      cursor.isLive ||= value.isLive;
-    }
-    return cursor;
-  });
-  return cursor.pending;
-}
-
-const aborted = (signal: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
