@@ -17,6 +17,7 @@ export default defineConfig({
   test: {
     // By itself vitest leaves a core to watching: on two cores files would run one after the other.
     maxWorkers: availableParallelism(),
+    // Levels with another number of workers need a group of their own, or vitest refuses to run them together (`npm test`).
     projects: [
       level('architecture'),
       level('unit', { ...PATIENT, ...SHARED }),
@@ -24,10 +25,10 @@ export default defineConfig({
       // They may get only what other levels leave of the processors (scripts/test).
       level('sim', { testTimeout: 600_000, ...SHARED }),
       // Other programs, peers and time limits are waited for most of the time.
-      level('conformance', { ...PATIENT, ...SHARED, maxWorkers: 4 }),
+      level('conformance', { ...PATIENT, ...SHARED, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       // Hosts wait for each other a third of the time: two clusters at once use most of it. More would only be slower each.
-      level('browser', { ...REAL, ...SHARED, maxWorkers: 2 }),
-      level('cluster', { ...REAL, ...SHARED, maxWorkers: 2 }),
+      level('browser', { ...REAL, ...SHARED, maxWorkers: 2, sequence: { groupOrder: 2 } }),
+      level('cluster', { ...REAL, ...SHARED, maxWorkers: 2, sequence: { groupOrder: 2 } }),
     ],
   },
 });
