@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isIdle } from '../../../agent/core/images/swarm/exchange.ts';
 import { seedsFor } from '../framework/seeds.ts';
 import { boundMs } from './bound.ts';
 import { equalHosts, expectWhole, MiB, mbit, run, trackerOf, wantAll, worldOf } from './scenario.ts';
@@ -69,6 +70,16 @@ describe('hosts that want the same blob at the same time', () => {
         expect(world.originBytes).toBe(sizeBytes);
       });
     }
+  });
+
+  it.each(seedsFor(49, 5))('come to rest when all have it (seed %i)', (seed) => {
+    const world = worldOf(seed, equalHosts(8, { upRate: mbit(10), downRate: mbit(10) }), { sizeBytes: 4 * MiB });
+    run(file, seed, world, () => {
+      wantAll(world);
+      expectWhole(world, world.hosts);
+      world.run(60_000);
+      expect(world.hosts.filter(({ exchange }) => !isIdle(exchange)).map(({ id }) => id)).toEqual([]);
+    });
   });
 
   it.each(seedsFor(43, 5))('are not held up by a slow one among them (seed %i)', (seed) => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EXCHANGE_TICK_MS, firstPieceMs } from '../../../agent/core/images/swarm/bounds.ts';
+import { bounds, EXCHANGE_TICK_MS, firstPieceMs } from '../../../agent/core/images/swarm/bounds.ts';
 import type { ExchangeEffect, ExchangeEvent } from '../../../agent/core/images/swarm/events.ts';
 import { createExchange, isWelcome, stepExchange } from '../../../agent/core/images/swarm/exchange.ts';
 import type { Digest } from '../../../protocol/digest.ts';
@@ -20,9 +20,8 @@ function newcomer() {
   step({ type: 'peers', digest, peers: others });
   const hello = { type: 'swarm-hello', digest, sizeBytes, have: empty, getting: [], isReply: true } as const;
   for (const from of others) step({ type: 'message', from, message: hello });
-  const pass = (ms: number) => {
-    for (let passedMs = 0; passedMs < ms; passedMs += EXCHANGE_TICK_MS) step({ type: 'tick' });
-  };
+  const pass = (ms: number) =>
+    Array.from({ length: Math.ceil(ms / EXCHANGE_TICK_MS) }, () => step({ type: 'tick' })).flat();
   return { state, step, pass };
 }
 
@@ -70,5 +69,41 @@ describe('a piece that two neighbours send at once at the end', () => {
     const told = { type: 'send', message: expect.objectContaining({ type: 'swarm-have', got: [0] }) };
     expect(effects).toContainEqual({ ...told, to: hostId(1) });
     expect(effects).toContainEqual({ ...told, to: hostId(2) });
+  });
+});
+
+describe('a neighbour that wants another blob from this host', () => {
+  const other = `sha256:${'b'.repeat(64)}` as Digest;
+  const from = hostId(2);
+  const offered = expect.objectContaining({ type: 'offer', to: from, digest: other });
+
+  function askForOther({ step }: ReturnType<typeof newcomer>): ExchangeEffect[] {
+    const blob = { digest: other, sizeBytes: 1, have: empty };
+    step({ type: 'opened', ...blob, sha256: [], isComplete: true });
+    return step({ type: 'message', from, message: { type: 'swarm-hello', ...blob, getting: [], isReply: false } });
+  }
+
+  function withoutRoom() {
+    const host = newcomer();
+    askForOther(host);
+    const message = { type: 'swarm-decline', digest: other, piece: 0, isFull: true } as const;
+    expect(host.step({ type: 'message', from, message })).toEqual([]);
+    return host;
+  }
+
+  it('hears the news of the first blob along with the answer, and nobody else does', () => {
+    const host = newcomer();
+    host.step({ type: 'message', from: hostId(1), message: offer(2) });
+    const news = askForOther(host).filter((effect) => effect.type === 'send' && effect.message.digest === digest);
+    expect(news).toMatchObject([{ to: from, message: { type: 'swarm-have', getting: [2] } }]);
+  });
+
+  it('and had no room is offered it again when it has got a piece of any blob', () => {
+    const message = { type: 'swarm-have', digest, got: [1], getting: [], dropped: [] } as const;
+    expect(withoutRoom().step({ type: 'message', from, message })).toContainEqual(offered);
+  });
+
+  it('and had no room is offered it again after a while, also when it says nothing', () => {
+    expect(withoutRoom().pass(bounds.fullMs)).toContainEqual(offered);
   });
 });

@@ -77,12 +77,12 @@ export const bounds = {
    */
   newsPerTick: 10,
   /**
-   * News wait for others to go with them, at most this share of the time that a piece takes. Longer saves messages and costs offers of
+   * News wait for something else that goes their way, at most so many times as long as a piece takes. Longer saves frames and costs offers of
    * pieces that are being got already.
    */
-  newsWait: { share: 0.25, mostMs: 300 },
-  /** The same for news that change nothing for who hears them. Where pieces pass quickly they are two messages of five. */
-  idleNewsWait: { share: 1, mostMs: 6_000 },
+  newsWait: { share: 1, mostMs: 300 },
+  /** The same for news that change nothing for who hears them. */
+  idleNewsWait: { share: 4, mostMs: 6_000 },
   /** With fewer neighbours that have what is missing here, the tracker is asked for more. */
   usefulNeighbours: 3,
   /** Without a new piece for so many times as long as one usually takes the tracker is asked, and neighbours are told everything again. */
@@ -104,7 +104,7 @@ export const bounds = {
   faultsKept: 256,
   /** After a false proof among several makers only one of them is believed; without a piece for this long, all again. */
   oneMakerMs: 10_000,
-  /** This host's disk takes nothing: offers are declined for this long. */
+  /** This host's disk takes nothing: offers are declined for this long. A peer without room is offered nothing for as long, at most. */
   fullMs: 5_000,
 
   // Memory

@@ -6,7 +6,7 @@ import type { FetchEnd } from './events.ts';
 import { type Blob, downloadsOf, type ExchangeState, type Fetch, isGetting, type Turn } from './exchange-state.ts';
 import { ban, forgive, isBannedMaker, isIgnored, strike } from './faults.ts';
 import type { PieceProof } from './messages.ts';
-import { removeNeighbour, sayBye, sayHello } from './neighbours.ts';
+import { dropIfDone, removeNeighbour, sayBye, sayHello } from './neighbours.ts';
 import { tell, tellOthers } from './news.ts';
 
 /** What to do with an offer. */
@@ -122,7 +122,7 @@ export function onCompleted(turn: Turn, blob: Blob, isSound: boolean): void {
     blob.isComplete = true;
     blob.proofs.clear();
     blob.neededAtMs = turn.state.nowMs;
-    for (const { hostId, have } of [...blob.neighbours.values()]) if (have.isFull) removeNeighbour(turn, blob, hostId);
+    for (const neighbour of [...blob.neighbours.values()]) dropIfDone(turn, blob, neighbour);
     return;
   }
   blame(turn, blob);

@@ -76,13 +76,21 @@ function onHave(turn: Turn, blob: Blob, from: HostId, { got, getting, dropped }:
   for (const piece of got) end(turn, blob, neighbour, piece, 'got');
   for (const piece of dropped) end(turn, blob, neighbour, piece, 'dropped');
   for (const piece of getting) note(blob, neighbour, piece, 'getting');
+  if (got.length + dropped.length > 0) noteRoom(turn.state, from);
   dropIfDone(turn, blob, neighbour);
+}
+
+/** A host's downloads are bounded for all blobs together: the end of one makes room for any. */
+function noteRoom({ blobs }: ExchangeState, peer: HostId): void {
+  for (const { neighbours } of blobs.values()) {
+    const neighbour = neighbours.get(peer);
+    if (neighbour !== undefined) neighbour.fullUntilMs = 0;
+  }
 }
 
 function end(turn: Turn, blob: Blob, neighbour: Neighbour, piece: number, how: 'got' | 'dropped'): void {
   note(blob, neighbour, piece, how);
   neighbour.declined.delete(piece);
-  neighbour.isFull = false;
   endUpload(turn.state, blob, neighbour.hostId, piece, how === 'got');
 }
 
@@ -112,7 +120,7 @@ function onDecline(turn: Turn, blob: Blob, from: HostId, { piece, isFull }: Mess
   if (neighbour === undefined) return;
   endUpload(turn.state, blob, from, piece, false);
   if (isFull) {
-    neighbour.isFull = true;
+    neighbour.fullUntilMs = turn.state.nowMs + bounds.fullMs;
     return;
   }
   neighbour.declined.add(piece);

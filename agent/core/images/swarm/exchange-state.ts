@@ -17,8 +17,8 @@ export interface Neighbour {
   /** Offers of these it declined, until `declinedUntilMs`. */
   readonly declined: PieceSet;
   declinedUntilMs: number;
-  /** It said that it has no room, and nothing changed since. */
-  isFull: boolean;
+  /** It said that it has no room, and is offered nothing until then, or until it tells of the end of a fetch of any blob. */
+  fullUntilMs: number;
   /** It is said to be dead, and was sending a piece. */
   isDoubted: boolean;
   readonly news: Map<number, News>;

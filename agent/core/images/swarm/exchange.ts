@@ -9,7 +9,7 @@ import { onMessage } from './exchange-messages.ts';
 import { type Blob, type ExchangeState, newBlob, type Turn } from './exchange-state.ts';
 import { strike } from './faults.ts';
 import { hasStopped, isUseful, meet, removeNeighbour, sayBye, sayHello } from './neighbours.ts';
-import { flushDue } from './news.ts';
+import { flushAlong, flushDue } from './news.ts';
 import { expireUploads, fillSlots } from './uploads.ts';
 
 export { isWelcome } from './exchange-messages.ts';
@@ -20,6 +20,7 @@ export function stepExchange(state: ExchangeState, event: ExchangeEvent, { rng }
   const turn: Turn = { state, rng, effects: [] };
   onEvent(turn, event);
   fillSlots(turn);
+  flushAlong(turn);
   return turn.effects;
 }
 

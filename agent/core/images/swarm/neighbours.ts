@@ -5,6 +5,7 @@ import { isOverdue } from './choose.ts';
 import { type Blob, type ExchangeState, gettingOf, type Neighbour, type News, type Turn } from './exchange-state.ts';
 import { isIgnored } from './faults.ts';
 import type { SwarmMessage } from './messages.ts';
+import { flush } from './news.ts';
 
 /** Begins with nothing known of the peer. */
 export function addNeighbour(blob: Blob, hostId: HostId, nowMs: number): Neighbour {
@@ -15,7 +16,7 @@ export function addNeighbour(blob: Blob, hostId: HostId, nowMs: number): Neighbo
     getting: new PieceSet(count),
     declined: new PieceSet(count),
     declinedUntilMs: 0,
-    isFull: false,
+    fullUntilMs: 0,
     isDoubted: false,
     news: new Map(),
     informed: new PieceSet(count),
@@ -48,7 +49,7 @@ export function clearNotes(blob: Blob, neighbour: Neighbour): void {
     neighbour.getting.delete(piece);
     neighbour.declined.delete(piece);
   }
-  neighbour.isFull = false;
+  neighbour.fullUntilMs = 0;
 }
 
 /** Ends a neighbourhood and what was offered in it; fetches from there end by themselves. */
@@ -66,9 +67,11 @@ export function removeNeighbour(turn: Turn, blob: Blob, hostId: HostId): void {
   state.uploads = state.uploads.filter(({ digest, to }) => digest !== blob.digest || to !== hostId);
 }
 
-/** Nothing can pass between two that have all. */
+/** Nothing can pass between two that have all. The other one has to know that too, or it would wait for ever. */
 export function dropIfDone(turn: Turn, blob: Blob, neighbour: Neighbour): void {
-  if (blob.isComplete && neighbour.have.isFull) removeNeighbour(turn, blob, neighbour.hostId);
+  if (!blob.isComplete || !neighbour.have.isFull) return;
+  flush(turn, blob, neighbour);
+  removeNeighbour(turn, blob, neighbour.hostId);
 }
 
 const helloOf = (blob: Blob, isReply: boolean): SwarmMessage => ({

@@ -17,10 +17,14 @@ export function tell(turn: Turn, blob: Blob, piece: number, news: News, offeredB
 }
 
 /** Whether a neighbour offers other pieces when it knows: it must have this one, or soon, and not be informed yet. */
-const decides = ({ have, getting, informed }: Neighbour, piece: number, news: News): boolean =>
-  (have.has(piece) || getting.has(piece)) && (news === 'dropped' || !informed.has(piece));
+const decides = (neighbour: Neighbour, piece: number, news: News): boolean =>
+  (neighbour.have.has(piece) || neighbour.getting.has(piece)) && isUnexpected(neighbour, piece, news);
 
-/** How long news may be late: a part of the time that a piece takes. */
+/** That a piece has come which was said to be on its way is expected. */
+const isUnexpected = ({ informed }: Neighbour, piece: number, news: News): boolean =>
+  news === 'dropped' || !informed.has(piece);
+
+/** How long news may be late, by the time that a piece takes. */
 function waitMs(
   { state }: Turn,
   { fetchTimes }: Blob,
@@ -43,6 +47,22 @@ export function flushDue(turn: Turn, blob: Blob): void {
   }
 }
 
+/**
+ * Whoever is sent something in this step gets the news of all blobs with it. They share a frame, which costs both sides several times
+ * as much as a message in it.
+ */
+export function flushAlong(turn: Turn): void {
+  const peers = new Set(turn.effects.flatMap((effect) => ('to' in effect ? [effect.to] : [])));
+  for (const peer of peers) {
+    for (const blob of turn.state.blobs.values()) {
+      const neighbour = blob.neighbours.get(peer);
+      if (neighbour === undefined) continue;
+      if ([...neighbour.news].some(([piece, news]) => isUnexpected(neighbour, piece, news)))
+        flush(turn, blob, neighbour);
+    }
+  }
+}
+
 /** Others than the one that is sending it may offer the piece. */
 export function tellOthers(turn: Turn, blob: Blob, piece: number, sender: HostId): void {
   for (const neighbour of blob.neighbours.values()) {
@@ -53,7 +73,7 @@ export function tellOthers(turn: Turn, blob: Blob, piece: number, sender: HostId
 }
 
 /** Sends what waits for one neighbour. */
-function flush({ effects, state }: Turn, blob: Blob, neighbour: Neighbour): void {
+export function flush({ effects, state }: Turn, blob: Blob, neighbour: Neighbour): void {
   if (neighbour.news.size === 0) return;
   const lists: Record<News, number[]> = { got: [], getting: [], dropped: [] };
   for (const [piece, news] of neighbour.news) {

@@ -68,7 +68,7 @@ function isWorthIt(state: ExchangeState, blob: Blob, { choice }: Candidate<Neigh
 function candidatesOf({ state, rng }: Turn, blob: Blob): Candidate<Neighbour>[] {
   const candidates: Candidate<Neighbour>[] = [];
   for (const neighbour of blob.neighbours.values()) {
-    if (neighbour.isFull || isIgnored(state, blob, neighbour.hostId)) continue;
+    if (state.nowMs < neighbour.fullUntilMs || isIgnored(state, blob, neighbour.hostId)) continue;
     const toIt = state.uploads.filter(({ to }) => to === neighbour.hostId);
     if (toIt.length >= bounds.uploadsPerPeer) continue;
     const { have, getting, declined } = neighbour;
