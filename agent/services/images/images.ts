@@ -111,6 +111,7 @@ export class Images implements HostImages {
       ...common,
       send: (to, message) => transport.send(to, message),
       heldBytes: (digest) => holdings.sizeOf(digest),
+      onPiece: () => this.#prefetch.progressed(),
     });
     const replication = new Replication({ ...common, holdings, swarm });
     const upstreams = new UpstreamImages({ ...common, origins });

@@ -9,27 +9,36 @@ import type { Swarm } from './swarm.ts';
 
 /**
  * Layers brought ahead of those that an engine asks for: it asks for three at a time (moby's default), and each begins with
- * some round trips. More are sooner done and further from "bottom layer first".
+ * some round trips.
  */
 const AHEAD = 8;
+/**
+ * No further layer begins while so much is still to come. Layers share the cable: with many large ones at once, the bottom one would be
+ * as late as the others, and the engine could unpack nothing meanwhile. Less leaves the cable idle between two layers.
+ */
+const COMING_BYTES = 16 * 1024 * 1024;
 /** A client that asks for nothing more in this time has given up, or has all it wants. */
 const IDLE_MS = 5_000;
 /** Images that were asked for here lately. */
 const IMAGES_MAX = 64;
 
+type Part = Pick<Descriptor, 'digest' | 'sizeBytes'>;
+
 interface Served {
   readonly repository: string;
   readonly config: Digest;
   /** Layers from the bottom. */
-  readonly parts: readonly Pick<Descriptor, 'digest' | 'sizeBytes'>[];
+  readonly parts: readonly Part[];
   readonly coming: Map<Digest, AbortController>;
+  /** Parts that are to be brought ahead and have not begun, from the bottom. */
+  ahead: Part[];
   /** Requests for parts of it under way. */
   readers: number;
   cancelIdle: (() => void) | undefined;
 }
 
 export interface PrefetchParts {
-  readonly swarm: Pick<Swarm, 'want'>;
+  readonly swarm: Pick<Swarm, 'want' | 'progressOf'>;
   readonly holdings: Pick<Holdings, 'sizeOf'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -61,6 +70,7 @@ export class Prefetch {
       config: config.digest,
       parts: layers,
       coming: new Map(),
+      ahead: [],
       readers: 0,
       cancelIdle: undefined,
     };
@@ -85,8 +95,15 @@ export class Prefetch {
       this.#left(image);
     };
     signal.addEventListener('abort', left);
-    this.#advance(image, digest);
+    const next = image.parts.findIndex((part) => part.digest === digest) + 1;
+    image.ahead = image.parts.slice(next, next + AHEAD);
+    this.#advance(image);
     return left;
+  }
+
+  /** A piece of any blob has come. */
+  progressed(): void {
+    for (const image of this.#served.values()) this.#advance(image);
   }
 
   #left(image: Served): void {
@@ -96,23 +113,37 @@ export class Prefetch {
     image.cancelIdle = this.#parts.clock.after(IDLE_MS, () => this.#end(image));
   }
 
-  #advance(image: Served, reached: Digest): void {
+  #advance(image: Served): void {
+    for (
+      let [part] = image.ahead;
+      part !== undefined && this.#comingBytes(image) < COMING_BYTES;
+      [part] = image.ahead
+    ) {
+      image.ahead.shift();
+      this.#bring(image, part);
+    }
+  }
+
+  #comingBytes({ parts }: Served): number {
+    return parts
+      .flatMap(({ digest }) => this.#parts.swarm.progressOf(digest) ?? [])
+      .reduce((sum, { sizeBytes, doneBytes }) => sum + sizeBytes - doneBytes, 0);
+  }
+
+  #bring(image: Served, { digest, sizeBytes }: Part): void {
     const { swarm, holdings, log } = this.#parts;
-    const from = image.parts.findIndex(({ digest }) => digest === reached) + 1;
+    if (image.coming.has(digest) || holdings.sizeOf(digest) !== undefined) return;
     const origin = upstreamOf(image.repository) === undefined ? undefined : image.repository;
-    for (const { digest, sizeBytes } of image.parts.slice(from, from + AHEAD)) {
-      if (image.coming.has(digest) || holdings.sizeOf(digest) !== undefined) continue;
-      const cancel = new AbortController();
-      image.coming.set(digest, cancel);
-      try {
-        const { done } = swarm.want({ digest, sizeBytes, origin }, cancel.signal);
-        // Whoever asks for it is told why it does not come.
-        done.catch((error: unknown) => log.debug({ digest, error }, 'a layer could not be brought ahead'));
-        done.finally(() => image.coming.delete(digest)).catch(() => undefined);
-      } catch (error) {
-        image.coming.delete(digest);
-        if (!(error instanceof ShoalError)) throw error;
-      }
+    const cancel = new AbortController();
+    image.coming.set(digest, cancel);
+    try {
+      const { done } = swarm.want({ digest, sizeBytes, origin }, cancel.signal);
+      // Whoever asks for it is told why it does not come.
+      done.catch((error: unknown) => log.debug({ digest, error }, 'a layer could not be brought ahead'));
+      done.finally(() => image.coming.delete(digest)).catch(() => undefined);
+    } catch (error) {
+      image.coming.delete(digest);
+      if (!(error instanceof ShoalError)) throw error;
     }
   }
 
@@ -121,5 +152,6 @@ export class Prefetch {
     for (const cancel of image.coming.values())
       cancel.abort(new ShoalError('cancelled', 'The client asks for no more.'));
     image.coming.clear();
+    image.ahead = [];
   }
 }

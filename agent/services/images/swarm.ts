@@ -31,6 +31,8 @@ export interface SwarmParts {
   readonly log: Log;
   /** Size of a blob that this host holds whole. */
   readonly heldBytes: (digest: Digest) => number | undefined;
+  /** A piece of any blob has come. */
+  readonly onPiece: () => void;
 }
 
 /** Carries out the exchange of pieces: the core decides who gets which piece from whom, the blobs port moves the bytes. */
@@ -99,7 +101,8 @@ export class Swarm {
     const leave = () => {
       aborted.reject(signal.reason);
       want.users -= 1;
-      if (want.users === 0) this.#giveUp(blob.digest, want);
+      // An engine has read its last byte before the store says that it is whole; neighbours may still need pieces from here.
+      if (want.users === 0 && !want.have.isFull) this.#giveUp(blob.digest, want);
     };
     const settle = () => signal.removeEventListener('abort', leave);
     signal.addEventListener('abort', leave, { once: true });
@@ -114,6 +117,7 @@ export class Swarm {
   originPiece(digest: Digest, piece: number, sha256: string): void {
     this.#wants.get(digest)?.gain(piece, 'origin');
     this.#step({ type: 'origin-piece', digest, piece, sha256 });
+    this.#parts.onPiece();
   }
 
   /** Of the offers that would be taken, those without a valid proof are dropped before the core sees them. */
@@ -252,6 +256,7 @@ export class Swarm {
       this.#end(digest, want, new ShoalError('not-stored', `The disk of this host has no room for ${digest}.`));
     }
     this.#step({ type: 'fetched', digest, piece, from, end: outcome.ok ? 'ok' : outcome.reason });
+    if (outcome.ok) this.#parts.onPiece();
   }
 
   /** The core waits for an end of every fetch, so there is one whatever happens. */
@@ -290,6 +295,7 @@ export class Swarm {
 
   async #reopen(digest: Digest, want: Want): Promise<void> {
     want.loseAll();
+    if (want.users === 0) return this.#giveUp(digest, want);
     await this.#parts.blobs.open(digest, want.blob.sizeBytes);
   }
 

@@ -1,0 +1,57 @@
+import { expect, it, vi } from 'vitest';
+import { pause } from '../../../agent/ports/pause.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { putUpstream, sha256, testImage } from './image-scenario.ts';
+import { MiB, onMesh } from './scenario.ts';
+
+/** Shows what a host does around the layers that its engine reads. */
+
+const repository = 'registry.test/library/thing';
+
+/** An engine of the first host begins to read the bottom layer of an image with layers of these sizes. */
+async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: readonly number[]) {
+  const image = testImage('thing', ...layerBytes);
+  putUpstream(mesh, image, 'library/thing', '1');
+  const { services, layers } = mesh.host(1);
+  const digests = image.layers.map(sha256);
+  await mesh.settle(services.registry.resolve(repository, '1', signal));
+  for (const bottom of digests.slice(0, 1)) await mesh.settle(services.registry.wantBlob(repository, bottom, signal));
+  return () => digests.map((digest) => layers.stat(digest));
+}
+
+it('small layers above the one that is read all begin at once', async () => {
+  await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
+    const stored = await readBottom(mesh, new AbortController().signal, MiB, MiB, MiB, MiB, MiB);
+    await mesh.advance(100);
+    expect(stored().map((layer) => layer?.isComplete)).toEqual([false, false, false, false, false]);
+  });
+});
+
+it('large layers leave the cable to the bottom one, and the next begins before that ends', async () => {
+  await onMesh({ hosts: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+    const stored = await readBottom(mesh, new AbortController().signal, 24 * MiB, 24 * MiB, MiB);
+    await mesh.until('the second layer to begin', () => stored()[1] !== undefined);
+    const [bottom, , top] = stored();
+    expect(bottom?.heldBytes).toBeGreaterThanOrEqual(8 * MiB);
+    expect(bottom?.isComplete).toBe(false);
+    expect(top).toBeUndefined();
+    await mesh.until('all layers', () => stored().every((layer) => layer?.isComplete));
+  });
+});
+
+it('a layer of which all has come is not given up when its reader leaves before the disk has it', async () => {
+  await onMesh({ hosts: 3, lineBytesPerS: MiB }, async (mesh) => {
+    const { layers } = mesh.host(1);
+    const reader = new AbortController();
+    const stored = await readBottom(mesh, reader.signal, 2 * MiB);
+    const complete = layers.complete.bind(layers);
+    vi.spyOn(layers, 'complete').mockImplementation(async (...blob) => {
+      reader.abort();
+      await pause(mesh.clock, 1_000, new AbortController().signal);
+      return complete(...blob);
+    });
+    const fail = vi.spyOn(layers, 'fail');
+    await mesh.until('the layer', () => stored()[0]?.isComplete === true);
+    expect(fail).not.toHaveBeenCalled();
+  });
+});
