@@ -13,6 +13,7 @@ export class BlobProgress {
   #failures = 0;
   #failure: Error | undefined;
   /** It failed, and nobody has tried again since. */
+  #isChecked = false;
   #isFailed = false;
   #end: Error | undefined;
   readonly #waiting = new Set<() => void>();
@@ -85,7 +86,13 @@ export class BlobProgress {
     return isNew;
   }
 
-  /** The whole was checked. */
+  /** Its pieces have the digest together: readers get the last one, and do not wait for the disk. */
+  checked(): void {
+    this.#isChecked = true;
+    this.#wake();
+  }
+
+  /** The whole was checked, and is stored for good. */
   complete(): void {
     for (let piece = 0; piece < this.have.count; piece++) this.have.add(piece);
     this.#isComplete = true;
@@ -112,7 +119,7 @@ export class BlobProgress {
   }
 
   #readableEnd(start: number): number {
-    if (this.#isComplete) return this.sizeBytes;
+    if (this.#isComplete || this.#isChecked) return this.sizeBytes;
     const piece = Math.floor(start / pieceBytesOf(this.sizeBytes));
     const isReadable = this.have.has(piece) && piece < this.have.count - 1;
     return isReadable ? pieceRange(this.sizeBytes, piece).end : start;

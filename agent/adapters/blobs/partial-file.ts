@@ -101,6 +101,11 @@ export class PartialFile {
     else if (this.#unsyncedBytes >= SYNC_BYTES && this.#syncing === undefined) void this.sync().catch(() => undefined);
   }
 
+  /** Lends the file of the bytes, which stays the same when it moves. Undefined while it is not open. */
+  lend<T>(action: (data: FileHandle) => Promise<T>): Promise<T> | undefined {
+    return this.#files === undefined || this.isBroken ? undefined : this.#use(({ data }) => action(data));
+  }
+
   /** Hex digits of the whole; every piece must be there. */
   whole(): Promise<string> {
     return this.#use(() => this.#prefix.whole());

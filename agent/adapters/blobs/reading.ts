@@ -8,7 +8,7 @@ import { CHUNK_BYTES, hashFile, hashPiece, readFully } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
 import type { Shelf } from './shelf.ts';
 
-/** Reads blobs from their files. Each read has a file of its own open until it ends. */
+/** Reads blobs from their files. Each read has a file open until it ends. */
 export class Reading {
   readonly #layout: Layout;
   readonly #shelf: Shelf;
@@ -53,14 +53,9 @@ export class Reading {
     const { start, end } = pieceRange(blob.sizeBytes, piece);
     if (into !== undefined && into.length !== end - start) return undefined;
     this.#shelf.used(blob);
-    return blob.progress.whileRead(async () => {
-      const file = await this.#open(blob);
-      try {
-        return await this.#fill(blob, file, start, into ?? Buffer.allocUnsafe(end - start));
-      } finally {
-        await file.close();
-      }
-    });
+    const fill = (file: FileHandle) => this.#fill(blob, file, start, into ?? Buffer.allocUnsafe(end - start));
+    // To open it would wait while the whole is synced, and that is when others need its last pieces.
+    return blob.progress.whileRead(() => blob.partial?.lend(fill) ?? this.#withFile(blob, fill));
   }
 
   async verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'> {
@@ -82,6 +77,15 @@ export class Reading {
       throw error;
     } finally {
       await file?.close();
+    }
+  }
+
+  async #withFile<T>(blob: DiskBlob, action: (file: FileHandle) => Promise<T>): Promise<T> {
+    const file = await this.#open(blob);
+    try {
+      return await action(file);
+    } finally {
+      await file.close();
     }
   }
 

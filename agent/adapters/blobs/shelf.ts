@@ -172,6 +172,7 @@ export class Shelf {
       await this.lock.run(digest, () => this.#drop(blob, error));
       return { ok: false };
     }
+    blob.progress.checked();
     await this.#unlessBroken(blob, partial, () =>
       this.lock.run(digest, async () => {
         if (blob.isComplete) return;

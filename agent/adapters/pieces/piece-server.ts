@@ -127,7 +127,10 @@ export class PieceServer {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
-    response.once('close', () => gone.abort());
+    response.once('close', () => {
+      // An abort makes an error with a stack trace, which is too dear for every piece.
+      if (!response.writableEnded) gone.abort();
+    });
     response.on('error', () => gone.abort());
     try {
       const status = await this.#serve(request, response, gone.signal);

@@ -1,13 +1,14 @@
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { BlobFiles } from '../../../agent/adapters/blobs/blob-files.ts';
 import { DiskStore } from '../../../agent/adapters/blobs/disk-store.ts';
 import { Layout } from '../../../agent/adapters/blobs/layout.ts';
 import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
 import { silentLog } from '../../../agent/ports/log.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
-import { MiB } from './content.ts';
+import { chunksOf, digestOf, fill, MiB, randomBytes } from './content.ts';
 import { roomSuite } from './room.suite.ts';
 
 async function openStore(): Promise<OpenedStore> {
@@ -33,6 +34,24 @@ async function openStore(): Promise<OpenedStore> {
 
 describe('DiskStore', () => {
   blobStoreSuite('DiskStore', openStore);
+
+  it('gives a checked blob to its reader and its pieces to peers while a slow disk is still storing it', async () => {
+    const { store, dispose } = await openStore();
+    onTestFinished(dispose);
+    const bytes = randomBytes(MiB);
+    const digest = digestOf(bytes);
+    await fill(store, digest, bytes);
+    const disk = Promise.withResolvers<void>();
+    using _slow = vi.spyOn(BlobFiles.prototype, 'writeMetadata').mockReturnValue(disk.promise);
+    const read = chunksOf(store.read(digest, { start: 0, end: MiB }, new AbortController().signal));
+    await store.readPiece(digest, 0);
+    const completed = store.complete(digest);
+    expect(digestOf(Buffer.concat(await read))).toBe(digest);
+    expect(await store.readPiece(digest, 3)).toHaveLength(MiB / 4);
+    expect(store.stat(digest)?.isComplete).toBe(false);
+    disk.resolve();
+    expect(await completed).toEqual({ ok: true });
+  });
 });
 
 describe('DiskStore that fills up', () => {
