@@ -1,4 +1,6 @@
+import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { type Image, imageBytes } from '../../../../test/framework/random-image.ts';
 import { blobTraffic } from '../../../../test/framework/upstream.ts';
 import { cable } from '../agent-process.ts';
@@ -23,6 +25,8 @@ export interface Plan {
 export async function playRound(arena: Arena, contestant: Contestant, plan: Plan) {
   const { hosts } = arena.cluster;
   const reference = `${contestant.reference(arena.upstream, plan.repository)}:1`;
+  // All hosts share one disk here: what the round before has left to write would hold up this one.
+  await promisify(execFile)('sync');
   await quiet();
   const known = (await arena.upstream.requests()).length;
   const before = arena.pids.map(cable);

@@ -23,6 +23,15 @@ const equal = (hosts: number, mbit: number): Links => ({
 const layersOf = (seed: string, count: number, megabytes: number) =>
   Array.from({ length: count }, (_, index) => randomLayer(`${seed}-${index}`, megabytes * MB));
 
+/** Two images of ten layers that differ in the top two. */
+function versionsOf(seed: string, megabytes: number) {
+  const layers = layersOf(seed, 10, megabytes / 10);
+  return {
+    known: imageOf(layers),
+    image: imageOf([...layers.slice(0, 8), ...layersOf(`${seed}-next`, 2, megabytes / 10)]),
+  };
+}
+
 /** The first is the promise; the others are what else happens. */
 export const scenarios: readonly Scenario[] = [
   {
@@ -38,17 +47,13 @@ export const scenarios: readonly Scenario[] = [
     links: equal,
   },
   {
-    name: 'next version',
-    images: (seed) => {
-      const layers = layersOf(seed, 10, 8 / SHRINK);
-      return {
-        known: imageOf(layers),
-        image: imageOf([...layers.slice(0, 8), ...layersOf(`${seed}-next`, 2, 8 / SHRINK)]),
-      };
-    },
+    name: '200 MB in 20 layers',
+    images: (seed) => ({ image: imageOf(layersOf(seed, 20 / SHRINK, 10)) }),
     apartMs: 0,
     links: equal,
   },
+  { name: 'next version', images: (seed) => versionsOf(seed, 80 / SHRINK), apartMs: 0, links: equal },
+  { name: 'next version of 200 MB', images: (seed) => versionsOf(seed, 200 / SHRINK), apartMs: 0, links: equal },
   {
     name: 'staggered',
     images: (seed) => ({ image: imageOf([randomLayer(seed, (100 * MB) / SHRINK)]) }),
