@@ -125,16 +125,8 @@ export class Connections {
   }
 }
 
-/** Ends a connection now. libp2p's own `abort` throws, with the socket still open, when the connection is half closed. */
-export function endConnection(connection: Connection, reason: string): void {
-  const error = new Error(reason);
-  try {
-    connection.abort(error);
-  } catch {
-    // The failed try has finished the muxer, so this one reaches the socket.
-    connection.abort(error);
-  }
-}
+/** Ends a connection now. */
+export const endConnection = (connection: Connection, reason: string): void => connection.abort(new Error(reason));
 
 /** Multiaddrs of a peer; texts that are none, or that name another peer, are left out. */
 function parseAddresses(texts: readonly string[], peer: HostId): Multiaddr[] {

@@ -5,6 +5,7 @@ import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../protocol/limits.ts';
 import { batched, frugal, silence, withoutProtocols } from './economy.ts';
+import { droppingLateFrames } from './late-frames.ts';
 
 const MiB = 1024 * 1024;
 
@@ -18,6 +19,13 @@ const dialOpts = { noDelay: true, timeout: CONNECT_MS };
 export const HANDSHAKE_MS = 10_000;
 /** A dial, all addresses included. Milliseconds. */
 export const DIAL_MS = 15_000;
+
+const muxing = yamux({
+  // A window larger than the read buffer would get the streams of a slow reader reset.
+  streamOptions: { maxStreamWindowSize: 4 * MiB, maxReadBufferLength: 8 * MiB },
+  // A burst of calls reaches the other side before its handshake is quite done.
+  maxEarlyStreams: 4 * limits.callsPerPeer,
+});
 
 /**
  * A libp2p node with nothing but connections: TCP, noise, yamux. No identify (addresses and protocols are known), no
@@ -35,16 +43,7 @@ export async function createNode(
     addresses: { listen: [...listen] },
     transports: [tcp({ dialOpts })],
     connectionEncrypters: [batched(noise())],
-    streamMuxers: [
-      frugal(
-        yamux({
-          // A window larger than the read buffer would get the streams of a slow reader reset.
-          streamOptions: { maxStreamWindowSize: 4 * MiB, maxReadBufferLength: 8 * MiB },
-          // A burst of calls reaches the other side before its handshake is quite done.
-          maxEarlyStreams: 4 * limits.callsPerPeer,
-        }),
-      ),
-    ],
+    streamMuxers: [droppingLateFrames(frugal(muxing))],
     connectionGater: gater,
     connectionMonitor: { enabled: false },
     connectionManager: {

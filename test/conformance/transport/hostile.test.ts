@@ -105,6 +105,35 @@ describe('libp2p transport against hostile peers', () => {
     expect(agent.received).toEqual([]);
   });
 
+  // An error that nobody catches would end an agent; here it fails the run.
+  it('survives an evicted host that begins gossip and a call in one packet', async () => {
+    const hostId = await world.newHost();
+    mesh.farewells.set(hostId, ping(1));
+    const node = await peer(hostId);
+    for (let round = 0; round < 10; round++) {
+      const connection = await node.dial(target());
+      // Once this is refused, the handshake is over on both sides.
+      await expect(connection.newStream('/unknown/1')).rejects.toThrow();
+      await Promise.allSettled(
+        (['gossip', 'call'] as const).map((name) => connection.newStream(protocolString(meshId, name))),
+      );
+      await eventually(() => node.getConnections().length === 0, 'the connection ends');
+    }
+    await worksFor(await mesh.member(), 1);
+  });
+
+  it('survives a linked member that breaks the rules of yamux', async () => {
+    const { node } = await member();
+    const linked = Promise.withResolvers<unknown>();
+    await node.handle(protocolString(meshId, 'gossip'), (back) => back.addEventListener('message', linked.resolve));
+    const gossip = await stream(node, 'gossip');
+    await linked.promise;
+    // A ping that is neither question nor answer.
+    Reflect.get(gossip, 'sendFrame')({ type: 2, flag: 0, streamID: 0, length: 0 });
+    await eventually(() => node.getConnections().length === 0, 'the connection ends');
+    await worksFor(await mesh.member(), 1);
+  });
+
   it('refuses a stranger at the handshake while nobody may join', async () => {
     const node = await peer(await world.newHost());
     await node.dial(target()).catch(() => {});
