@@ -8,6 +8,8 @@ const run = promisify(execFile);
 const root = resolve(import.meta.dirname, '../..');
 const script = join(root, 'scripts/cluster');
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+/** What Node.js says after an error that nobody caught, and what an agent says that gives up. */
+const CRASH = /^Node\.js v|ending the process/m;
 
 export interface ClusterOptions {
   /** One letter for what uses it; the process id keeps clusters of parallel runs apart. */
@@ -71,7 +73,16 @@ export class RealCluster {
 
   async down(): Promise<void> {
     for (const host of this.hosts) await host.close();
+    await Promise.all(this.hosts.map((host) => this.#showCrash(host)));
     await call(this.name, ['down']);
+  }
+
+  /** Logs go with the cluster, and a test sees no more of an agent that crashed than a port that does not answer. */
+  async #showCrash({ name }: RealHost): Promise<void> {
+    // A host without an agent has no log.
+    const log = await this.script('logs', name, 'agent').catch(() => '');
+    const at = log.search(CRASH);
+    if (at >= 0) console.error(`the agent of ${name} crashed:\n${log.slice(Math.max(0, at - 3_000), at + 1_000)}`);
   }
 }
 
