@@ -9,11 +9,11 @@ export class BlobProgress {
   readonly sizeBytes: number;
   readonly have: PieceSet;
   #isComplete: boolean;
+  #isChecked = false;
   #readers = 0;
   #failures = 0;
   #failure: Error | undefined;
   /** It failed, and nobody has tried again since. */
-  #isChecked = false;
   #isFailed = false;
   #end: Error | undefined;
   readonly #waiting = new Set<() => void>();

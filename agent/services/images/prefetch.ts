@@ -114,11 +114,8 @@ export class Prefetch {
   }
 
   #advance(image: Served): void {
-    for (
-      let [part] = image.ahead;
-      part !== undefined && this.#comingBytes(image) < COMING_BYTES;
-      [part] = image.ahead
-    ) {
+    for (const part of [...image.ahead]) {
+      if (this.#comingBytes(image) >= COMING_BYTES) return;
       image.ahead.shift();
       this.#bring(image, part);
     }
