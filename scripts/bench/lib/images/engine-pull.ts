@@ -1,9 +1,14 @@
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 
 interface PullEvent {
+  /** The layer that it is about. */
+  readonly id?: string;
   readonly status?: string;
   readonly error?: string;
 }
+
+/** A busy engine tells only the latest state of a layer: the first of these may never be seen. */
+const DOWNLOADED = new Set<PullEvent['status']>(['Download complete', 'Extracting', 'Pull complete']);
 
 /** When a pull was done with what. Milliseconds, monotonic. */
 export interface PullTimes {
@@ -18,15 +23,18 @@ export interface PullTimes {
 export async function pullWithEngine({ docker, name }: RealHost, reference: string): Promise<PullTimes> {
   const startedMs = performance.now();
   let downloadedMs = startedMs;
+  const downloaded = new Set<PullEvent['id']>();
   let rest = '';
   for await (const chunk of await docker.pull(reference)) {
     const nowMs = performance.now();
     const lines = (rest + chunk.toString()).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines) {
-      const { status, error }: PullEvent = JSON.parse(line);
+      const { id, status, error }: PullEvent = JSON.parse(line);
       if (error !== undefined) throw new Error(`${name} cannot pull ${reference}: ${error}`);
-      if (status === 'Download complete') downloadedMs = nowMs;
+      if (!DOWNLOADED.has(status) || downloaded.has(id)) continue;
+      downloaded.add(id);
+      downloadedMs = nowMs;
     }
   }
   return { startedMs, downloadedMs, pulledMs: performance.now() };
