@@ -11,7 +11,7 @@ const cases = [
   { hosts: 1, mebibytes: 64, seeds: 2, atMost: 1.05 },
   { hosts: 2, mebibytes: 64, seeds: 5, atMost: 1.1 },
   { hosts: 2, mebibytes: 16, seeds: 5, atMost: 1.1 },
-  { hosts: 8, mebibytes: 16, seeds: 5, atMost: 1.35 },
+  { hosts: 8, mebibytes: 16, seeds: 5, atMost: 1.25 },
   { hosts: 4, mebibytes: 64, seeds: 5, atMost: 1.25 },
   { hosts: 4, mebibytes: 200, seeds: 5, atMost: 1.25 },
   { hosts: 8, mebibytes: 64, seeds: 5, atMost: 1.25 },

@@ -107,3 +107,32 @@ describe('a neighbour that wants another blob from this host', () => {
     expect(withoutRoom().pass(bounds.fullMs)).toContainEqual(offered);
   });
 });
+
+describe('a host that fetches another blob from the upstream', () => {
+  const blob = { digest: `sha256:${'c'.repeat(64)}` as Digest, sizeBytes: 2 * sizeBytes, have: empty };
+
+  /** Whom of three neighbours it gives six pieces, while it gets pieces of the first blob that these hosts made. */
+  function takersBeside(makers: readonly HostId[]): HostId[] {
+    const { step } = newcomer();
+    for (const [piece, maker] of makers.entries())
+      step({ type: 'message', from: maker, message: { ...offer(piece), proof: { ...offer(piece).proof, maker } } });
+    step({ type: 'opened', ...blob, sha256: [], isComplete: false });
+    const neighbours = [1, 2, 3].map(hostId);
+    for (const from of neighbours)
+      step({ type: 'message', from, message: { type: 'swarm-hello', ...blob, getting: [], isReply: false } });
+    return [0, 1, 2, 3, 4, 5].flatMap((piece) => {
+      const effects = step({ type: 'origin-piece', digest: blob.digest, piece, sha256: '' });
+      const message = { type: 'swarm-have', digest: blob.digest, got: [piece], getting: [], dropped: [] } as const;
+      for (const from of neighbours) step({ type: 'message', from, message });
+      return effects.flatMap((effect) => (effect.type === 'offer' ? [effect.to] : []));
+    });
+  }
+
+  it.each([
+    { name: 'in turn', makers: [], takers: [1, 2, 3, 1, 2, 3] },
+    { name: 'to those that do not feed a blob themselves', makers: [1], takers: [2, 3, 2, 3, 2, 3] },
+    { name: 'to all when most do', makers: [1, 2], takers: [1, 2, 3, 1, 2, 3] },
+  ])('deals first copies out $name', ({ makers, takers }) => {
+    expect(takersBeside(makers.map(hostId))).toEqual(takers.map(hostId));
+  });
+});

@@ -19,6 +19,8 @@ export interface Neighbour {
   declinedUntilMs: number;
   /** It said that it has no room, and is offered nothing until then, or until it tells of the end of a fetch of any blob. */
   fullUntilMs: number;
+  /** When it was last offered a piece that had not left this host before, in `turns`. */
+  fedAt: number;
   /** It is said to be dead, and was sending a piece. */
   isDoubted: boolean;
   readonly news: Map<number, News>;
@@ -100,7 +102,7 @@ export interface ExchangeState {
   readonly self: HostId;
   /** Own time: ticks so far, in milliseconds. */
   nowMs: number;
-  /** Offers so far; orders blobs by their last turn. */
+  /** Offers so far; orders blobs and neighbours by their last turn. */
   turns: number;
   readonly blobs: Map<Digest, Blob>;
   uploads: Upload[];

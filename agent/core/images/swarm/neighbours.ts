@@ -17,6 +17,7 @@ export function addNeighbour(blob: Blob, hostId: HostId, nowMs: number): Neighbo
     declined: new PieceSet(count),
     declinedUntilMs: 0,
     fullUntilMs: 0,
+    fedAt: 0,
     isDoubted: false,
     news: new Map(),
     informed: new PieceSet(count),

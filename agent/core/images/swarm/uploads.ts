@@ -1,3 +1,4 @@
+import type { HostId } from '../../../../protocol/ids.ts';
 import { bounds, slowestSharedMs } from './bounds.ts';
 import { type Candidate, type Choice, chooseCandidate, choosePiece, isOverdue } from './choose.ts';
 import type { Blob, ExchangeState, Neighbour, Turn } from './exchange-state.ts';
@@ -18,6 +19,7 @@ export function fillSlots(turn: Turn): void {
     blob.sent[piece] = (blob.sent[piece] ?? 0) + 1;
     state.turns += 1;
     blob.servedAt = state.turns;
+    if (choice.sent === 0) neighbour.fedAt = state.turns;
     blob.neededAtMs = state.nowMs;
     effects.push({
       type: 'offer',
@@ -52,11 +54,32 @@ interface Next {
 function nextOffer(turn: Turn): Next | undefined {
   const blobs = [...turn.state.blobs.values()].filter(({ neighbours, have }) => neighbours.size > 0 && have.size > 0);
   for (const blob of blobs.sort((a, b) => a.servedAt - b.servedAt)) {
-    const candidate = chooseCandidate(candidatesOf(turn, blob), turn.rng);
+    const candidate = chooseCandidate(nextInLine(turn.state, blob, candidatesOf(turn, blob)), turn.rng);
     if (candidate === undefined || !isWorthIt(turn.state, blob, candidate)) continue;
     return { blob, neighbour: candidate.peer, choice: candidate.choice };
   }
   return undefined;
+}
+
+/**
+ * Who is given the first copy of a piece sends it to the others, so a seed deals them out in turn: two in a row would wait for each
+ * other on one uplink (Li, Chou, Zhang 2005, Mutualcast). All candidates when there is none to deal.
+ */
+function nextInLine(state: ExchangeState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
+  const takers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
+  if (takers.length === 0) return candidates;
+  const spared = sparedOf(state, blob);
+  const free = takers.filter(({ peer }) => !spared.has(peer.hostId));
+  const line = free.length > 0 ? free : takers;
+  const longestAgo = Math.min(...line.map(({ peer }) => peer.fedAt));
+  return line.filter(({ peer }) => peer.fedAt === longestAgo);
+}
+
+/** Neighbours whose uplinks carry the first copies of other blobs. None when that would leave the work to few. */
+function sparedOf({ blobs }: ExchangeState, blob: Blob): ReadonlySet<HostId> {
+  const fetches = [...blobs.values()].flatMap((other) => (other === blob ? [] : other.fetches));
+  const makers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
+  return 2 * makers.size < blob.neighbours.size ? makers : new Set();
 }
 
 /** While pieces come from the upstream, second copies would take the link from first ones: only when it idles. */
