@@ -102,12 +102,16 @@ const byPlace: Readonly<Record<Route['kind'], PlaceCodes>> = {
   upload: uploadCodes,
 };
 
+/** An engine advises `docker login`, which does not help: it is the mesh that asks the other registry. */
+const LOGIN_ADVICE = 'If it takes a login, give the mesh one: shoal upstream set';
+
 /** Whatever was thrown as an answer; undefined for what nobody expected. */
 export function asRegistryError(thrown: unknown, place: Route['kind']): RegistryError | undefined {
   if (thrown instanceof RegistryError) return thrown;
   if (!(thrown instanceof ShoalError) || thrown.code === 'internal') return undefined;
   const [status, code] = everywhere[thrown.code] ?? atPlace(thrown.code, byPlace[place]);
-  return new RegistryError(status, code, thrown.message, thrown.faults.length > 0 ? { detail: thrown.faults } : {});
+  const message = thrown.code === 'upstream-denied' ? `${thrown.message} ${LOGIN_ADVICE}` : thrown.message;
+  return new RegistryError(status, code, message, thrown.faults.length > 0 ? { detail: thrown.faults } : {});
 }
 
 function atPlace(code: ErrorCode, codes: PlaceCodes): readonly [number, OciCode] {

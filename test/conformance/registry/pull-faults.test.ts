@@ -139,7 +139,9 @@ describe('a blob of which nothing ever comes', () => {
     world.store.fail(digest, new ShoalError(error, 'The origin \u2014 is gone.'));
     const answer = await asked;
     expect(answer.status).toBe(status);
-    expect(jsonOf(answer)).toMatchObject({ errors: [{ message: 'The origin \u2014 is gone.' }] });
+    expect(jsonOf(answer)).toMatchObject({
+      errors: [{ message: expect.stringContaining('The origin \u2014 is gone.') }],
+    });
     // Engines print the line of a 5xx, and the body of a 4xx.
     if (status >= 500) expect(answer.reason).toBe('The origin is gone.');
   });
@@ -192,7 +194,6 @@ describe('a fault of the mesh', () => {
 
   it.each([
     { ...manifest, error: 'not-found', status: 404, code: 'MANIFEST_UNKNOWN' },
-    { ...manifest, error: 'upstream-denied', status: 403, code: 'DENIED' },
     { ...manifest, error: 'forbidden', status: 403, code: 'DENIED' },
     { ...manifest, error: 'upstream-unavailable', status: 503, code: 'UNKNOWN' },
     { ...manifest, error: 'timeout', status: 503, code: 'UNKNOWN' },
@@ -208,6 +209,13 @@ describe('a fault of the mesh', () => {
     expect(jsonOf(answer)).toMatchObject({ errors: [{ message: 'What went wrong.' }] });
     expect(world.errors).toEqual([]);
     expect(world.warnings).toHaveLength(status === 503 ? 1 : 0);
+  });
+
+  it('of another registry that wants a login says where to give one', async () => {
+    world.backend.failAt('resolve', new ShoalError('upstream-denied', 'It answers 401.'));
+    const answer = await world.client.ask('GET', manifest.path);
+    expect([answer.status, errorCode(answer)]).toEqual([403, 'DENIED']);
+    expect(answer.body.toString()).toMatch(/It answers 401\. .*shoal upstream set/);
   });
 
   it('that nobody expected is logged and not told', async () => {
