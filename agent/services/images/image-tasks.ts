@@ -11,6 +11,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { Garbage } from './garbage.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { Replication } from './replication.ts';
+import type { ReportedUsage } from './reported-usage.ts';
 
 /** Progress travels through the mesh, so it is told this often at most. */
 const TELL_EVERY_MS = 500;
@@ -30,6 +31,7 @@ export interface ImageTasksParts {
   readonly garbage: Pick<Garbage, 'collect'>;
   readonly replication: Pick<Replication, 'locate'>;
   readonly images: Pick<ImageCatalog, 'namedBlobs'>;
+  readonly usage: Pick<ReportedUsage, 'look'>;
   readonly pull: PullImage;
   readonly clock: Clock;
   /** The host's record has to tell of it. */
@@ -99,7 +101,9 @@ export class ImageTasks {
     const running: Running = { task, cancel: new AbortController() };
     this.#running.set(operation.id, running);
     this.#parts.changed();
-    this.#perform(operation, running).then(
+    // Who hears of its end also hears how full the store is after it.
+    const performed = this.#perform(operation, running).finally(() => this.#parts.usage.look({ isAwaited: true }));
+    performed.then(
       (detail) => this.#end(running, { state: 'done', detail }),
       (error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;

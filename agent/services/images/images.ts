@@ -136,6 +136,7 @@ export class Images implements HostImages {
       hostId: identity.hostId,
       garbage,
       replication,
+      usage: this.#usage,
       pull: (...args) => this.#pull(...args),
     });
     this.#prefetch = new Prefetch({ ...common, swarm, holdings });

@@ -35,8 +35,8 @@ export class ReportedUsage {
     return this.#told;
   }
 
-  /** Called every few seconds. */
-  async look(): Promise<void> {
+  /** Called every few seconds. `isAwaited`: a change is told however recent the last one is. */
+  async look({ isAwaited = false } = {}): Promise<void> {
     try {
       const usage = await this.#read();
       const text = JSON.stringify(usage);
@@ -44,7 +44,7 @@ export class ReportedUsage {
       this.#seen = text;
       this.#looksSinceTold += 1;
       const isTooSoon = this.#told !== undefined && isRestless && this.#looksSinceTold < RESTLESS_LOOKS;
-      if (isTooSoon || text === JSON.stringify(this.#told)) return;
+      if ((isTooSoon && !isAwaited) || text === JSON.stringify(this.#told)) return;
       this.#looksSinceTold = -Math.floor(this.#parts.clock.random() * RESTLESS_LOOKS);
       this.#told = usage;
       this.#parts.changed();
