@@ -134,8 +134,14 @@ export class Garbage {
   async #sweep(graceMs: number): Promise<Collected> {
     if (!this.#parts.isReady()) throw new ShoalError('not-ready', 'This member does not know the catalog yet.');
     const written = this.#parts.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
-    if (written > 0) await this.#pause(SPREAD_MS);
+    // Other stewards may be applying their retention just now, and the layers that it frees are here too.
+    if (written > 0 || this.#hasRetention()) await this.#pause(SPREAD_MS);
     return this.#dropBlobs(graceMs);
+  }
+
+  #hasRetention(): boolean {
+    const { images } = this.#parts;
+    return images.repositories().some((repository) => images.settingsOf(repository)?.retention !== undefined);
   }
 
   /** Of repositories that this member is the steward of. Answers how many records changed. */

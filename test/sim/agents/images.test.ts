@@ -565,4 +565,19 @@ describe('garbage', () => {
       expect(tags.sort()).toEqual(['b', 'c', 'v1']);
     });
   });
+
+  it('that retention makes is gone from all hosts after one collection without grace, and they say so', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await push(mesh, 1, testImage('old', 4 * MiB), 'team/app', 'old');
+      await mesh.advance(90_000);
+      await push(mesh, 1, testImage('new', MiB), 'team/app', 'new');
+      await mesh.run(1, { kind: 'repository.put', repository: 'team/app', retention: { keepLast: 1, keepTags: [] } });
+      await mesh.advance(15_000);
+      const hosts = mesh.hosts.map(({ id }) => id);
+      const { operationId = '' } = await mesh.run(1, { kind: 'image.gc', hosts, graceMs: 0 });
+      await mesh.finished(1, operationId);
+      const usage = mesh.host(1).platform.images.usage();
+      expect(usage.map(({ usedBytes }) => usedBytes / MiB)).toEqual([1, 1, 1]);
+    });
+  });
 });
