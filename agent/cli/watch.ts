@@ -177,7 +177,7 @@ function adviceFor(code: string, operation: AppOperation): string {
     case 'create-failed':
       if (version === undefined) return `mend it and deploy again; told again by: shoal op show ${operation.id}`;
       if (code === 'image-not-found')
-        return `mend the image name: shoal deploy ${name} --from ${version} --image IMAGE`;
+        return `mend what the pull failed at, or name another image: shoal deploy ${name} --from ${version} --image IMAGE`;
       return code === 'create-failed' ? `shoal version show ${name} ${version}` : `shoal logs ${name} --previous`;
     case 'cancelled':
     case 'superseded':

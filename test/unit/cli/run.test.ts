@@ -268,7 +268,10 @@ describe('deploy', () => {
 
   test.each([
     ['container-exited', 'shoal logs shop/web --previous'],
-    ['image-not-found', 'mend the image name: shoal deploy shop/web --from 3 --image IMAGE'],
+    [
+      'image-not-found',
+      'mend what the pull failed at, or name another image: shoal deploy shop/web --from 3 --image IMAGE',
+    ],
     ['create-failed', 'shoal version show shop/web 3'],
   ])('that failed with %s says how to learn more', async (code, next) => {
     api.operation(OP, [deployOf([], { state: 'failed', problem: { code, title: 'No', detail: 'why' } as never })]);
