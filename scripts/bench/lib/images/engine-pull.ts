@@ -1,14 +1,12 @@
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 
 interface PullEvent {
-  /** The layer that it is about. */
-  readonly id?: string;
   readonly status?: string;
   readonly error?: string;
 }
 
-/** A busy engine tells only the latest state of a layer: the first of these may never be seen. */
-const DOWNLOADED = new Set<PullEvent['status']>(['Download complete', 'Extracting', 'Pull complete']);
+/** A busy engine leaves out states of a layer, also the last of these. That it unpacks says nothing: that may be much later. */
+const OF_DOWNLOADS = new Set<PullEvent['status']>(['Downloading', 'Verifying Checksum', 'Download complete']);
 
 /** When a pull was done with what. Milliseconds, monotonic. */
 export interface PullTimes {
@@ -23,18 +21,15 @@ export interface PullTimes {
 export async function pullWithEngine({ docker, name }: RealHost, reference: string): Promise<PullTimes> {
   const startedMs = performance.now();
   let downloadedMs = startedMs;
-  const downloaded = new Set<PullEvent['id']>();
   let rest = '';
   for await (const chunk of await docker.pull(reference)) {
     const nowMs = performance.now();
     const lines = (rest + chunk.toString()).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines) {
-      const { id, status, error }: PullEvent = JSON.parse(line);
+      const { status, error }: PullEvent = JSON.parse(line);
       if (error !== undefined) throw new Error(`${name} cannot pull ${reference}: ${error}`);
-      if (!DOWNLOADED.has(status) || downloaded.has(id)) continue;
-      downloaded.add(id);
-      downloadedMs = nowMs;
+      if (OF_DOWNLOADS.has(status)) downloadedMs = nowMs;
     }
   }
   return { startedMs, downloadedMs, pulledMs: performance.now() };
