@@ -1,6 +1,6 @@
 import type { AccessAction } from '../../protocol/actions.ts';
 import { linkTo } from '../store/link.ts';
-import { may } from '../store/rights.ts';
+import { may, me } from '../store/rights.ts';
 import { goTo } from '../store/router.ts';
 import type { MessageKey } from '../text/messages.ts';
 import { t } from '../text/text.ts';
@@ -27,8 +27,8 @@ const goes: readonly Go[] = [
   { key: 'd', place: 'deploy', word: 'deploy.title', does: 'app.deploy' },
 ];
 
-/** Screens that everybody may see are open before it is known who is signed in. */
-const isOpen = ({ does }: Go): boolean => does === undefined || may(does);
+/** All are open until it is known who is signed in, so that no key is lost: the screen itself turns away who may not. */
+const isOpen = ({ does }: Go): boolean => does === undefined || me.value === undefined || may(does);
 
 /** The second key must follow the first within this. Milliseconds. */
 const CHORD_MS = 1_500;

@@ -218,6 +218,20 @@ it('an app is deployed by the keyboard alone', async () => {
   await page.close();
 });
 
+it('keys that are typed before it is known who is signed in are not lost', async () => {
+  const { page } = await openPage(browser);
+  const typed = Promise.withResolvers<void>();
+  await page.route('**/v1/me', async (route) => {
+    if (await page.getByLabel('API token').isHidden()) await typed.promise;
+    await route.continue();
+  });
+  await signIn(page, url, ADMIN_TOKEN);
+  await page.keyboard.type('gd');
+  typed.resolve();
+  await page.getByRole('heading', { name: 'Deploy an app' }).waitFor();
+  await page.close();
+});
+
 it('whoever names an app that exists in the form for a new one keeps its replicas, and is led to the version that runs', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
