@@ -199,7 +199,7 @@ export function assemble(adapters: Adapters): Services {
   const source = new LogSource({ ...own, lastOutputs });
   const logs = new LogReader({
     ...{ transport, source, clock, losses, view, lastOutputs },
-    container: (id) => platform.container(id),
+    container: (id) => view.container(id),
   });
   const forwarding = new LogForwarding({ ...own, catalog, source, sealing, folder: adapters.folders.forward });
   const readiness = new Readiness({ hostId, view, mesh });
@@ -220,6 +220,7 @@ export function assemble(adapters: Adapters): Services {
     metrics: new Metrics({ view, transport, catalog, mesh, blobs: adapters.blobs, sampler, shells, forwarding }),
     readiness: () => readiness.now(),
     isDiskFailing: () => mesh.isDiskFailing(),
+    knowsEveryContainer: () => mesh.isCaughtUp() && mesh.hasEveryRecord(),
     images: images.platform,
     events,
     clock,

@@ -142,7 +142,11 @@ export interface Platform {
   /** By host id or host name. */
   host(idOrName: string): Host | undefined;
   containers(filter?: { readonly group?: string; readonly app?: string; readonly host?: string }): readonly Container[];
-  /** By container id, or a unique prefix of at least 6 characters, or its name. */
+  /**
+   * By container id, or a unique prefix of at least 6 characters, or its name.
+   *
+   * @throws ShoalError not-ready when it is unknown here, and not every host has told yet what it runs
+   */
   container(idOrName: string): Container | undefined;
   operations(filter?: { readonly group?: string; readonly app?: string }): readonly Operation[];
   operation(id: string): Operation | undefined;

@@ -78,6 +78,8 @@ export interface ShoalPlatformParts {
   readonly readiness: () => { readonly ready: boolean; readonly reason: string };
   /** Whether this member's disk takes nothing. */
   readonly isDiskFailing: () => boolean;
+  /** False after a start, until the hosts have told: clients give a shell or a log up for good when its container is denied. */
+  readonly knowsEveryContainer: () => boolean;
   readonly images: ImagePlatform;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
@@ -89,7 +91,6 @@ export interface ShoalPlatformParts {
 }
 
 type LogsOf = Parameters<Platform['logs']>[0];
-const CONTAINER_PREFIX_MIN = 6;
 /** Refusals that others want to know of: what was asked for is at odds with what is there. Mistyped requests are not. */
 const WORTH_TELLING: ReadonlySet<ErrorCode> = new Set([
   'conflict',
@@ -283,11 +284,9 @@ export class ShoalPlatform implements Platform {
   }
 
   container(idOrName: string): Container | undefined {
-    const all = this.#parts.view.containers();
-    const exact = all.find((c) => c.id === idOrName || c.name === idOrName);
-    if (exact !== undefined || idOrName.length < CONTAINER_PREFIX_MIN) return exact;
-    const matches = all.filter((c) => c.id.startsWith(idOrName) || c.name.startsWith(idOrName));
-    return matches.length === 1 ? matches[0] : undefined;
+    const container = this.#parts.view.container(idOrName);
+    if (container !== undefined || this.#parts.knowsEveryContainer()) return container;
+    throw new ShoalError('not-ready', `${this.hostName} has not heard yet what runs on every host.`);
   }
 
   operations(filter: { group?: string; app?: string } = {}): readonly Operation[] {
@@ -347,7 +346,7 @@ export class ShoalPlatform implements Platform {
       if (!('container' in of)) {
         return this.containers(of).filter(({ replica }) => of.replica === undefined || replica === of.replica);
       }
-      const container = this.container(of.container);
+      const container = this.#parts.view.container(of.container);
       return container === undefined ? [] : [container];
     };
     const onChange = (callback: () => void) =>
@@ -422,7 +421,7 @@ export class ShoalPlatform implements Platform {
       killSignal: command.signal,
       signal: context.signal,
     });
-    const body = this.container(command.containerId) ?? { ...container, phase: 'removing' };
+    const body = this.#parts.view.container(command.containerId) ?? { ...container, phase: 'removing' };
     return { body, isNew: false, replayed: false };
   }
 }

@@ -11,6 +11,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 const STEWARDS_MAX = 10_000;
 /** A host that is back says this soon what runs there; agents of earlier releases may have nothing new to say. Milliseconds. */
 const SILENCE_MAX_MS = 10_000;
+const CONTAINER_PREFIX_MIN = 6;
 
 /** What one host looks like from this member. */
 export interface HostView {
@@ -223,6 +224,15 @@ export class MeshView {
   containers(): readonly Container[] {
     this.#containers ??= this.hosts().flatMap((host) => this.#containersOn(host));
     return this.#containers;
+  }
+
+  /** By its id or name, or by a beginning of one that no other has. */
+  container(idOrName: string): Container | undefined {
+    const all = this.containers();
+    const exact = all.find((c) => c.id === idOrName || c.name === idOrName);
+    if (exact !== undefined || idOrName.length < CONTAINER_PREFIX_MIN) return exact;
+    const matches = all.filter((c) => c.id.startsWith(idOrName) || c.name.startsWith(idOrName));
+    return matches.length === 1 ? matches[0] : undefined;
   }
 
   /** Containers carrying this app's name, whatever its uid. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ShoalError } from '../../../protocol/errors.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from './scenario.ts';
@@ -168,5 +169,26 @@ describe('a recorded shell', () => {
       await mesh.settle(mesh.host(1).platform.recordings.remove(ticket.sessionId, admin));
       expect((await mesh.settle(mesh.host(2).platform.recordings.list(admin))).items).toEqual([]);
     });
+  });
+});
+
+it('a member that has just started tells who comes back to a shell to ask again, until it knows the container', async () => {
+  await onMesh({ ...three, latencyMs: 50 }, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 3));
+    const id = mesh.host(1).platform.containers({ host: 'h2' })[0]?.id ?? '';
+    const shells = () => mesh.host(1).platform.shells;
+    const opening = shells().open(id, { command: ['sh'], tty: true }, { actor: admin, signal: never });
+    const { sessionId } = await mesh.settle(opening);
+    mesh.kill(1);
+    await mesh.restart(1);
+    const answers = new Set<string>();
+    for (let tries = 0; tries < 1_000 && !answers.has('ticket'); tries++) {
+      const asking = mesh.settle(shells().ticket(id, sessionId, admin));
+      answers.add(await asking.then(() => 'ticket').catch(({ code }: ShoalError) => code));
+      await mesh.advance(10);
+    }
+    expect([...answers]).toEqual(['not-ready', 'ticket']);
+    await mesh.advance(15_000);
+    await expect(shells().list('no-such-container', admin)).rejects.toMatchObject({ code: 'not-found' });
   });
 });
