@@ -32,8 +32,8 @@ interface Served {
   readonly coming: Map<Digest, AbortController>;
   /** Parts that are to be brought ahead and have not begun, from the bottom. */
   ahead: Part[];
-  /** Requests for parts of it under way. */
-  readers: number;
+  /** Requests for parts of it under way, each by what ends it. */
+  readonly readers: Set<() => void>;
   cancelIdle: (() => void) | undefined;
 }
 
@@ -71,7 +71,7 @@ export class Prefetch {
       parts: layers,
       coming: new Map(),
       ahead: [],
-      readers: 0,
+      readers: new Set(),
       cancelIdle: undefined,
     };
     this.#served.set(digest, known ?? fresh);
@@ -88,12 +88,12 @@ export class Prefetch {
     );
     // The config comes first, also for an engine that has all layers.
     if (image === undefined || signal.aborted || image.config === digest) return () => {};
-    image.readers += 1;
     image.cancelIdle?.();
     const left = () => {
       signal.removeEventListener('abort', left);
-      this.#left(image);
+      if (image.readers.delete(left) && image.readers.size === 0) this.#endWhenIdle(image);
     };
+    image.readers.add(left);
     signal.addEventListener('abort', left);
     const next = image.parts.findIndex((part) => part.digest === digest) + 1;
     image.ahead = image.parts.slice(next, next + AHEAD);
@@ -106,10 +106,7 @@ export class Prefetch {
     for (const image of this.#served.values()) this.#advance(image);
   }
 
-  #left(image: Served): void {
-    image.readers -= 1;
-    if (image.readers > 0) return;
-    image.cancelIdle?.();
+  #endWhenIdle(image: Served): void {
     image.cancelIdle = this.#parts.clock.after(IDLE_MS, () => this.#end(image));
   }
 
