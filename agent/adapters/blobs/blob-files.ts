@@ -1,4 +1,4 @@
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Digest } from '../../../protocol/digest.ts';
 import { writePrivateFile } from '../local-files.ts';
@@ -17,14 +17,14 @@ export class BlobFiles {
 
   /**
    * Makes a file, whose bytes are synced, the bytes of a blob. When it fails the file is where it was. Metadata goes first: bytes
-   * without it would have to be hashed again at the next start, it without bytes is nothing.
+   * without it would have to be hashed again at the next start, it without bytes is nothing, also half of it.
    */
   async commit(digest: Digest, metadata: Metadata, from: string): Promise<void> {
     const folder = this.#layout.blobFolder(digest);
     await this.#makeFolder(folder);
     const path = this.#layout.blob(digest);
     try {
-      await this.writeMetadata(digest, metadata);
+      await writeFile(this.#layout.metadata(digest), encodeMetadata(metadata), { mode: 0o600, flush: true });
       await rename(from, path);
       await syncFolder(folder);
     } catch (error) {

@@ -166,7 +166,8 @@ export class PartialFile {
     const bytes = this.#unsyncedBytes;
     try {
       await data.datasync();
-      if (!this.#isFolderSynced) await syncFolder(this.#layout.partial);
+      // With all its pieces it is about to leave this folder.
+      if (!this.#isFolderSynced && !this.#progress.have.isFull) await syncFolder(this.#layout.partial);
     } catch (error) {
       throw this.#break(error);
     }

@@ -8,7 +8,10 @@ import { CHUNK_BYTES, hashFile, hashPiece, readFully } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
 import type { Shelf } from './shelf.ts';
 
-/** Reads blobs from their files. Each read has a file open until it ends. */
+/**
+ * Reads blobs from their files. That of a partial blob is borrowed while it is open: to open it would wait while the whole is synced, and
+ * that is when the engine and other hosts need its last pieces.
+ */
 export class Reading {
   readonly #layout: Layout;
   readonly #shelf: Shelf;
@@ -39,8 +42,14 @@ export class Reading {
         if (fileNumber !== blob.fileNumber) await file?.close();
         if (fileNumber !== blob.fileNumber) file = undefined;
         fileNumber = blob.fileNumber;
+        const fill = (from: FileHandle) => this.#fill(blob, from, start, buffer.subarray(0, end - start));
+        const lent = blob.partial?.lend(fill);
+        if (lent !== undefined) {
+          yield await lent;
+          continue;
+        }
         file ??= await this.#open(blob);
-        yield await this.#fill(blob, file, start, buffer.subarray(0, end - start));
+        yield await fill(file);
       }
     } finally {
       await file?.close();
@@ -54,7 +63,6 @@ export class Reading {
     if (into !== undefined && into.length !== end - start) return undefined;
     this.#shelf.used(blob);
     const fill = (file: FileHandle) => this.#fill(blob, file, start, into ?? Buffer.allocUnsafe(end - start));
-    // To open it would wait while the whole is synced, and that is when others need its last pieces.
     return blob.progress.whileRead(() => blob.partial?.lend(fill) ?? this.#withFile(blob, fill));
   }
 

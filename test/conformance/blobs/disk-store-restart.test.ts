@@ -1,6 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, mkdtemp, open, readdir, readFile, readlink, rm, truncate, writeFile } from 'node:fs/promises';
+import {
+  appendFile,
+  mkdir,
+  mkdtemp,
+  open,
+  readdir,
+  readFile,
+  readlink,
+  rm,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -106,6 +117,18 @@ describe('DiskStore after an end', () => {
     await writeFile(journal, 'not a journal\n');
     expect((await openStore()).list()).toEqual([]);
     expect(await readdir(layout.partial)).toEqual([]);
+  });
+
+  it('keeps the pieces of a blob whose metadata was being written', async () => {
+    const bytes = randomBytes(2 * PIECE);
+    const digest = digestOf(bytes);
+    await fill(await openStore(), digest, bytes);
+    await mkdir(layout.blobFolder(digest));
+    await writeFile(layout.metadata(digest), '{"si');
+    const after = await openStore();
+    expect(await readdir(layout.blobFolder(digest))).toEqual([]);
+    expect(await after.complete(digest)).toEqual({ ok: true });
+    expect(digestOf(await readAll(await openStore(), digest))).toBe(digest);
   });
 
   it('removes what interrupted pushes and writes left', async () => {

@@ -8,7 +8,7 @@ import { Layout } from '../../../agent/adapters/blobs/layout.ts';
 import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
 import { silentLog } from '../../../agent/ports/log.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
-import { chunksOf, digestOf, fill, MiB, randomBytes } from './content.ts';
+import { chunksOf, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
 import { roomSuite } from './room.suite.ts';
 
 async function openStore(): Promise<OpenedStore> {
@@ -35,18 +35,20 @@ async function openStore(): Promise<OpenedStore> {
 describe('DiskStore', () => {
   blobStoreSuite('DiskStore', openStore);
 
-  it('gives a checked blob to its reader and its pieces to peers while a slow disk is still storing it', async () => {
+  it('gives a checked blob to its readers and its pieces to peers while a slow disk is still storing it', async () => {
     const { store, dispose } = await openStore();
     onTestFinished(dispose);
     const bytes = randomBytes(MiB);
     const digest = digestOf(bytes);
     await fill(store, digest, bytes);
     const disk = Promise.withResolvers<void>();
-    using _slow = vi.spyOn(BlobFiles.prototype, 'writeMetadata').mockReturnValue(disk.promise);
+    using commit = vi.spyOn(BlobFiles.prototype, 'commit').mockReturnValue(disk.promise);
     const read = chunksOf(store.read(digest, { start: 0, end: MiB }, new AbortController().signal));
     await store.readPiece(digest, 0);
     const completed = store.complete(digest);
     expect(digestOf(Buffer.concat(await read))).toBe(digest);
+    await vi.waitFor(() => expect(commit).toHaveBeenCalled(), 30_000);
+    expect(digestOf(await readAll(store, digest))).toBe(digest);
     expect(await store.readPiece(digest, 3)).toHaveLength(MiB / 4);
     expect(store.stat(digest)?.isComplete).toBe(false);
     disk.resolve();
