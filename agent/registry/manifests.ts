@@ -14,6 +14,8 @@ interface ManifestRoute {
 
 /** RFC 6838, 4.2: type and subtype have at most 127 characters each. */
 const MEDIA_TYPE = /^[a-zA-Z0-9][a-zA-Z0-9!#$&^_.+-]{0,126}\/[a-zA-Z0-9][a-zA-Z0-9!#$&^_.+-]{0,126}$/;
+/** How the User-Agent of Docker's engine begins. */
+const ENGINE = 'docker/';
 
 /** `/v2/<name>/manifests/<reference>`, which is a tag or a digest. */
 export async function serveManifest(exchange: Exchange, route: ManifestRoute, parts: Parts): Promise<void> {
@@ -43,7 +45,8 @@ async function getManifest(exchange: Exchange, { name, reference }: ManifestRout
     exchange.send(200, { ...headers, 'Content-Length': found.sizeBytes });
     return;
   }
-  const bytes = await backend.manifest(name.repository, found.digest, exchange.signal);
+  const reader = exchange.request.headers['user-agent']?.startsWith(ENGINE) ? 'engine' : undefined;
+  const bytes = await backend.manifest(name.repository, found.digest, exchange.signal, reader);
   exchange.send(200, headers, bytes);
 }
 

@@ -92,12 +92,13 @@ export class MeshRegistry implements RegistryBackend {
     return { digest, mediaType, sizeBytes };
   }
 
-  async manifest(repository: string, digest: Digest, signal: AbortSignal): Promise<Uint8Array> {
-    const { blobs } = this.#parts;
+  async manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array> {
+    const { blobs, prefetch } = this.#parts;
     const record = await this.#record(repository, digest, signal);
     if (record === undefined) throw new ShoalError('not-found', `${repository} has no manifest ${digest}.`);
     this.#remember(record);
-    await this.#bring(record, signal);
+    const left = reader === 'engine' ? prefetch.pulling(digest, signal) : undefined;
+    await this.#bring(record, signal).finally(left);
     try {
       return await blobs.readAll(digest, limits.manifestBytes);
     } catch (error) {

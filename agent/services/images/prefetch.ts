@@ -81,6 +81,17 @@ export class Prefetch {
     this.#served.delete(oldest[0]);
   }
 
+  /**
+   * An engine reads the manifest, until the signal aborts or the returned function is called: it is about to pull. When the bottom layers
+   * are here, this is the next version of what it has, and the others begin now. Of any other image it may have any layers, from elsewhere.
+   */
+  pulling(manifest: Digest, signal: AbortSignal): () => void {
+    const image = this.#served.get(manifest);
+    if (image === undefined || signal.aborted) return () => {};
+    const firstNew = image.parts.findIndex(({ digest }) => this.#parts.holdings.sizeOf(digest) === undefined);
+    return firstNew > 0 ? this.#beginAt(image, firstNew, signal) : () => {};
+  }
+
   /** A client reads a part of an image, until the signal aborts or the returned function is called. */
   reading(repository: string, digest: Digest, signal: AbortSignal): () => void {
     const image = [...this.#served.values()].findLast(
@@ -88,6 +99,16 @@ export class Prefetch {
     );
     // The config comes first, also for an engine that has all layers.
     if (image === undefined || signal.aborted || image.config === digest) return () => {};
+    return this.#beginAt(image, image.parts.findIndex((part) => part.digest === digest) + 1, signal);
+  }
+
+  /** A piece of any blob has come. */
+  progressed(): void {
+    for (const image of this.#served.values()) this.#advance(image);
+  }
+
+  /** Brings the layers from this one on, for a request. Returns what ends that. */
+  #beginAt(image: Served, next: number, signal: AbortSignal): () => void {
     image.cancelIdle?.();
     const left = () => {
       signal.removeEventListener('abort', left);
@@ -95,15 +116,9 @@ export class Prefetch {
     };
     image.readers.add(left);
     signal.addEventListener('abort', left);
-    const next = image.parts.findIndex((part) => part.digest === digest) + 1;
     image.ahead = image.parts.slice(next, next + AHEAD);
     this.#advance(image);
     return left;
-  }
-
-  /** A piece of any blob has come. */
-  progressed(): void {
-    for (const image of this.#served.values()) this.#advance(image);
   }
 
   #endWhenIdle(image: Served): void {

@@ -38,8 +38,13 @@ export interface RegistryBackend {
   authenticate(username: string, password: string): Promise<RegistryAccess | undefined>;
   /** What a tag or digest stands for; undefined when the mesh and the upstream don't know it. */
   resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined>;
-  /** Its bytes. @throws not-found */
-  manifest(repository: string, digest: Digest, signal: AbortSignal): Promise<Uint8Array>;
+  /**
+   * Its bytes.
+   *
+   * @param reader an engine goes on to ask for the layers that it lacks; others may only look
+   * @throws not-found
+   */
+  manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array>;
   /** Resolves when it is safe: bytes and record on two hosts. @throws invalid-request (with the field), blob-unknown when it names blobs that are not there */
   putManifest(manifest: PutManifest): Promise<{ readonly digest: Digest; readonly subject: Digest | undefined }>;
   /** @throws not-found */

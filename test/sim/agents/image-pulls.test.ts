@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { pause } from '../../../agent/ports/pause.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { putUpstream, sha256, testImage } from './image-scenario.ts';
+import { pulling, putUpstream, sha256, testImage } from './image-scenario.ts';
 import { MiB, onMesh } from './scenario.ts';
 
 /** Shows what a host does around the layers that its engine reads. */
@@ -55,3 +55,22 @@ it('a layer of which all has come is not given up when its reader leaves before 
     expect(fail).not.toHaveBeenCalled();
   });
 });
+
+it.each([
+  { who: 'an engine', reader: 'engine', stored: [true, true] },
+  { who: 'another client', reader: undefined, stored: [true, false] },
+] as const)(
+  'after $who has read the manifest of a next version, its layers are here: $stored',
+  async ({ reader, stored }) => {
+    await onMesh({ hosts: 1 }, async (mesh) => {
+      const host = mesh.host(1);
+      const next = testImage('thing', MiB, MiB);
+      putUpstream(mesh, testImage('thing', MiB), 'library/thing', '1');
+      putUpstream(mesh, next, 'library/thing', '2');
+      await mesh.settle(pulling(host, repository, '1'));
+      await mesh.settle(host.services.registry.manifest(repository, next.digest, new AbortController().signal, reader));
+      await mesh.advance(4_000);
+      expect(next.layers.map((bytes) => host.layers.stat(sha256(bytes))?.isComplete === true)).toEqual(stored);
+    });
+  },
+);

@@ -3,12 +3,11 @@ import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
 import { silentLog } from '../../../agent/ports/log.ts';
 import { Prefetch } from '../../../agent/services/images/prefetch.ts';
 import type { Digest } from '../../../protocol/digest.ts';
-import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
+import { blob, factsOf, digestOf as layer, recordOf } from './fixtures.ts';
 
-const repository = 'team/app';
-const manifest = `sha256:${'f'.repeat(64)}` as Digest;
-const layer = (number: number) => `sha256:${String(number).repeat(64)}` as Digest;
 const LAYERS = [0, 1, 2, 3];
+const record = recordOf(factsOf(9, { layers: LAYERS.map((number) => blob(number)) }));
+const { repository, digest: manifest } = record;
 const { signal: staying } = new AbortController();
 
 /** A host that has told of an image and holds these of its layers; the others never arrive. */
@@ -28,8 +27,7 @@ function hostWith(...held: readonly number[]) {
     clock,
     log: silentLog,
   });
-  const [config, ...layers] = [9, ...LAYERS].map((number) => ({ digest: layer(number), sizeBytes: 1 }));
-  prefetch.told({ digest: manifest, repository, config, layers } as ManifestRecord);
+  prefetch.told(record);
   return { prefetch, clock, coming: () => LAYERS.filter((number) => wanted.get(layer(number))?.aborted === false) };
 }
 
@@ -42,4 +40,25 @@ it('layers keep coming for one client when the request of another is aborted, an
   left();
   await clock.advance(60_000);
   expect(coming()).toEqual([1, 2, 3]);
+});
+
+it.each([
+  { image: 'the next version of what is here', held: [0, 1], begun: [2, 3] },
+  { image: 'an image of which nothing is here', held: [], begun: [] },
+  { image: 'an image whose bottom is not here', held: [1], begun: [] },
+  { image: 'an image that is all here', held: LAYERS, begun: [] },
+])('an engine that reads the manifest of $image has layers $begun begin', ({ held, begun }) => {
+  const { prefetch, coming } = hostWith(...held);
+  prefetch.pulling(manifest, staying);
+  expect(coming()).toEqual(begun);
+});
+
+it('layers outlast a slow manifest, and are given up when the engine does not ask for them', async () => {
+  const { prefetch, clock, coming } = hostWith(0, 1);
+  const left = prefetch.pulling(manifest, staying);
+  await clock.advance(60_000);
+  expect(coming()).toEqual([2, 3]);
+  left();
+  await clock.advance(60_000);
+  expect(coming()).toEqual([]);
 });
