@@ -1,17 +1,18 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { isDigest } from '../../../protocol/digest.ts';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
 import { keys } from '../../core/catalog/keys.ts';
 import { isToRenew } from '../../core/images/reachable.ts';
-import { rank, stewardOf } from '../../core/rendezvous.ts';
+import { stewardOf } from '../../core/rendezvous.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Log } from '../../ports/log.ts';
 import type { ListPath, UpstreamList, UpstreamManifest } from '../../ports/upstream.ts';
 import type { CommandService } from '../commands/command-service.ts';
-import type { ImageCalls } from './calls.ts';
+import type { ImageCalls, RequestOf } from './calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { readManifest } from './manifest-bytes.ts';
@@ -25,7 +26,8 @@ const SILENT_MS = 1_000;
 const DOWN_MS = 30_000;
 /** Of the steward: two requests to the registry, and a write. */
 const RESOLVE_CALL_MS = 45_000;
-const OWN_CALL_MS = 2_000;
+/** Of a steward that has to ask nobody. */
+const ANSWER_MS = 2_000;
 /** Members asked, before this one asks the registry itself. */
 const STEWARDS = 2;
 /** Of a steward, which another member need not have. */
@@ -81,14 +83,18 @@ export class UpstreamImages {
     signal: AbortSignal,
     refetch = false,
   ): Promise<{ readonly record: ManifestRecord; readonly holder: ManifestRecord['pushedTo'] } | undefined> {
-    const { peers, calls, images, log } = this.#parts;
+    const { peers, images, log } = this.#parts;
     const known = isDigest(reference) && !refetch ? images.manifest(repository, reference) : undefined;
     if (known !== undefined) return { record: known, holder: known.pushedTo };
-    // One that can't store a manifest leaves it to the next.
-    for (const steward of rank(keys.repository(repository), peers.alive(), STEWARDS)) {
+    // One that is out of reach, or can't store a manifest, leaves it to the next of those who are alive by then.
+    const asked: HostId[] = [];
+    while (asked.length < STEWARDS) {
+      const others = peers.alive().filter((hostId) => !asked.includes(hostId));
+      const steward = stewardOf(keys.repository(repository), others);
+      if (steward === undefined) break;
+      asked.push(steward);
       try {
-        const bounds = { timeoutMs: RESOLVE_CALL_MS, signal };
-        const { record } = await calls.call(steward, 'images.resolve', { repository, reference, refetch }, bounds);
+        const { record } = await this.#askSteward(steward, { repository, reference, refetch }, signal);
         return record === null ? undefined : { record, holder: steward };
       } catch (error) {
         const isItsOwn = error instanceof ShoalError && ownTroubles.includes(error.code);
@@ -110,7 +116,7 @@ export class UpstreamImages {
     if (own !== undefined && isDigest(reference)) return own;
     const steward = stewardOf(keys.repository(repository), peers.alive()) ?? peers.hostId;
     try {
-      const bounds = { timeoutMs: OWN_CALL_MS, signal };
+      const bounds = { timeoutMs: ANSWER_MS, signal };
       const { record } = await calls.call(steward, 'images.resolve', { repository, reference, refetch: false }, bounds);
       return record ?? own;
     } catch (error) {
@@ -125,6 +131,26 @@ export class UpstreamImages {
     const { blobs, origins } = this.#parts;
     const { access, name } = origins.of(repository);
     return blobs.upstream.list(access, name.repository, path, query, signal);
+  }
+
+  /**
+   * A steward may wait long for the registry. But a connection to one that has lost its power, or is cut off, stays open longer than a deploy
+   * waits: so it has to answer a small question now and then.
+   */
+  async #askSteward(steward: HostId, request: RequestOf<'images.resolve'>, signal: AbortSignal) {
+    const { calls, clock } = this.#parts;
+    const silence = new AbortController();
+    const stopProbing = clock.every(ANSWER_MS, () => {
+      calls.call(steward, 'images.locate', { digests: [] }, { timeoutMs: ANSWER_MS }).catch(() => silence.abort());
+    });
+    try {
+      const bounds = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, silence.signal]) };
+      return await calls.call(steward, 'images.resolve', request, bounds);
+    } catch (cause) {
+      throw silence.signal.aborted ? new ShoalError('host-unreachable', 'It does not answer.', { cause }) : cause;
+    } finally {
+      stopProbing();
+    }
   }
 
   #known(repository: string, reference: string): ManifestRecord | undefined {

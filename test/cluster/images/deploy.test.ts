@@ -1,7 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { keys } from '../../../agent/core/catalog/keys.ts';
+import { stewardOf } from '../../../agent/core/rendezvous.ts';
+import type { Host } from '../../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { accepted, askDeploy, deployed, ended, pathOf, succeeded, tracesOf } from '../../framework/deploys.ts';
+import { accepted, askDeploy, deployed, ended, itemsOf, pathOf, succeeded, tracesOf } from '../../framework/deploys.ts';
 import { type Image, randomLayer } from '../../framework/random-image.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
@@ -105,5 +108,21 @@ describe('a deploy of an image that was loaded into the engines', () => {
     await deployed(h1, 'team/loaded', { spec: { image: 'shoal-test:1' }, replicas: 3 });
     expect(await imagesOf('loaded')).toEqual(['shoal-test:1']);
     expect(await version('loaded', 1)).not.toHaveProperty('resolvedImage');
+  });
+});
+
+describe('a deploy right after the power cut of the host that asks the other registry for all', () => {
+  it('is resolved by its heir', async () => {
+    const hosts = await itemsOf<Host>(h1, '/v1/hosts');
+    const ids = hosts.map(({ id }) => id);
+    const steward = hosts.find(({ id }) => id === stewardOf(keys.repository('registry.test/x/heir'), ids));
+    const via = steward?.name === h1.name ? h2 : h1;
+    const image = await runnableImage(1);
+    await upstream.client.push('x/heir', '1', image);
+    await cluster.script('off', steward?.name ?? '');
+    const { id } = accepted(
+      await askDeploy(via, 'team/heir', { spec: { image: 'registry.test/x/heir:1' }, replicas: 1 }),
+    );
+    succeeded(await ended(via, { id }));
   });
 });
