@@ -12,6 +12,8 @@ const STALL_MS = 60_000;
  */
 const ARRIVAL_MS = 300_000;
 const LOOK_MS = 5_000;
+/** containerd gives up when the head of an answer takes 30 s (its pull request 13164), and waits for the body as long as it takes. */
+const CONTAINERD_HEAD_MS = 20_000;
 /** A body without a byte for this long is given up. */
 const BODY_IDLE_MS = 60_000;
 /** What is left of a body is thrown away for this long before the connection ends. */
@@ -28,6 +30,7 @@ export class Exchange {
   readonly #response: ServerResponse;
   readonly #clock: Clock;
   readonly #end = new AbortController();
+  readonly #askedAtMs: number;
   #progressMs: number;
   #patienceMs = STALL_MS;
   #hasStalled = false;
@@ -39,7 +42,8 @@ export class Exchange {
     this.#response = response;
     this.#clock = clock;
     this.signal = this.#end.signal;
-    this.#progressMs = clock.monotonicMs();
+    this.#askedAtMs = clock.monotonicMs();
+    this.#progressMs = this.#askedAtMs;
     const stopLooking = this.isRead ? clock.every(LOOK_MS, () => this.#endIfStalled()) : () => {};
     response.once('close', () => {
       stopLooking();
@@ -117,16 +121,25 @@ export class Exchange {
 
   /**
    * Sends the headers with the first bytes, and what follows as it comes, as fast as the client takes it. Until then there can
-   * still be an answer that says why there are none. A chunk's memory is free again when the next one is asked for. @throws what `body` does
+   * still be an answer that says why there are none; only containerd, which would not wait so long, may get them earlier. A chunk's memory is
+   * free again when the next one is asked for. @throws what `body` does
    */
   async stream(status: number, headers: Headers, sizeBytes: number, body: AsyncIterable<Uint8Array>): Promise<void> {
     this.signal.throwIfAborted();
+    const begin = () => {
+      if (!this.hasBegun) this.#response.writeHead(status, { ...headers, 'Content-Length': sizeBytes }).flushHeaders();
+    };
+    const cancel = this.#beforeClientGivesUp(begin);
     let sent = 0;
-    for await (const chunk of body) {
-      if (!this.#response.headersSent) this.#response.writeHead(status, { ...headers, 'Content-Length': sizeBytes });
-      sent += chunk.length;
-      if (sent > sizeBytes) break;
-      for (let at = 0; at < chunk.length; at += WRITE_BYTES) await this.#write(chunk.subarray(at, at + WRITE_BYTES));
+    try {
+      for await (const chunk of body) {
+        begin();
+        sent += chunk.length;
+        if (sent > sizeBytes) break;
+        for (let at = 0; at < chunk.length; at += WRITE_BYTES) await this.#write(chunk.subarray(at, at + WRITE_BYTES));
+      }
+    } finally {
+      cancel();
     }
     if (sent !== sizeBytes) throw new ShoalError('internal', 'A blob gave another number of bytes than its size.');
     this.#finish();
@@ -170,6 +183,12 @@ export class Exchange {
     } finally {
       cancel();
     }
+  }
+
+  /** Returns what calls it off. An engine with containerd's image store names containerd among its parts. */
+  #beforeClientGivesUp(act: () => void): () => void {
+    if (this.request.headers['user-agent']?.includes('containerd') !== true) return () => {};
+    return this.#clock.after(Math.max(0, this.#askedAtMs + CONTAINERD_HEAD_MS - this.#clock.monotonicMs()), act);
   }
 
   async #write(bytes: Uint8Array): Promise<void> {

@@ -23,7 +23,6 @@ export type OciCode =
   | 'PAGINATION_NUMBER_INVALID'
   | 'UNKNOWN';
 
-/** What engines print of a 5xx is its status line, so that says what went wrong. */
 const REASON_LENGTH_MAX = 256;
 
 /** What a request is answered with instead of what it asked for. */
@@ -47,9 +46,12 @@ export class RegistryError extends Error {
     this.headers = headers;
   }
 
-  /** Of the status line; undefined: the usual one. RFC 9112, section 4. */
+  /**
+   * The cause, for the status line (RFC 9112, section 4): engines print no more than that of a 5xx, and containerd of an answer to HEAD.
+   * Undefined for the usual phrase where that says all, and clients look for its words.
+   */
   get reason(): string | undefined {
-    if (this.status < 500) return undefined;
+    if (this.status === 401 || this.status === 404) return undefined;
     return this.message.replaceAll(/[^\x21-\x7e]+/g, ' ').slice(0, REASON_LENGTH_MAX);
   }
 

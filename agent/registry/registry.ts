@@ -146,5 +146,13 @@ function answerError(exchange: Exchange, thrown: unknown, place: Route['kind'], 
   // Whoever runs the host learns of it too, not only who pulls.
   else if (thrown instanceof ShoalError && known.status >= 500)
     log.warn({ error: thrown, place }, 'a registry request was put off');
-  exchange.fail(known ?? new RegistryError(500, 'UNKNOWN', "Something went wrong; the agent's log has the details."));
+  exchange.fail(known ?? unexpected());
 }
+
+/** What it was is not told: it may hold paths or secrets. */
+const unexpected = (): RegistryError =>
+  new RegistryError(
+    500,
+    'UNKNOWN',
+    "The agent failed unexpectedly. Its host's log names the cause: journalctl -u shoal",
+  );

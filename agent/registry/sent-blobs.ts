@@ -5,8 +5,8 @@ import type { Clock } from '../ports/clock.ts';
 /** An engine that refused what it was given asks again within seconds; the agent, which asks the engine again, within minutes. */
 const AGAIN_MS = 10 * 60_000;
 const REMEMBERED_MAX = 4_096;
-/** Nobody waits longer for a check: a huge blob is sent meanwhile, and if it is damaged, asked for once more. */
-const CHECK_MS = 30_000;
+/** Nobody waits longer for a check, for containerd would give up: a huge blob is sent meanwhile, and if it is damaged, asked for once more. */
+const CHECK_MS = 20_000;
 
 interface Sent {
   readonly atMs: number;

@@ -94,6 +94,19 @@ describe('a blob that is still arriving', () => {
     expect(got.bytes.equals(bytes)).toBe(true);
   });
 
+  it('is announced to containerd within the 30 s that it waits for a head, however late the first piece is', async () => {
+    const { bytes, digest, put } = await arriving(700_000);
+    const asked = begun(pathOf(digest), { 'User-Agent': 'docker/29.5.0 containerd-client/2.3.0' });
+    await waitFor('the wish', () => world.backend.wanted === 1);
+    await world.clock.advance(25_000);
+    const got = await asked;
+    expect([got.response.statusCode, got.response.headers['content-length']]).toEqual([200, '700000']);
+    await world.clock.advance(4 * STALL_MS);
+    for (const piece of [0, 1, 2]) await put(piece);
+    await waitFor('the end', () => got.isWhole);
+    expect(got.bytes.equals(bytes)).toBe(true);
+  });
+
   it('ends the connection when nothing comes any more, and goes on from there', async () => {
     const { bytes, digest, put } = await arriving(700_000);
     await put(0);
@@ -136,14 +149,14 @@ describe('a blob of which nothing ever comes', () => {
     const { digest } = await arriving(700_000);
     const asked = world.client.ask('GET', pathOf(digest));
     await waitFor('the wish', () => world.backend.wanted === 1);
+    await world.clock.advance(STALL_MS);
     world.store.fail(digest, new ShoalError(error, 'The origin \u2014 is gone.'));
     const answer = await asked;
     expect(answer.status).toBe(status);
     expect(jsonOf(answer)).toMatchObject({
       errors: [{ message: expect.stringContaining('The origin \u2014 is gone.') }],
     });
-    // Engines print the line of a 5xx, and the body of a 4xx.
-    if (status >= 500) expect(answer.reason).toBe('The origin is gone.');
+    expect(answer.reason).toMatch(/^The origin is gone\./);
   });
 });
 
@@ -216,6 +229,8 @@ describe('a fault of the mesh', () => {
     const answer = await world.client.ask('GET', manifest.path);
     expect([answer.status, errorCode(answer)]).toEqual([403, 'DENIED']);
     expect(answer.body.toString()).toMatch(/It answers 401\. .*shoal upstream set/);
+    // containerd asks with HEAD only.
+    expect((await world.client.ask('HEAD', manifest.path)).reason).toMatch(/It answers 401\. .*shoal upstream set/);
   });
 
   it('that nobody expected is logged and not told', async () => {
