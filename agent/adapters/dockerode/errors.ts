@@ -73,7 +73,8 @@ function reasonOf({ json, message }: EngineAnswer): string {
 /** What can't be mounted costs runc a paragraph full of paths of the host; people need to know where and why. */
 function mountFault(text: string): string | undefined {
   const target = /error mounting ".*?" to rootfs at "([^"]+)"/.exec(text)?.[1];
-  const cause = /: ([a-z -]+): unknown\b/.exec(text)?.[1];
+  // After the cause containerd 1 says "unknown"; 2 says nothing, and the engine may add a question.
+  const cause = /: ([a-z -]+)(?:: unknown\b|: Are you trying|$)/.exec(text)?.[1];
   if (target === undefined || cause === undefined) return undefined;
   const hint =
     cause === 'not a directory' ? ' (the image has a directory there, or a file in place of a folder above)' : '';
