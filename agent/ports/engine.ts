@@ -183,7 +183,7 @@ export interface Engine {
    * goes on until the container stops.
    */
   logs(engineId: string, range: LogRange, signal: AbortSignal): AsyncIterable<readonly LogMessage[]>;
-  /** Starts a process in a container. @throws ShoalError not-found, conflict when it does not run */
+  /** Starts a process in a container. @throws ShoalError not-found, conflict when it does not run, invalid-request for an unknown user (Docker 28) */
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec>;
   /** Ends such a process by its id, as `kill` does. One that is over, or unknown to the engine, is fine. */
   endExec(execId: string, signal: AbortSignal): Promise<void>;

@@ -18,7 +18,7 @@ cluster_write_hosts() {
   } >"$STATE/hosts"
 }
 
-host_describe() { # HOST MEMORY CPU [live-restore] [no-engine]
+host_describe() { # HOST MEMORY CPU [live-restore] [no-engine] [new-engine]
   local new=$DATA/.new trait
   rm -rf "$new"
   mkdir "$new"

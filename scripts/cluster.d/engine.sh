@@ -2,15 +2,19 @@
 # The Docker engine of a host: a real dockerd with its own containerd, on the host's disk.
 
 engine_start() { # HOST
-  local host=$1 live_restore=() socket
+  local host=$1 dockerd socket
   socket=$(host_socket "$host")
   if ! process_lives "$STATE/$host/engine"; then
     wait_until 10 engine_is_gone "$host" || die "a containerd of $host does not end" "$(self off "$host")"
     rm -f "$socket" "/proc/$(host_pid "$host")/root/run/docker.pid"
-    if [[ -f $DATA/$host/live-restore ]]; then live_restore=(--live-restore); fi
-    host_spawn "$host" engine "$(type -P dockerd)" --host "unix://$socket" --data-root "$DATA/$host/docker" \
+    dockerd=("$(type -P dockerd)")
+    if [[ -f $DATA/$host/new-engine ]]; then
+      dockerd=(env "PATH=$NEW_ENGINE/usr/sbin:$NEW_ENGINE/usr/bin:$PATH" dockerd --feature containerd-snapshotter=true)
+    fi
+    if [[ -f $DATA/$host/live-restore ]]; then dockerd+=(--live-restore); fi
+    host_spawn "$host" engine "${dockerd[@]}" --host "unix://$socket" --data-root "$DATA/$host/docker" \
       --exec-root /run/docker --pidfile /run/docker.pid --exec-opt native.cgroupdriver=cgroupfs \
-      --cgroup-parent "/$(cgroup_of "$host")/docker" "${live_restore[@]}"
+      --cgroup-parent "/$(cgroup_of "$host")/docker"
     wait_until 5 process_lives "$STATE/$host/engine" || engine_failed "$host" 'does not start'
   fi
   wait_until 30 engine_answers_or_ended "$host" || true

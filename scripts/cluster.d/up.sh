@@ -15,6 +15,11 @@ command_up() { # N [OPTION...]
     shift || usage_error 'an option of up has no value'
   done
   [[ $count && $memory && $cpu ]] || usage_error 'up needs a number of hosts, and options need values'
+  case ${SHOAL_CLUSTER_ENGINE-} in
+    '') ;;
+    new) new_engine_fetch; traits+=(new-engine) ;;
+    *) usage_error "SHOAL_CLUSTER_ENGINE is 'new' or empty, not '$SHOAL_CLUSTER_ENGINE'" ;;
+  esac
   if [[ $agent ]]; then agent_require; fi
   cluster_requirements
 

@@ -11,6 +11,9 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 /** What Node.js says after an error that nobody caught, and what an agent says that gives up. */
 const CRASH = /^Node\.js v|ending the process/m;
 
+/** Whether hosts get the Docker of Debian testing, which keeps images in containerd's store (`scripts/cluster --help`). */
+export const hasNewEngine = process.env.SHOAL_CLUSTER_ENGINE === 'new';
+
 export interface ClusterOptions {
   /** One letter for what uses it; the process id keeps clusters of parallel runs apart. */
   readonly purpose: string;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { DockerEngine } from '../../../agent/adapters/dockerode/docker-engine.ts';
+import { hasNewEngine } from '../../framework/real-cluster.ts';
 import { RealHost } from './real-host.ts';
 
 const host = new RealHost('engpull');
@@ -47,7 +48,8 @@ describe('pulls by a real engine', () => {
   it("of a tag that is not there fail with the registry's reason", async () => {
     await registry(5_002, 1_000, 0);
     const pull = engine.pull('127.0.0.1:5002/tiny:2', () => {}, nobody);
-    await expect(pull).rejects.toMatchObject({ code: 'image-not-found', message: expect.stringContaining('manifest') });
+    const message = expect.stringMatching(hasNewEngine ? /tiny:2: not found/ : /manifest/);
+    await expect(pull).rejects.toMatchObject({ code: 'image-not-found', message });
   });
 
   it('end at once when nobody wants them any more', async () => {

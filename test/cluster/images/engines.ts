@@ -2,8 +2,8 @@ import { Readable } from 'node:stream';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import type { Upstream as Registry } from '../../../protocol/schemas/image.ts';
 import { itemsOf } from '../../framework/deploys.ts';
-import { randomLayer } from '../../framework/random-image.ts';
-import { type Ended, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { type Image, randomLayer } from '../../framework/random-image.ts';
+import { type Ended, hasNewEngine, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
@@ -48,6 +48,9 @@ export async function pushed(cluster: RealCluster, host: RealHost, reference: st
 
 export const imageId = async (host: RealHost, reference: string): Promise<string> =>
   (await host.docker.getImage(reference).inspect()).Id;
+
+/** What an engine's id of an image will be. */
+export const idOf = ({ manifest, config }: Image): Digest => (hasNewEngine ? manifest : config).digest;
 
 /** Waits until all hosts know how to reach another registry, and whether with a login. */
 export async function reachable(hosts: readonly RealHost[], registry: string, hasLogin = false): Promise<void> {

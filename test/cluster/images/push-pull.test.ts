@@ -131,7 +131,7 @@ describe('skopeo', () => {
     await waitFor('every host to have forgotten it', async () =>
       (await Promise.all(all.map((host) => tagOn(host, 'tools/web', '1')))).every((tag) => tag === undefined),
     );
-    await expect(pulled(cluster, cluster.host(4), name)).rejects.toThrow(/manifest unknown/i);
+    await expect(pulled(cluster, cluster.host(4), name)).rejects.toThrow(/manifest unknown|web:1: not found/i);
   });
 });
 

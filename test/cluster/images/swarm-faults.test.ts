@@ -5,13 +5,13 @@ import type { Transfer } from '../../../protocol/schemas/image.ts';
 import type { Operation } from '../../../protocol/schemas/operation.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, imageOf, randomLayer } from '../../framework/random-image.ts';
-import { RealCluster } from '../../framework/real-cluster.ts';
+import { hasNewEngine, RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { allSee, ask, metric } from '../faults/fleet.ts';
 import { dataDirOf } from '../faults/joiner.ts';
-import { docker, MB, OWN, pulled, reachable } from './engines.ts';
+import { docker, idOf, MB, OWN, pulled, reachable } from './engines.ts';
 
 const LAYER_BYTES = 48 * MB;
 
@@ -94,7 +94,7 @@ describe('while all hosts pull one layer at the same time', () => {
     for (const host of others(fetching, nearly)) {
       const ended = await pulls.get(host);
       expect(ended).toMatchObject({ exitCode: 0 });
-      expect((await host.docker.getImage(reference).inspect()).Id).toBe(image.config.digest);
+      expect((await host.docker.getImage(reference).inspect()).Id).toBe(idOf(image));
     }
     const lost = await sentBytes(layer, fetching);
     expect((await sentBytes(layer)) - lost).toBeLessThanOrEqual(LAYER_BYTES);
@@ -102,7 +102,7 @@ describe('while all hosts pull one layer at the same time', () => {
     for (const host of [fetching, nearly]) {
       await pulls.get(host);
       await allSee(others(host), host.name, 'alive');
-      expect(await pulled(cluster, host, reference)).toBe(image.config.digest);
+      expect(await pulled(cluster, host, reference)).toBe(idOf(image));
     }
   });
 
@@ -115,8 +115,10 @@ describe('while all hosts pull one layer at the same time', () => {
     await transferTo(cluster.host(1), 'half of it to be there', layer, isHalf);
     await kill(victim);
     await start(victim);
-    expect(await own).toMatchObject({ exitCode: 0 });
-    expect(await Promise.all(pulls)).toEqual(pulls.map(() => image.config.digest));
+    expect(await own).toMatchObject({ exitCode: hasNewEngine ? 1 : 0 });
+    // containerd does not wait for a registry that is away.
+    if (hasNewEngine) expect(await pulled(cluster, victim, reference)).toBe(idOf(image));
+    expect(await Promise.all(pulls)).toEqual(pulls.map(() => idOf(image)));
     const names = ['downloaded', 'origin'].map((name) => metric(victim, `shoal_images_${name}_bytes_total`));
     const again = (await Promise.all(names)).reduce((sum, bytes) => sum + bytes, 0);
     expect(again).toBeLessThan(0.6 * LAYER_BYTES);
@@ -133,7 +135,7 @@ describe('while all hosts pull one layer at the same time', () => {
       async () => (await itemsOf<Transfer>(host, '/v1/transfers')).length === 0,
       20_000,
     );
-    expect(await pulled(cluster, host, reference)).toBe(image.config.digest);
+    expect(await pulled(cluster, host, reference)).toBe(idOf(image));
   });
 
   it('a host with a full disk fails with the reason, and the others do not notice', async () => {
@@ -146,7 +148,7 @@ describe('while all hosts pull one layer at the same time', () => {
     await allSee(others(victim), victim.name, 'alive');
     const own = docker(cluster, victim, 'pull', reference);
     const pulls = await Promise.all(others(victim).map((host) => pulled(cluster, host, reference)));
-    expect(new Set(pulls)).toEqual(new Set([image.config.digest]));
+    expect(new Set(pulls)).toEqual(new Set([idOf(image)]));
     const { exitCode, err } = await own;
     expect(exitCode).not.toBe(0);
     expect(err).toMatch(/no room|space|full/i);
@@ -154,7 +156,7 @@ describe('while all hosts pull one layer at the same time', () => {
     await victim.exec('umount', images);
     await start(victim);
     await allSee(others(victim), victim.name, 'alive');
-    expect(await pulled(cluster, victim, reference)).toBe(image.config.digest);
+    expect(await pulled(cluster, victim, reference)).toBe(idOf(image));
   });
 
   it('an evicted host gets nothing more from the others', async () => {
@@ -169,7 +171,7 @@ describe('while all hosts pull one layer at the same time', () => {
     const taken = () => metric(victim, 'shoal_images_downloaded_bytes_total');
     await ask(h1, 'DELETE', `/v1/members/${id}`, 204);
     const before = await taken();
-    expect(new Set(await Promise.all(pulls))).toEqual(new Set([image.config.digest]));
+    expect(new Set(await Promise.all(pulls))).toEqual(new Set([idOf(image)]));
     // Alone, it may get the rest from the other registry, whose content is for everybody.
     await own;
     expect((await taken()) - before).toBeLessThan(0.1 * LAYER_BYTES);

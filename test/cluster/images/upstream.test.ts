@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type Image, imageBytes, imageOf, randomLayer } from '../../framework/random-image.ts';
-import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { hasNewEngine, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { blobTraffic, Upstream } from '../../framework/upstream.ts';
 import { ask } from '../faults/fleet.ts';
-import { docker, MB, OWN, pulled, pulledOnAll, reachable } from './engines.ts';
+import { docker, idOf, MB, OWN, pulled, pulledOnAll, reachable } from './engines.ts';
 import { isBlob, MisbehavingRegistry, trickle } from './misbehaving-registry.ts';
 
 let cluster: RealCluster;
@@ -36,7 +36,7 @@ describe('a registry behind the mesh', () => {
   it('sends one copy of each blob when all hosts pull at the same time', async () => {
     const image = imageOfLayers('together', 24 * MB, 16 * MB, 8 * MB);
     await upstream.client.push('x/together', '1', image);
-    expect(await pulledOnAll(cluster, all, `${nameOf('x/together')}:1`)).toEqual([image.config.digest]);
+    expect(await pulledOnAll(cluster, all, `${nameOf('x/together')}:1`)).toEqual([idOf(image)]);
     const traffic = blobTraffic(await upstream.requests());
     const blobs = [image.config, ...image.layers];
     expect(blobs.map(({ digest }) => traffic.get(digest)?.gets)).toEqual([1, 1, 1, 1]);
@@ -56,10 +56,14 @@ describe('a registry behind the mesh', () => {
       exitCode: 0,
       out: expect.stringMatching(/written now/),
     });
-    // The engine reads its configuration a moment after it was told to.
-    await expect.poll(async () => (await h2.docker.info()).RegistryConfig.Mirrors).toEqual(['http://127.0.0.1:5001/']);
-    expect(await pulled(cluster, h2, 'x/hub:1')).toBe(image.config.digest);
-    expect((await doctor()).out).toMatch(/images of Docker Hub come through the mesh by \/etc\/docker\/daemon\.json/);
+    const way = hasNewEngine
+      ? 'images of every registry come through the mesh by /etc/docker/certs.d/_default/hosts.toml'
+      : 'images of Docker Hub come through the mesh by /etc/docker/daemon.json';
+    // The engine reads its mirrors a moment after it was told to.
+    await expect.poll(async () => (await doctor()).out).toContain(way);
+    expect(await pulled(cluster, h2, 'x/hub:1')).toBe(idOf(image));
+    // By itself the engine can't: that registry speaks no TLS.
+    expect((await docker(cluster, h2, 'pull', 'registry.test/x/hub:1')).exitCode).toBe(hasNewEngine ? 0 : 1);
     await ask(h1, 'DELETE', '/v1/upstreams/docker.io', 204);
   });
 
@@ -68,7 +72,7 @@ describe('a registry behind the mesh', () => {
     await upstream.client.push('x/kept', '1', image);
     await pulled(cluster, h1, `${nameOf('x/kept')}:1`);
     await upstream.stop();
-    expect(await pulledOnAll(cluster, all.slice(1), `${nameOf('x/kept')}:1`)).toEqual([image.config.digest]);
+    expect(await pulledOnAll(cluster, all.slice(1), `${nameOf('x/kept')}:1`)).toEqual([idOf(image)]);
     expect(await pulledOnAll(cluster, all.slice(1), `${nameOf('x/kept')}@${image.manifest.digest}`)).toHaveLength(1);
   });
 
@@ -84,10 +88,10 @@ describe('a registry behind the mesh', () => {
     upstream = await Upstream.start(cluster, 'bot:secret-7');
     await upstream.client.push('x/private', '1', image);
     const denied = await docker(cluster, h1, 'pull', `${nameOf('x/private')}:1`);
-    expect(denied.err).toMatch(/denied|401/);
+    expect(denied.err).toMatch(/401.*shoal upstream set/);
     await upstream.introduceTo(h1, { username: 'bot', password: 'secret-7' });
     await reachable(all, 'registry.test', true);
-    expect(await pulledOnAll(cluster, all, `${nameOf('x/private')}:1`)).toEqual([image.config.digest]);
+    expect(await pulledOnAll(cluster, all, `${nameOf('x/private')}:1`)).toEqual([idOf(image)]);
     for (const host of all) {
       const shown = await ask(host, 'GET', '/v1/upstreams', 200);
       expect(shown).toMatchObject({ items: [{ host: 'registry.test', username: 'bot', hasLogin: true }] });
@@ -124,7 +128,7 @@ describe('a registry that misbehaves', () => {
           .write([...layer.chunks()].at(0), () => response.destroy());
       return asked <= 2;
     });
-    expect(await pulledOnAll(cluster, all, name)).toEqual([image.config.digest]);
+    expect(await pulledOnAll(cluster, all, name)).toEqual([idOf(image)]);
     expect(registry?.gets(layer.digest)).toBe(3);
   });
 
@@ -136,7 +140,7 @@ describe('a registry that misbehaves', () => {
       void trickle(response, layer, 12, 300);
       return true;
     });
-    expect(await pulledOnAll(cluster, all, name)).toEqual([image.config.digest]);
+    expect(await pulledOnAll(cluster, all, name)).toEqual([idOf(image)]);
     expect(registry?.gets(layer.digest)).toBe(1);
   });
 

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateContainer, Engine, EngineContainer, EngineEvent, LogRange } from '../../../agent/ports/engine.ts';
+import type { ShoalError } from '../../../protocol/errors.ts';
 
 /** An engine to judge, and what the suite needs to know of it. */
 export interface EngineUnderTest {
@@ -338,13 +339,15 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
     it('says at once what keeps a process from running, also on a terminal', async () => {
       const id = await run('sleep 1000');
       const request = { command: ['sh'], tty: true, cols: 80, rows: 24, user: 'ghost' };
-      const exec = await act(subject.engine.exec(id, request, signal));
-      let out = '';
-      const read = async () => {
+      const attempt = async () => {
+        const exec = await subject.engine.exec(id, request, signal);
+        let out = '';
         for await (const { bytes } of exec.output) out += Buffer.from(bytes);
+        return `${await exec.exitCode()}: ${out}`;
       };
-      await act(read());
-      expect([out, await act(exec.exitCode())]).toEqual([expect.stringContaining('unable to find user ghost'), 126]);
+      // Docker 20.10 tells it as the output of the process; 28 refuses to make one.
+      const told = await act(attempt().catch((error: ShoalError) => `${error.code}: ${error.message}`));
+      expect(told).toMatch(/^(126|invalid-request): .*unable to find user ghost/s);
     });
 
     it('ends a process that nobody wants any more', async () => {
