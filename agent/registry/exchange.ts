@@ -12,8 +12,12 @@ const STALL_MS = 60_000;
  */
 const ARRIVAL_MS = 300_000;
 const LOOK_MS = 5_000;
-/** containerd gives up when the head of an answer takes 30 s (its pull request 13164), and waits for the body as long as it takes. */
-const CONTAINERD_HEAD_MS = 20_000;
+/**
+ * User-Agents of containerd after 2.1, by itself or in a Docker engine: it gives up when the head of an answer takes 30 s (its pull
+ * request 13164), and waits for the body as long as it takes.
+ */
+const IMPATIENT = /containerd(-client)?\/v?(?!1\.|2\.[01]\.)\d/;
+const IMPATIENT_HEAD_MS = 20_000;
 /** A body without a byte for this long is given up. */
 const BODY_IDLE_MS = 60_000;
 /** What is left of a body is thrown away for this long before the connection ends. */
@@ -121,7 +125,7 @@ export class Exchange {
 
   /**
    * Sends the headers with the first bytes, and what follows as it comes, as fast as the client takes it. Until then there can
-   * still be an answer that says why there are none; only containerd, which would not wait so long, may get them earlier. A chunk's memory is
+   * still be an answer that says why there are none; only a client that would not wait so long gets them earlier. A chunk's memory is
    * free again when the next one is asked for. @throws what `body` does
    */
   async stream(status: number, headers: Headers, sizeBytes: number, body: AsyncIterable<Uint8Array>): Promise<void> {
@@ -185,10 +189,10 @@ export class Exchange {
     }
   }
 
-  /** Returns what calls it off. An engine with containerd's image store names containerd among its parts. */
+  /** Returns what calls it off. */
   #beforeClientGivesUp(act: () => void): () => void {
-    if (this.request.headers['user-agent']?.includes('containerd') !== true) return () => {};
-    return this.#clock.after(Math.max(0, this.#askedAtMs + CONTAINERD_HEAD_MS - this.#clock.monotonicMs()), act);
+    if (!IMPATIENT.test(this.request.headers['user-agent'] ?? '')) return () => {};
+    return this.#clock.after(Math.max(0, this.#askedAtMs + IMPATIENT_HEAD_MS - this.#clock.monotonicMs()), act);
   }
 
   async #write(bytes: Uint8Array): Promise<void> {

@@ -94,18 +94,21 @@ describe('a blob that is still arriving', () => {
     expect(got.bytes.equals(bytes)).toBe(true);
   });
 
-  it('is announced to containerd within the 30 s that it waits for a head, however late the first piece is', async () => {
-    const { bytes, digest, put } = await arriving(700_000);
-    const asked = begun(pathOf(digest), { 'User-Agent': 'docker/29.5.0 containerd-client/2.3.0' });
-    await waitFor('the wish', () => world.backend.wanted === 1);
-    await world.clock.advance(25_000);
-    const got = await asked;
-    expect([got.response.statusCode, got.response.headers['content-length']]).toEqual([200, '700000']);
-    await world.clock.advance(4 * STALL_MS);
-    for (const piece of [0, 1, 2]) await put(piece);
-    await waitFor('the end', () => got.isWhole);
-    expect(got.bytes.equals(bytes)).toBe(true);
-  });
+  it.each(['docker/29.5.0 containerd-client/2.3.0', 'containerd/v2.10.1'])(
+    'is announced to %s within the 30 s that it waits for a head, however late the first piece is',
+    async (agent) => {
+      const { bytes, digest, put } = await arriving(700_000);
+      const asked = begun(pathOf(digest), { 'User-Agent': agent });
+      await waitFor('the wish', () => world.backend.wanted === 1);
+      await world.clock.advance(25_000);
+      const got = await asked;
+      expect([got.response.statusCode, got.response.headers['content-length']]).toEqual([200, '700000']);
+      await world.clock.advance(4 * STALL_MS);
+      for (const piece of [0, 1, 2]) await put(piece);
+      await waitFor('the end', () => got.isWhole);
+      expect(got.bytes.equals(bytes)).toBe(true);
+    },
+  );
 
   it('ends the connection when nothing comes any more, and goes on from there', async () => {
     const { bytes, digest, put } = await arriving(700_000);
@@ -147,7 +150,8 @@ describe('a blob of which nothing ever comes', () => {
     { error: 'not-stored', status: 409 },
   ] as const)('is answered with the reason: $error', async ({ error, status }) => {
     const { digest } = await arriving(700_000);
-    const asked = world.client.ask('GET', pathOf(digest));
+    const headers = { 'User-Agent': 'docker/28.5.2 containerd-client/2.1.9' };
+    const asked = world.client.ask('GET', pathOf(digest), { headers });
     await waitFor('the wish', () => world.backend.wanted === 1);
     await world.clock.advance(STALL_MS);
     world.store.fail(digest, new ShoalError(error, 'The origin \u2014 is gone.'));
