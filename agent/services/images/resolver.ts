@@ -78,7 +78,7 @@ export class ImageResolver {
 
   /**
    * Whether engines have the image by this name and none ever pulled that repository: it was built or loaded there. Docker Hub
-   * is not to be asked for it; a registry that the name itself names is.
+   * is not to be asked for it; a registry that the name itself names is. containerd's store lists every image as if it had been pulled.
    */
   #isLocalOnly(name: string, tag: string): boolean {
     return this.#isOnEngine(`${name}:${tag}`) && !this.#engineImages().some((held) => held.startsWith(`${name}@`));

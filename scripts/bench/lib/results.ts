@@ -35,7 +35,15 @@ export const spread = (values: readonly number[], digits = 0) => ({
 });
 
 /** What changes a benchmark beside its arguments. */
-const SETTINGS = ['BENCH_HOSTS', 'BENCH_MBIT', 'BENCH_LAYER_MB', 'BENCH_SCENARIOS', 'BENCH_CONTESTANTS', 'BENCH_LOAD'];
+const SETTINGS = [
+  'BENCH_HOSTS',
+  'BENCH_MBIT',
+  'BENCH_LAYER_MB',
+  'BENCH_SCENARIOS',
+  'BENCH_CONTESTANTS',
+  'BENCH_LOAD',
+  'SHOAL_CLUSTER_ENGINE',
+];
 
 /** Writes `results/<name>.json` with the command that reproduces it. */
 export function writeResults(name: string, results: object): void {
