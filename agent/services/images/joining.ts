@@ -3,7 +3,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { REJOIN_MS } from '../../core/images/swarm/bounds.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Log } from '../../ports/log.ts';
-import { type ImageCalls, PASSED_OVER_MAX } from './calls.ts';
+import { type ImageCalls, PASSED_OVER_MAX, type RequestOf } from './calls.ts';
 import type { ImagePeers } from './image-peers.ts';
 import type { Want } from './want.ts';
 
@@ -88,10 +88,29 @@ export class Joining {
       log.debug({ tracker, digest, error }, 'the tracker of a blob did not answer');
       // It may have started anew, and not know who takes part.
       this.#joinAgain(want, REJOIN_MS);
+      if (error.code === 'host-unreachable') await this.#joinHeir(want, tracker, request);
     } finally {
       want.joins.set(tracker, (want.joins.get(tracker) ?? 1) - 1);
     }
     want.opened.resolve();
+  }
+
+  /**
+   * A tracker may be alive for all and out of this host's reach. Its heir knows the holders too; it sees that it is not in charge, and
+   * fetches only when this host gets nowhere. It forgets this host by itself.
+   */
+  async #joinHeir(want: Want, tracker: HostId, request: RequestOf<'images.join'>): Promise<void> {
+    const { peers, calls, log, isWanted, onPeers } = this.#parts;
+    const { digest } = want.blob;
+    const heir = peers.trackersOf(digest).find((hostId) => hostId !== tracker && !want.fullTrackers.includes(hostId));
+    if (heir === undefined || this.#isStopped || !isWanted(want) || tracker !== this.#trackerOf(want)) return;
+    try {
+      const reply = await calls.call(heir, 'images.join', request, { timeoutMs: JOIN_CALL_MS });
+      if (!this.#isStopped && isWanted(want)) onPeers(want, reply.peers);
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      log.debug({ heir, digest, error }, 'the heir of a tracker did not answer');
+    }
   }
 
   #joinAgain(want: Want, rejoinMs: number): void {

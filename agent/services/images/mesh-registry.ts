@@ -37,6 +37,8 @@ import type { UpstreamImages } from './upstream-images.ts';
 const LOCAL: Actor = { id: 'registry', role: 'admin' };
 const GIVEN_MAX = 64;
 const RENEW_MS = 60_000;
+/** So long members have to give a manifest of another registry: the only one that holds it may be out of this host's reach. */
+const MANIFEST_MS = 15_000;
 const CONFIG_BYTES_MAX = 1024 ** 2;
 
 export interface MeshRegistryParts {
@@ -279,18 +281,25 @@ export class MeshRegistry implements RegistryBackend {
     return (await upstreams.resolve(repository, reference, signal))?.record;
   }
 
-  /** The bytes of a manifest, to this host. One of another registry that no member has any more is looked for there again. */
+  /** The bytes of a manifest, to this host. One of another registry that no member gives is looked for there again. */
   async #bring({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
-    const { holdings, swarm, upstreams } = this.#parts;
+    const { holdings, swarm, upstreams, clock } = this.#parts;
     if (holdings.sizeOf(digest) !== undefined) return;
+    if (upstreamOf(repository) === undefined) return swarm.want({ digest, sizeBytes, holder }, signal).done;
+    const late = new AbortController();
+    const cancel = clock.after(MANIFEST_MS, () =>
+      late.abort(new ShoalError('not-found', `No member gives ${digest}.`)),
+    );
     try {
-      await swarm.want({ digest, sizeBytes, holder }, signal).done;
+      await swarm.want({ digest, sizeBytes, holder }, AbortSignal.any([signal, late.signal])).done;
     } catch (error) {
-      if (!isNotFound(error) || upstreamOf(repository) === undefined) throw error;
+      if (!isNotFound(error)) throw error;
       const again = await upstreams.resolve(repository, digest, signal, true);
       if (again === undefined) throw error;
       if (holdings.sizeOf(digest) !== undefined) return;
       await swarm.want({ digest, sizeBytes, holder: again.holder }, signal).done;
+    } finally {
+      cancel();
     }
   }
 
