@@ -27,6 +27,7 @@ function world() {
   const joining = new Joining({
     peers: {
       hostId: 'self',
+      trackersOf: () => [first, heir],
       trackerOf: (_digest: Digest, passedOver: readonly HostId[]) =>
         passedOver.includes(state.tracker) ? heir : state.tracker,
     } as unknown as ImagePeers,
@@ -57,8 +58,8 @@ it('takes the peers that a tracker names late, and waits for a few answers at a 
   expect(asked).toHaveLength(5);
 });
 
-it('joins again as seldom as its tracker asks for, and soon when that one is not there', async () => {
-  const { clock, asked } = world();
+it('joins again as seldom as its tracker asks for, and soon when that one is not there, whose heir names peers meanwhile', async () => {
+  const { clock, asked, named } = world();
   asked[0]?.answer({ peers: [], rejoinMs: 10_000 });
   await clock.advance(9_900);
   expect(asked).toHaveLength(1);
@@ -66,7 +67,10 @@ it('joins again as seldom as its tracker asks for, and soon when that one is not
   expect(asked).toHaveLength(2);
   asked[1]?.fail(new ShoalError('host-unreachable', 'It does not answer.'));
   await clock.advance(2_100);
-  expect(asked).toHaveLength(3);
+  expect(asked.slice(2).map(({ tracker }) => tracker)).toEqual([heir, first]);
+  asked[2]?.answer({ peers: [peer] });
+  await clock.advance(0);
+  expect(named).toEqual([peer]);
 });
 
 it('asks the next tracker at once when the one that was silent is in charge no more', async () => {
