@@ -49,7 +49,7 @@ const SETTINGS = [
 export function writeResults(name: string, results: object): void {
   const machine = { cpus: cpus().length, model: cpus()[0]?.model, memoryBytes: totalmem(), node: process.version };
   const settings = SETTINGS.flatMap((key) => (process.env[key] === undefined ? [] : [`${key}='${process.env[key]}'`]));
-  const command = [...settings, process.env.BENCH_COMMAND ?? `scripts/bench/run ${name}`].join(' ');
+  const command = [...settings, process.env.BENCH_COMMAND ?? `node scripts/bench/${name}.ts`].join(' ');
   const document = { command, at: new Date().toISOString(), machine, ...results };
   mkdirSync(folder, { recursive: true });
   const path = join(folder, `${name}.json`);
