@@ -14,7 +14,6 @@ import { sendLog } from './adapters/thread/log-wire.ts';
 import { serve } from './adapters/thread/serve.ts';
 import { OriginFetcher } from './adapters/upstream/origin-fetcher.ts';
 import { UpstreamClient } from './adapters/upstream/upstream-client.ts';
-import { collectAtRest } from './collect-at-rest.ts';
 import {
   backendMethods,
   type ImageThreadControl,
@@ -28,6 +27,7 @@ import { listeningAs } from './listening.ts';
 import type { Log } from './ports/log.ts';
 import { createRegistry, type Registry } from './registry/registry.ts';
 import type { RegistryBackend } from './services/images/registry-backend.ts';
+import { keepMemorySmall } from './small-memory.ts';
 
 // The thread in which all bytes of images are handled: a composition root of its own, started by start-image-thread.ts.
 // What is imported here is loaded a second time, so no library is.
@@ -133,4 +133,4 @@ setPriority(Math.max(getPriority(), NICENESS));
 const data = workerData as ImageThreadData;
 const log = sendLog(data.ports.log, data.settings.logLevel);
 serve(data.ports.control, new ImageThread(data, log), threadMethods, log);
-collectAtRest();
+keepMemorySmall();

@@ -48,6 +48,8 @@ export class Proofs {
   async #sign(digest: Digest, sizeBytes: number, piece: number, sha256Hex: string): Promise<PieceProof> {
     const statement = Buffer.from(pieceStatement(digest, sizeBytes, piece, sha256Hex));
     const signature = await this.#identity.sign(statement);
-    return { sha256: Buffer.from(sha256Hex, 'hex'), maker: this.#identity.hostId, signature };
+    // A copy, since a small buffer that is kept keeps the slab that it was cut out of.
+    const sha256 = Uint8Array.from(Buffer.from(sha256Hex, 'hex'));
+    return { sha256, maker: this.#identity.hostId, signature };
   }
 }

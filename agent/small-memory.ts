@@ -8,13 +8,24 @@ const GARBAGE_BYTES = 4 * 1024 * 1024;
 const BUSY_SHARE = 0.05;
 /** For so much it is interrupted all the same: V8 alone would let the heap grow to twice what it holds. */
 const BUSY_GARBAGE_BYTES = 16 * 1024 * 1024;
+/**
+ * Small buffers are cut out of slabs. Those of 64 KiB, which Node.js makes by itself, are in use for so long that only a full collection
+ * frees them: 8 MB of an agent that moves layers. Without any it computes 2 % more.
+ */
+const SLAB_BYTES = 8 * 1024;
+
+/** Keeps the memory of the thread that calls small, from now on. */
+export function keepMemorySmall(): void {
+  Buffer.poolSize = SLAB_BYTES;
+  collectAtRest();
+}
 
 /**
  * Collects the garbage of this thread while the agent has nothing else to do. V8 by itself does it when the heap has grown by a few megabytes,
  * which is in the middle of the work: a third of what the agents computed during a deploy. So `bin/shoal` lets the heap grow to twice
  * its size, and this keeps it small. Does nothing in a process without `--expose-gc`.
  */
-export function collectAtRest(): void {
+function collectAtRest(): void {
   const { gc } = globalThis;
   if (gc === undefined) return;
   let last = { atMs: performance.now(), cpuMs: cpuMs(), loop: performance.eventLoopUtilization() };
