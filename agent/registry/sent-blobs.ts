@@ -33,20 +33,26 @@ export class SentBlobs {
   async sending(digest: Digest, client: string): Promise<void> {
     const key = `${client} ${digest}`;
     const nowMs = this.#clock.monotonicMs();
+    this.#forgetOld(nowMs);
     const sent = this.#sent.get(key);
-    if (sent !== undefined && nowMs - sent.atMs < AGAIN_MS) {
-      if (this.#store.stat(digest)?.isComplete !== true) return;
-      // What keeps it from being read shows when it is sent.
-      sent.check ??= this.#store.verify(digest, new AbortController().signal).catch(() => undefined);
-      const { promise: late, resolve } = Promise.withResolvers<void>();
-      const cancel = this.#clock.after(CHECK_MS, resolve);
-      await Promise.race([sent.check, late]);
-      cancel();
-      return;
+    if (sent === undefined) this.#sent.set(key, { atMs: nowMs });
+    else await this.#check(digest, sent);
+  }
+
+  #forgetOld(nowMs: number): void {
+    for (const [key, { atMs }] of this.#sent) {
+      if (nowMs - atMs < AGAIN_MS && this.#sent.size < REMEMBERED_MAX) return;
+      this.#sent.delete(key);
     }
-    this.#sent.delete(key);
-    const [oldest] = this.#sent.size >= REMEMBERED_MAX ? this.#sent.keys() : [];
-    if (oldest !== undefined) this.#sent.delete(oldest);
-    this.#sent.set(key, { atMs: nowMs });
+  }
+
+  async #check(digest: Digest, sent: Sent): Promise<void> {
+    if (this.#store.stat(digest)?.isComplete !== true) return;
+    // What keeps it from being read shows when it is sent.
+    sent.check ??= this.#store.verify(digest, new AbortController().signal).catch(() => undefined);
+    const { promise: late, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#clock.after(CHECK_MS, resolve);
+    await Promise.race([sent.check, late]);
+    cancel();
   }
 }

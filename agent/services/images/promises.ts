@@ -3,7 +3,6 @@ import type { Clock } from '../../ports/clock.ts';
 
 /** Longer than a command takes, and the gossip after it. */
 const PROMISE_MS = 60_000;
-const PROMISED_MAX = 4_096;
 
 /** Blobs of this host that must not go now, whatever the catalog says: somebody was told that they may be referred to. */
 export class Promises {
@@ -12,6 +11,7 @@ export class Promises {
   readonly #promisedUntilMs = new Map<Digest, number>();
   /** So are copies made for others, unless somebody deletes the blob on purpose. */
   readonly #copiedUntilMs = new Map<Digest, number>();
+  #sweptAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -36,9 +36,14 @@ export class Promises {
 
   #keep(digest: Digest, untilMsOf: Map<Digest, number>, keptMs: number): void {
     const nowMs = this.#clock.monotonicMs();
-    if (untilMsOf.size >= PROMISED_MAX) {
-      for (const [old, untilMs] of untilMsOf) if (untilMs <= nowMs) untilMsOf.delete(old);
-    }
+    if (nowMs - this.#sweptAtMs >= PROMISE_MS) this.#sweep(nowMs);
     untilMsOf.set(digest, Math.max(untilMsOf.get(digest) ?? 0, nowMs + keptMs));
+  }
+
+  #sweep(nowMs: number): void {
+    this.#sweptAtMs = nowMs;
+    for (const untilMsOf of [this.#promisedUntilMs, this.#copiedUntilMs]) {
+      for (const [digest, untilMs] of untilMsOf) if (untilMs <= nowMs) untilMsOf.delete(digest);
+    }
   }
 }

@@ -1,0 +1,30 @@
+import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
+import { Promises } from '../../../agent/services/images/promises.ts';
+import type { Digest } from '../../../protocol/digest.ts';
+
+const MINUTE_MS = 60_000;
+const [brief, long, copy, later] = ['a', 'b', 'c', 'd'].map((hex) => `sha256:${hex.repeat(64)}`) as [
+  Digest,
+  Digest,
+  Digest,
+  Digest,
+];
+
+describe('a promised blob', () => {
+  it('stays for as long as the longest promise says, while others come and go', async () => {
+    const clock = new VirtualClock();
+    const promises = new Promises(clock);
+    const kept = () => [brief, long, copy, later].filter((digest) => promises.has(digest));
+    promises.promise(brief);
+    promises.promise(long, 5 * MINUTE_MS);
+    promises.promise(long);
+    await clock.advance(MINUTE_MS / 2);
+    promises.copied(copy);
+    await clock.advance(MINUTE_MS / 2);
+    promises.promise(later);
+    expect(kept()).toEqual([long, copy, later]);
+    await clock.advance(4 * MINUTE_MS);
+    expect(kept()).toEqual([]);
+  });
+});
