@@ -6,13 +6,15 @@ import { RegistryClient } from '../../test/framework/registry-client.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, contentsOf, memoryOf, whole } from './lib/agent-process.ts';
+import { heapGrowth, snapshotHeaps } from './lib/heap/growth.ts';
 import { Churn } from './lib/images/churn.ts';
 import { bytesIn, wrongBlobs } from './lib/images/stored-blobs.ts';
 import { isQuick, median, round, spread, table, writeResults } from './lib/results.ts';
 
 /**
  * Pushes, pulls, deletes and garbage collection for a long time: memory and disk have to stay where they were after the
- * beginning, and every blob on the disks has to be what its name says.
+ * beginning, and every blob on the disks has to be what its name says. The heaps of the last host are compared between half time, when
+ * what remembers the last minutes is full, and the end. A snapshot takes far more memory than an agent does, so that host's is not sampled.
  */
 const HOSTS = 3;
 const MINUTES = Number(process.env.BENCH_MINUTES ?? (isQuick ? 2 : 30));
@@ -60,50 +62,64 @@ async function operate(host: RealHost, path: string, body: object): Promise<Reco
 
 const collect = (host: RealHost, graceMs: number) => operate(host, '/v1/images/collect', { graceMs });
 
-/** Where an agent keeps its blobs: beside the sockets of its host that `scripts/cluster` makes. */
-const storeOf = (cluster: RealCluster, host: RealHost): string =>
-  join(process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster', cluster.name, host.name, 'agent/images');
+/** The disk that `scripts/cluster` makes for a host. */
+const diskOf = (cluster: RealCluster, host: RealHost): string =>
+  join(process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster', cluster.name, host.name);
 
-/** The middle of the first and of the last quarter of the samples, the very first left out: it is before the load. */
+const storeOf = (cluster: RealCluster, host: RealHost): string => join(diskOf(cluster, host), 'agent/images');
+
+/** @returns the folder that has them */
+async function takeHeaps(cluster: RealCluster, when: 'half' | 'end'): Promise<string> {
+  const host = cluster.host(HOSTS);
+  const folder = join(diskOf(cluster, host), `heaps-${when}`);
+  await snapshotHeaps(host, folder);
+  return folder;
+}
+
+async function takeSample(cluster: RealCluster, atS: number): Promise<Sample> {
+  const undisturbed = cluster.hosts.slice(0, -1);
+  const disks = await Promise.all(cluster.hosts.map((host) => bytesIn(storeOf(cluster, host))));
+  const contents = await Promise.all(undisturbed.map(contentsOf));
+  const memories = undisturbed.map((host) => memoryOf(agentPid(host)));
+  return {
+    atS,
+    rssMiB: memories.map(({ rssBytes }) => round(rssBytes / MiB, 1)),
+    ownMiB: memories.map(({ ownBytes }) => round(ownBytes / MiB, 1)),
+    heapMiB: contents.map(({ heapBytes }) => round(heapBytes / MiB, 1)),
+    records: contents.map(({ records }) => records),
+    diskMiB: disks.map((bytes) => round(bytes / MiB, 1)),
+  };
+}
+
+/** The middle of each quarter of the samples, the very first left out: it is before the load. */
 function drift(samples: readonly Sample[], valuesOf: (sample: Sample) => readonly number[]) {
   const values = samples.slice(1).map((sample) => Math.max(...valuesOf(sample)));
-  const quarter = Math.max(1, Math.floor(values.length / 4));
+  const count = values.length / 4;
+  const quarter = (index: number) => round(median(values.slice(index * count, (index + 1) * count)), 1);
   return {
-    firstQuarter: round(median(values.slice(0, quarter)), 1),
-    lastQuarter: round(median(values.slice(-quarter)), 1),
+    ...{ firstQuarter: quarter(0), second: quarter(1), third: quarter(2), lastQuarter: quarter(3) },
     max: round(Math.max(...values), 1),
   };
 }
 
-async function soak(
-  cluster: RealCluster,
-  churn: Churn,
-): Promise<{ samples: readonly Sample[]; failed: readonly Failed[] }> {
+async function soak(cluster: RealCluster, churn: Churn) {
   const startMs = performance.now();
   const samples: Sample[] = [];
   const failed: Failed[] = [];
   let sampledMs = Number.NEGATIVE_INFINITY;
   let collectedMs = startMs;
+  let half: string | undefined;
   for (let nowMs = startMs; nowMs - startMs < MINUTES * 60_000; nowMs = performance.now()) {
     if (nowMs - sampledMs >= SAMPLE_EVERY_MS) {
       sampledMs = nowMs;
-      const disks = await Promise.all(cluster.hosts.map((host) => bytesIn(storeOf(cluster, host))));
-      const contents = await Promise.all(cluster.hosts.map(contentsOf));
-      const memories = cluster.hosts.map((host) => memoryOf(agentPid(host)));
-      samples.push({
-        atS: round((nowMs - startMs) / 1_000),
-        rssMiB: memories.map(({ rssBytes }) => round(rssBytes / MiB, 1)),
-        ownMiB: memories.map(({ ownBytes }) => round(ownBytes / MiB, 1)),
-        heapMiB: contents.map(({ heapBytes }) => round(heapBytes / MiB, 1)),
-        records: contents.map(({ records }) => records),
-        diskMiB: disks.map((bytes) => round(bytes / MiB, 1)),
-      });
+      samples.push(await takeSample(cluster, round((nowMs - startMs) / 1_000)));
       console.error('soak', JSON.stringify(samples.at(-1)), JSON.stringify(churn.done));
     }
     if (nowMs - collectedMs >= COLLECT_EVERY_MS) {
       collectedMs = nowMs;
       await collect(cluster.host(1), GRACE_MS);
     }
+    if (nowMs - startMs >= (MINUTES * 60_000) / 2) half ??= await takeHeaps(cluster, 'half');
     const turn = churn.turn().catch((error: unknown) => {
       failed.push({ atS: round((nowMs - startMs) / 1_000), message: String(error) });
       console.error(failed.at(-1));
@@ -111,7 +127,8 @@ async function soak(
     });
     await Promise.all([turn, delay(TURN_MS)]);
   }
-  return { samples, failed };
+  const end = await takeHeaps(cluster, 'end');
+  return { samples, failed, grown: heapGrowth(half ?? end, end) };
 }
 
 process.env.SHOAL_IMAGES_QUOTA = QUOTA;
@@ -122,7 +139,7 @@ try {
   await upstream.introduceTo(cluster.host(1));
   const nodes = await Promise.all(cluster.hosts.map(async (host) => new RegistryClient(await host.tunnel(5000))));
   const churn = new Churn(nodes, upstream);
-  const { samples, failed } = await soak(cluster, churn);
+  const { samples, failed, grown } = await soak(cluster, churn);
   await collect(cluster.host(1), 0);
   const verified = await operate(cluster.host(1), '/v1/images/verify', {});
   const stores = await Promise.all(cluster.hosts.map((host) => wrongBlobs(storeOf(cluster, host))));
@@ -139,10 +156,11 @@ try {
   const blobs = stores.map((store) => store.blobs);
   writeResults('images-soak', {
     ...{ hosts: HOSTS, minutes: MINUTES, quota: QUOTA, done: churn.done, failed, times, ...results },
-    ...{ records, atEnd: { blobs, wrong, verified }, samples },
+    ...{ records, grown, atEnd: { blobs, wrong, verified }, samples },
   });
   table('the worst host, MiB', results);
   table('the worst host', { records });
+  for (const [thread, holders] of Object.entries(grown)) table(`${thread} thread, KiB`, holders);
   table('ms', times);
   table('at the end', {
     failed: { count: failed.length },

@@ -1,0 +1,41 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { RealHost } from '../../../../test/framework/real-host.ts';
+import { agentPid } from '../agent-process.ts';
+import { round } from '../results.ts';
+import { bytesByHolder } from './holders.ts';
+
+const THREADS = ['main', 'images'] as const;
+/** Holders that changed by less are in the total only. Bytes. */
+const TOLD_BYTES = 32 * 1024;
+
+/** Kibibytes. */
+type Change = Readonly<Record<'before' | 'after' | 'more', number>>;
+
+/** Has a host's agent write what lives in the heaps of its threads into a folder. It stands still for seconds, and keeps 200 MB more. */
+export async function snapshotHeaps(host: RealHost, folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  process.kill(agentPid(host), 'SIGUSR1');
+  await host.exec(process.execPath, join(import.meta.dirname, 'write-snapshots.ts'), folder);
+}
+
+/** By thread: `all`, then the holders that have changed between two folders of {@link snapshotHeaps}, the most grown first. */
+export function heapGrowth(before: string, after: string): Record<string, Record<string, Change>> {
+  const read = (folder: string, thread: string) => bytesByHolder(join(folder, `${thread}.heapsnapshot`));
+  return Object.fromEntries(THREADS.map((thread) => [thread, changes(read(before, thread), read(after, thread))]));
+}
+
+function changes(before: ReadonlyMap<string, number>, after: ReadonlyMap<string, number>): Record<string, Change> {
+  const sum = (bytes: ReadonlyMap<string, number>) => bytes.values().reduce((all, each) => all + each, 0);
+  const changed = [...new Set([...before.keys(), ...after.keys()])]
+    .map((holder) => [holder, change(before.get(holder) ?? 0, after.get(holder) ?? 0)] as const)
+    .filter(([, { more }]) => Math.abs(more) * 1024 >= TOLD_BYTES)
+    .sort(([, a], [, b]) => b.more - a.more);
+  return { all: change(sum(before), sum(after)), ...Object.fromEntries(changed) };
+}
+
+const change = (beforeBytes: number, afterBytes: number): Change => ({
+  before: round(beforeBytes / 1024),
+  after: round(afterBytes / 1024),
+  more: round((afterBytes - beforeBytes) / 1024),
+});
