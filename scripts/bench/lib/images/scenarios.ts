@@ -52,6 +52,12 @@ export const scenarios: readonly Scenario[] = [
     apartMs: 0,
     links: equal,
   },
+  {
+    name: '200 MB in 100 layers',
+    images: (seed) => ({ image: imageOf(layersOf(seed, 100 / SHRINK, 2)) }),
+    apartMs: 0,
+    links: equal,
+  },
   { name: 'next version', images: (seed) => versionsOf(seed, 80 / SHRINK), apartMs: 0, links: equal },
   { name: 'next version of 200 MB', images: (seed) => versionsOf(seed, 200 / SHRINK), apartMs: 0, links: equal },
   {
