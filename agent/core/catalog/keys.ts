@@ -52,8 +52,8 @@ export const keys = {
   logForward: (name: string) => `forwards/${name}`,
   /** What was answered to a client's Idempotency-Key. */
   idempotency: (actor: string, clientKey: string) => `idempotency/${hash128(`${actor}\n${clientKey}`)}`,
-  /** What was answered to a request without one, by the key made for its retries. */
-  retry: (actor: string, requestKey: string) => `${prefixes.retries}${hash128(`${actor}\n${requestKey}`)}`,
+  /** What was answered last to the requests without one that a member made in this slot. */
+  slot: (slot: string) => `${prefixes.slots}${slot}`,
   /** Where the loser of a conflict over `key` is kept. */
   history: (key: string, loser: Hlc) => `history/${key}/${loser}`,
 } as const;
@@ -87,7 +87,7 @@ export const prefixes = {
   forwards: 'forwards/',
   idempotency: 'idempotency/',
   /** Within the family of the others: members of earlier versions know that one, and keep these for a day as well. */
-  retries: 'idempotency/once/',
+  slots: 'idempotency/once/',
   history: 'history/',
   historyOf: (key: string) => `history/${key}/`,
 } as const;

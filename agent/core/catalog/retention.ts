@@ -34,7 +34,7 @@ function keepMsOf(key: string): number | undefined {
     case 'events':
       return limits.eventRetentionMs;
     case 'idempotency':
-      return key.startsWith(prefixes.retries) ? limits.retryMs : limits.idempotencyMs;
+      return key.startsWith(prefixes.slots) ? limits.retryMs : limits.idempotencyMs;
     case 'history':
       return limits.tombstoneMs;
     default:

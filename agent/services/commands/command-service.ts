@@ -18,6 +18,7 @@ import {
   decodeRequest,
   memoryKeyOf,
 } from './request.ts';
+import { Slots } from './slots.ts';
 import type { Steward } from './steward.ts';
 
 /** A lost steward is known dead within this; a request waits that long for the next one. */
@@ -44,9 +45,11 @@ export interface CommandParts {
 /** Takes a request on any member and has it decided by the steward of what it changes. */
 export class CommandService {
   readonly #parts: CommandParts;
+  readonly #slots: Slots;
 
   constructor(parts: CommandParts) {
     this.#parts = parts;
+    this.#slots = new Slots(parts.catalog, parts.clock);
     parts.transport.handle('command', async (from, body) => {
       const request = decodeRequest(body);
       if (request.acceptedBy !== from) throw new ShoalError('invalid-request', 'A member asks in its own name only.');
@@ -81,17 +84,13 @@ export class CommandService {
   ): CommandRequest {
     const { catalog, transport } = this.#parts;
     const actor = { id: context.actor.id, role: context.actor.role };
-    const isKeyMade = context.idempotencyKey === undefined;
-    const idempotencyKey = context.idempotencyKey ?? randomBytes(16).toString('hex');
+    const identity = this.#identityOf(command, context);
     // Also an answer given before: the steward that gave it may be gone.
-    const known = [memoryKeyOf({ actor, idempotencyKey, isKeyMade }), ...keysReferredTo(command)];
+    const known = [memoryKeyOf({ actor, ...identity }), ...keysReferredTo(command)];
     return {
       command,
       actor,
-      ...{ idempotencyKey, isKeyMade },
-      requestHash: createHash('sha256')
-        .update(canonicalJson(context.asked ?? command))
-        .digest('hex'),
+      ...identity,
       acceptedBy: transport.hostId,
       known: known.flatMap((key) => catalog.record(key) ?? []),
       ...(context.tokenSecretHash === undefined ? {} : { tokenSecretHash: context.tokenSecretHash }),
@@ -99,12 +98,27 @@ export class CommandService {
     };
   }
 
+  /** By what a steward knows the request again. */
+  #identityOf(
+    command: Command | Admit,
+    { idempotencyKey, asked }: CommandContext,
+  ): Pick<CommandRequest, 'idempotencyKey' | 'requestHash' | 'slot'> {
+    if (idempotencyKey === undefined) {
+      const made = randomBytes(16).toString('hex');
+      return { idempotencyKey: made, requestHash: made, slot: this.#slots.take() };
+    }
+    const sent = canonicalJson(asked ?? command);
+    return { idempotencyKey, requestHash: createHash('sha256').update(sent).digest('hex') };
+  }
+
   async #throughSteward(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
     const { clock } = this.#parts;
     const deadlineMs = clock.monotonicMs() + STEWARD_BUDGET_MS;
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       try {
-        return await this.#attempt(request, signal);
+        const { outcome, isRelayed } = await this.#attempt(request, signal);
+        if (isFirst && !isRelayed && request.slot !== undefined) this.#slots.free(request.slot);
+        return outcome;
       } catch (error) {
         const canRetry = error instanceof ShoalError && worthAnotherTry.includes(error.code);
         if (!canRetry || signal.aborted || clock.monotonicMs() > deadlineMs) throw error;
@@ -114,14 +128,17 @@ export class CommandService {
   }
 
   /** A steward that is alive but out of this member's reach alone is asked through others. */
-  async #attempt(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
+  async #attempt(
+    request: CommandRequest,
+    signal: AbortSignal,
+  ): Promise<{ outcome: CommandOutcome; isRelayed: boolean }> {
     try {
-      return await this.#direct(request, signal);
+      return { outcome: await this.#direct(request, signal), isRelayed: false };
     } catch (error) {
       const isOutOfReach = error instanceof ShoalError && ['host-unreachable', 'timeout'].includes(error.code);
       const outcome = isOutOfReach ? await this.#throughOthers(request, signal) : undefined;
       if (outcome === undefined) throw error;
-      return outcome;
+      return { outcome, isRelayed: true };
     }
   }
 

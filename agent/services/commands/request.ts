@@ -27,9 +27,9 @@ export const CommandRequest = Type.Object({
   actor: Type.Object({ id: Type.String({ maxLength: 128 }), role: Role }),
   /** Scopes the answer to one request: the client's Idempotency-Key, or one made for this request. */
   idempotencyKey: Type.String({ minLength: 1, maxLength: 256 }),
-  /** It was made for this request, so that nobody else can ask again. */
-  isKeyMade: Type.Optional(Type.Boolean()),
-  /** SHA-256 of what the client sent, or else of the command, to tell a retry from another request with the same key. */
+  /** With a key that was made: where the answer is remembered, in place of that to an earlier request (`slots.ts`). */
+  slot: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
+  /** Tells a retry from another request with the same key or slot: SHA-256 of what the client sent, or the key that was made. */
   requestHash: Type.String({ maxLength: 64 }),
   /** SHA-256 of a new token's secret; the secret stays with the member that took the request. */
   tokenSecretHash: Type.Optional(Type.String({ maxLength: 64 })),
@@ -63,8 +63,8 @@ export const IdempotencyRecord = Type.Object({
 export type IdempotencyRecord = Type.Static<typeof IdempotencyRecord>;
 
 /** Where the answer to a request is remembered. */
-export const memoryKeyOf = (request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'isKeyMade'>): string =>
-  (request.isKeyMade ? keys.retry : keys.idempotency)(request.actor.id, request.idempotencyKey);
+export const memoryKeyOf = (request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'slot'>): string =>
+  request.slot === undefined ? keys.idempotency(request.actor.id, request.idempotencyKey) : keys.slot(request.slot);
 
 const request = Compile(CommandRequest);
 const outcome = Compile(CommandOutcome);

@@ -78,6 +78,7 @@ export class Steward {
     const known = catalog.get<IdempotencyRecord>(key)?.value;
     if (known === undefined) return undefined;
     if (known.requestHash !== request.requestHash) {
+      if (request.slot !== undefined) return undefined;
       const detail = 'This Idempotency-Key was used with another request; use a new one.';
       throw new ShoalError('idempotency-mismatch', detail);
     }

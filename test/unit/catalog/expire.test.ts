@@ -13,7 +13,7 @@ const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | un
   { name: 'a tombstone', fields: { key: 'groups/a', deleted: true, value: '' }, keptMs: limits.tombstoneMs },
   { name: 'an event', fields: { key: 'events/ev_1' }, keptMs: limits.eventRetentionMs },
   { name: 'an idempotency key', fields: { key: 'idempotency/abc' }, keptMs: limits.idempotencyMs },
-  { name: 'that of a request whose client gave none', fields: { key: keys.retry('a', 'k') }, keptMs: limits.retryMs },
+  { name: 'that of a request whose client gave none', fields: { key: keys.slot('a') }, keptMs: limits.retryMs },
   {
     name: 'an operation that runs',
     fields: { key: 'operations/op_1', value: '{"state":"running"}' },

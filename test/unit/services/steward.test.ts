@@ -125,6 +125,7 @@ describe('Steward', () => {
 
   describe('asked again with the same Idempotency-Key', () => {
     const again = { idempotencyKey: 'same' };
+    const slot = 'a'.repeat(32);
 
     it('gives the first answer and does nothing twice', async () => {
       const { run } = world();
@@ -153,11 +154,11 @@ describe('Steward', () => {
 
     it('gives it to the retries of a request without one, apart from what clients may name', async () => {
       const { run, member } = world();
-      const retried = { ...again, isKeyMade: true };
+      const retried = { ...again, slot };
       await run(putGroup, retried);
       expect((await run(putGroup, retried)).result.replayed).toBe(true);
       expect((await run(putGroup, again)).result.replayed).toBe(false);
-      expect(member.catalog.list(prefixes.retries)).toHaveLength(1);
+      expect(member.catalog.list(prefixes.slots)).toHaveLength(1);
     });
 
     it('does not set a tag back when a push is repeated after that of somebody else', async () => {
@@ -168,7 +169,7 @@ describe('Steward', () => {
         const manifest = { digest, sizeBytes: 9, mediaType: 'application/json', config, layers: [], manifests: [] };
         return { kind: 'image.push', repository: 'team/app', tag: '1', manifest };
       };
-      const retried = { ...again, isKeyMade: true };
+      const retried = { ...again, slot };
       await run(push('a'), retried);
       await run(push('b'));
       const tag = () => member.catalog.get(keys.tag('team/app', '1'))?.value;
