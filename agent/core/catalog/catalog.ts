@@ -4,6 +4,7 @@ import { KeyIndex } from './key-index.ts';
 import { parseKey } from './keys.ts';
 import { Quarantine } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
+import { RecordTable } from './record-table.ts';
 
 /**
  * A member's copy of the catalog, in memory. Owned by the mesh core and changed in place by `merge` and `expire` only;
@@ -11,7 +12,7 @@ import type { CatalogRecord, Hlc } from './record.ts';
  */
 export interface CatalogState {
   /** Live records and tombstones by key, the losers of conflicts among them. */
-  readonly records: Map<string, CatalogRecord>;
+  readonly records: RecordTable;
   /** History records by the key they lost, newest first. */
   readonly losers: Map<string, readonly CatalogRecord[]>;
   readonly tree: HashTree;
@@ -28,7 +29,7 @@ export interface CatalogState {
 }
 
 export const newCatalog = (): CatalogState => ({
-  records: new Map(),
+  records: new RecordTable(),
   losers: new Map(),
   tree: new HashTree(),
   index: new KeyIndex(),
@@ -40,14 +41,11 @@ export const newCatalog = (): CatalogState => ({
 });
 
 /** The live record of a key. */
-export function getRecord(state: CatalogState, key: string): CatalogRecord | undefined {
-  const record = state.records.get(key);
-  return record?.deleted ? undefined : record;
-}
+export const getRecord = (state: CatalogState, key: string): CatalogRecord | undefined => state.records.live(key);
 
 /** Live records whose key starts with `prefix`, in key order. The prefix contains a whole family (`apps/`). */
 export function listRecords(state: CatalogState, prefix: string): readonly CatalogRecord[] {
-  return state.index.scan(prefix).flatMap((key) => state.records.get(key) ?? []);
+  return state.index.scan(prefix).flatMap((key) => state.records.live(key) ?? []);
 }
 
 /** Equal on two members exactly when they hold the same versions of the same keys (but for hash collisions). O(1). */
@@ -56,18 +54,18 @@ export const catalogSummary = (state: CatalogState): string => state.tree.root()
 /** Makes `record` the one held under its key. Part of `merge`. */
 export function putRecord(state: CatalogState, record: CatalogRecord): void {
   const before = state.records.get(record.key);
-  if (before !== undefined) state.tree.remove(before.key, before.hlc);
-  state.tree.add(record.key, record.hlc);
+  if (before !== undefined) state.tree.toggle(before.key, before.hlc);
+  state.tree.toggle(record.key, record.hlc);
   if (record.deleted) state.index.remove(record.key);
   else state.index.add(record.key);
-  state.records.set(record.key, record);
+  state.records.set(record);
 }
 
 /** Forgets a key, as if it had never been. Part of `merge` and `expire`. */
 export function forgetKey(state: CatalogState, key: string): void {
   const record = state.records.get(key);
   if (record === undefined) return;
-  state.tree.remove(key, record.hlc);
+  state.tree.toggle(key, record.hlc);
   state.index.remove(key);
   state.records.delete(key);
   const parsed = parseKey(key);

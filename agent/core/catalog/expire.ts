@@ -1,10 +1,10 @@
 import { limits } from '../../../protocol/limits.ts';
 import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
-import { compareHlc, hlcMs } from './hlc.ts';
+import { compareHlc } from './hlc.ts';
 import { familyOf } from './key-index.ts';
 import { prefixes } from './keys.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
-import { floorOfTombstones, isExpired, retentionStep } from './retention.ts';
+import { floorOfTombstones, isDeletionExpired, isExpired, retentionStep } from './retention.ts';
 
 /**
  * Forgets what is too old to keep, and the oldest tombstones and events when there are too many. Cheap when there is nothing
@@ -27,17 +27,18 @@ function expireByAge(state: CatalogState, nowMs: number): Expired {
   const step = retentionStep(nowMs);
   if (step === state.expiredStep) return { changed: [], removed: [] };
   state.expiredStep = step;
-  const records = [...state.records.values()];
-  const deletedMs = records.filter(({ deleted }) => deleted).map(({ hlc }) => hlcMs(hlc));
+  const deletions = [...state.records.deletions()];
+  const deletedMs = deletions.map(({ ms }) => ms);
   const floorMs = Math.max(state.tombstoneFloorMs, floorOfTombstones(deletedMs, limits.tombstones, nowMs));
   state.tombstoneFloorMs = floorMs;
-  const old = records.filter((record) => isExpired(record, nowMs, floorMs));
+  const old = [...state.records.allLive()].filter((record) => isExpired(record, nowMs, floorMs));
+  const oldDeletions = deletions.filter((deletion) => isDeletionExpired(deletion, nowMs, floorMs));
   const changed = old
-    .filter(({ key, deleted }) => !deleted && familyOf(key) === 'operations')
+    .filter(({ key }) => familyOf(key) === 'operations')
     .map((record): CatalogRecord => ({ ...record, deleted: true, value: '' }))
     .filter((tombstone) => !isExpired(tombstone, nowMs, floorMs));
   const buried = new Set(changed.map(({ key }) => key));
-  const removed = old.flatMap(({ key }) => (buried.has(key) ? [] : key));
+  const removed = [...old, ...oldDeletions].flatMap(({ key }) => (buried.has(key) ? [] : key));
   for (const tombstone of changed) putRecord(state, tombstone);
   for (const key of removed) forgetKey(state, key);
   return { changed, removed };

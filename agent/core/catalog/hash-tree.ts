@@ -23,17 +23,13 @@ export const leafOf = (key: string): number => UPPER_BUCKETS + (hash64(key, 1).h
 export class HashTree {
   #root: Hash64 = emptyHash;
   readonly #buckets: Hash64[] = new Array<Hash64>(ALL_BUCKETS).fill(emptyHash);
-  readonly #keys: Set<string>[] = Array.from({ length: LEAF_BUCKETS }, () => new Set<string>());
 
-  add(key: string, hlc: Hlc): void {
-    const leaf = this.#toggle(key, hlc);
-    this.#keys[leaf - UPPER_BUCKETS]?.add(key);
-  }
-
-  /** The pair must have been added. */
-  remove(key: string, hlc: Hlc): void {
-    const leaf = this.#toggle(key, hlc);
-    this.#keys[leaf - UPPER_BUCKETS]?.delete(key);
+  /** Adds a pair, or takes it out when it was added. */
+  toggle(key: string, hlc: Hlc): void {
+    const hash = hash64(`${key}\n${hlc}`);
+    const leaf = leafOf(key);
+    this.#root = xor64(this.#root, hash);
+    for (const bucket of [upperOf(leaf), leaf]) this.#buckets[bucket] = xor64(this.#buckets[bucket] ?? emptyHash, hash);
   }
 
   root(): string {
@@ -44,18 +40,5 @@ export class HashTree {
   hashOf(bucket: number): string | undefined {
     const hash = this.#buckets[bucket];
     return hash === undefined ? undefined : toHex(hash);
-  }
-
-  /** Keys of a leaf in no particular order; empty for anything that is not a leaf. */
-  keysOf(leaf: number): ReadonlySet<string> {
-    return this.#keys[leaf - UPPER_BUCKETS] ?? new Set();
-  }
-
-  #toggle(key: string, hlc: Hlc): number {
-    const hash = hash64(`${key}\n${hlc}`);
-    const leaf = leafOf(key);
-    this.#root = xor64(this.#root, hash);
-    for (const bucket of [upperOf(leaf), leaf]) this.#buckets[bucket] = xor64(this.#buckets[bucket] ?? emptyHash, hash);
-    return leaf;
   }
 }

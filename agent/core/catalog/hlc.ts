@@ -16,6 +16,8 @@ export interface HlcParts {
   readonly author: HostId;
 }
 
+/** Characters of a stamp before its author. */
+export const HLC_TIME_LENGTH = 18;
 const COUNTER_MAX = 0xffff;
 const PATTERN = /^([0-9a-f]{12})-([0-9a-f]{4})-([A-Za-z0-9_-]{1,128})$/;
 

@@ -80,7 +80,7 @@ export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number)
   if (stamp === undefined || !isKey(key)) return false;
   const held = state.records.get(key);
   if (held !== undefined && held.hlc >= hlc) return false;
-  if (isKeyExpired(key, hlc, nowMs) || isBelowFloor(state, key, hlc)) return false;
+  if (isKeyExpired(key, stamp.ms, nowMs) || isBelowFloor(state, key, hlc)) return false;
   const quarantined = state.quarantine.get(quarantineName(key, hlc));
   if (quarantined === undefined) return true;
   return quarantined.reason === 'from-the-future' && hlcMs(hlc) <= nowMs + limits.clockAheadMs;

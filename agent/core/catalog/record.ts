@@ -20,3 +20,10 @@ export interface CatalogRecord {
   /** Stamps of the versions this one was made from, newest first, at most 8. Tells a successor from a conflict. */
   readonly ancestors: readonly Hlc[];
 }
+
+/** Of a tombstone: what was deleted, and when. */
+export interface Deletion {
+  readonly key: string;
+  /** Milliseconds since the Unix epoch. */
+  readonly ms: number;
+}

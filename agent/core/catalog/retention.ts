@@ -2,7 +2,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { hlcMs } from './hlc.ts';
 import { familyOf } from './key-index.ts';
 import { prefixes } from './keys.ts';
-import type { CatalogRecord, Hlc } from './record.ts';
+import type { CatalogRecord, Deletion } from './record.ts';
 
 /**
  * Time limits move in steps of this size, at the same instants everywhere: between two steps all members agree on what
@@ -23,7 +23,7 @@ const cutoffMs = (keepMs: number, nowMs: number): number => retentionStep(nowMs)
  * @param stampsMs when each was made, in any order
  */
 export function floorOfTombstones(stampsMs: readonly number[], max: number, nowMs: number): number {
-  const newestSurplusMs = stampsMs.toSorted((a, b) => b - a)[max];
+  const newestSurplusMs = Float64Array.from(stampsMs).sort().reverse()[max];
   if (newestSurplusMs === undefined) return 0;
   return Math.min((retentionStep(newestSurplusMs) + 1) * RETENTION_STEP_MS, cutoffMs(RETENTION_STEP_MS, nowMs));
 }
@@ -42,20 +42,24 @@ function keepMsOf(key: string): number | undefined {
   }
 }
 
-/** Whether every record of this key and stamp is too old to keep, whatever its value. */
-export function isKeyExpired(key: string, hlc: Hlc, nowMs: number): boolean {
+/** Whether every record of this key that was stamped at `ms` is too old to keep, whatever its value. */
+export function isKeyExpired(key: string, ms: number, nowMs: number): boolean {
   const keepMs = keepMsOf(key);
-  return keepMs !== undefined && hlcMs(hlc) < cutoffMs(keepMs, nowMs);
+  return keepMs !== undefined && ms < cutoffMs(keepMs, nowMs);
 }
+
+/** `isExpired` of a tombstone. */
+export const isDeletionExpired = ({ key, ms }: Deletion, nowMs: number, tombstoneFloorMs: number): boolean =>
+  isKeyExpired(key, ms, nowMs) || ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), tombstoneFloorMs);
 
 /**
  * Whether a record is too old to keep: a tombstone, an event, a conflict's loser, an idempotency key, or an operation that
  * has ended. Depends on the record, the time and the number of tombstones only, so every member decides alike.
  */
 export function isExpired(record: CatalogRecord, nowMs: number, tombstoneFloorMs: number): boolean {
-  if (isKeyExpired(record.key, record.hlc, nowMs)) return true;
   const ms = hlcMs(record.hlc);
-  if (record.deleted) return ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), tombstoneFloorMs);
+  if (record.deleted) return isDeletionExpired({ key: record.key, ms }, nowMs, tombstoneFloorMs);
+  if (isKeyExpired(record.key, ms, nowMs)) return true;
   if (familyOf(record.key) !== 'operations' || ms >= cutoffMs(limits.operationRetentionMs, nowMs)) return false;
   return isFinished(record.value);
 }

@@ -156,7 +156,7 @@ function onKeys(
   ];
 }
 
-function catalogMessages(records: readonly CatalogRecord[], totalBytes: number): readonly SyncMessage[] {
+function catalogMessages(records: Iterable<CatalogRecord>, totalBytes: number): readonly SyncMessage[] {
   const batches = inBatches(records, recordBytes, { messageBytes: bounds.messageBytes, totalBytes });
   return batches.map((batch) => ({ type: 'catalog-records', records: batch }));
 }

@@ -4,6 +4,7 @@ import { compareHlc } from '../catalog/hlc.ts';
 import { wants } from '../catalog/merge.ts';
 import type { CatalogRecord, Hlc } from '../catalog/record.ts';
 import { isExpired } from '../catalog/retention.ts';
+import { compareText } from '../order.ts';
 import { bounds } from './bounds.ts';
 
 export interface BucketHash {
@@ -65,7 +66,7 @@ export function keysOfLeaves(
   let bytes = 0;
   const first = Math.floor(start * leaves.length);
   for (const leaf of [...leaves.slice(first), ...leaves.slice(0, first)]) {
-    const own = [...catalog.tree.keysOf(leaf)].sort().map((key) => stampOf(catalog, key));
+    const own = Array.from(catalog.records.inLeaf(leaf), stampOf).sort((a, b) => compareText(a.key, b.key));
     const size = own.reduce((sum, pair) => sum + stampBytes(pair), 0);
     if (buckets.length > 0 && bytes + size > bounds.messageBytes) break;
     buckets.push(leaf);
@@ -77,10 +78,7 @@ export function keysOfLeaves(
   return { buckets, keys };
 }
 
-const stampOf = (catalog: CatalogState, key: string): KeyStamp => ({
-  key,
-  hlc: catalog.records.get(key)?.hlc ?? ('' as Hlc),
-});
+const stampOf = ({ key, hlc }: CatalogRecord): KeyStamp => ({ key, hlc });
 
 /** About what a key and its stamp take on the wire. */
 const stampBytes = ({ key, hlc }: KeyStamp): number => key.length + hlc.length + 8;
@@ -99,23 +97,20 @@ export function keysWanted(catalog: CatalogState, theirs: readonly KeyStamp[], n
 }
 
 /** The own records in some leaves that a peer lacks or has an earlier version of, unless they are about to expire. */
-export function recordsLacking(
+export function* recordsLacking(
   catalog: CatalogState,
   buckets: readonly number[],
   theirs: readonly KeyStamp[],
   nowMs: number,
-): readonly CatalogRecord[] {
+): Generator<CatalogRecord> {
   const known = new Map(theirs.slice(0, bounds.keysPerMessage).map(({ key, hlc }) => [key, hlc]));
-  const lacking: CatalogRecord[] = [];
   for (const leaf of new Set(buckets.slice(0, LEAF_BUCKETS))) {
-    for (const key of catalog.tree.keysOf(leaf)) {
-      const record = catalog.records.get(key);
-      if (record === undefined || isExpired(record, nowMs, catalog.tombstoneFloorMs)) continue;
-      const their = known.get(key);
-      if (their === undefined || compareHlc(their, record.hlc) < 0) lacking.push(record);
+    for (const record of catalog.records.inLeaf(leaf)) {
+      if (isExpired(record, nowMs, catalog.tombstoneFloorMs)) continue;
+      const their = known.get(record.key);
+      if (their === undefined || compareHlc(their, record.hlc) < 0) yield record;
     }
   }
-  return lacking;
 }
 
 /** The records of the keys a peer asks for. */

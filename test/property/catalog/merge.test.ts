@@ -6,7 +6,8 @@ import { HISTORY_MAX } from '../../../agent/core/catalog/history.ts';
 import { merge } from '../../../agent/core/catalog/merge.ts';
 import type { CatalogRecord, Hlc } from '../../../agent/core/catalog/record.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { catalogOf, heldBy, NOW_MS, recordsOf, script } from './scripts.ts';
+import { heldRecords } from '../../unit/catalog/records.ts';
+import { catalogOf, NOW_MS, recordsOf, script } from './scripts.ts';
 
 /** Records of a mesh twice: in two orders, some more than once. */
 const deliveries = fc.tuple(script(40), fc.infiniteStream(fc.nat())).map(([happenings, picks]) => {
@@ -23,7 +24,7 @@ describe('merge', () => {
     fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const [a, b] = [catalogOf(written), catalogOf(order)];
-        expect(heldBy(b)).toEqual(heldBy(a));
+        expect(heldRecords(b)).toEqual(heldRecords(a));
         expect(catalogSummary(b)).toBe(catalogSummary(a));
       }),
       { numRuns: 300 },
@@ -34,7 +35,7 @@ describe('merge', () => {
     fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const state = catalogOf(written);
-        const again = merge(state, [...order, ...heldBy(state)], NOW_MS);
+        const again = merge(state, [...order, ...heldRecords(state)], NOW_MS);
         expect(again).toMatchObject({ changed: [], removed: [], conflicts: [], quarantined: [] });
       }),
     );
@@ -45,11 +46,11 @@ describe('merge', () => {
       fc.property(deliveries, fc.nat(), ({ order }, cut) => {
         const at = order.length === 0 ? 0 : cut % order.length;
         const [a, b] = [catalogOf(order.slice(0, at)), catalogOf(order.slice(at))];
-        const fromA = heldBy(a);
-        merge(a, heldBy(b), NOW_MS);
+        const fromA = heldRecords(a);
+        merge(a, heldRecords(b), NOW_MS);
         merge(b, fromA, NOW_MS);
-        expect(heldBy(a)).toEqual(heldBy(b));
-        expect(heldBy(a)).toEqual(heldBy(catalogOf(order)));
+        expect(heldRecords(a)).toEqual(heldRecords(b));
+        expect(heldRecords(a)).toEqual(heldRecords(catalogOf(order)));
       }),
     );
   });
@@ -81,7 +82,7 @@ describe('merge', () => {
       fc.property(deliveries, ({ order }) => {
         const state = catalogOf(order);
         const tree = new HashTree();
-        for (const { key, hlc } of state.records.values()) tree.add(key, hlc);
+        for (const { key, hlc } of heldRecords(state)) tree.toggle(key, hlc);
         expect(state.tree.root()).toBe(tree.root());
       }),
     );
@@ -106,7 +107,7 @@ describe('merge', () => {
         const state = newCatalog();
         const { quarantined } = merge(state, records, NOW_MS);
         expect(state.records.size + quarantined.length).toBeLessThanOrEqual(records.length);
-        for (const record of state.records.values()) expect(record.key).toBe('groups/a');
+        for (const record of heldRecords(state)) expect(record.key).toBe('groups/a');
       }),
     );
   });

@@ -4,6 +4,7 @@ import { draft } from '../../../agent/core/catalog/draft.ts';
 import { merge } from '../../../agent/core/catalog/merge.ts';
 import type { CatalogRecord } from '../../../agent/core/catalog/record.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { heldRecords } from '../../unit/catalog/records.ts';
 
 export const NOW_MS = 1_750_000_000_000;
 const authors = ['12D3KooWanna', '12D3KooWbert', '12D3KooWcleo', '12D3KooWdora'] as const;
@@ -38,7 +39,7 @@ export function recordsOf(happenings: readonly Happening[]): readonly CatalogRec
     const author = authors[happening.by] as HostId | undefined;
     if (catalog === undefined || author === undefined) continue;
     if (happening.what === 'hear') {
-      merge(catalog, catalogs[happening.from]?.records.values().toArray() ?? [], NOW_MS);
+      merge(catalog, heldRecords(catalogs[happening.from] ?? catalog), NOW_MS);
       continue;
     }
     const value = happening.what === 'delete' ? undefined : JSON.stringify({ step: i });
@@ -49,10 +50,6 @@ export function recordsOf(happenings: readonly Happening[]): readonly CatalogRec
   }
   return written;
 }
-
-/** All a member holds, in an order of its own. */
-export const heldBy = (state: CatalogState): readonly CatalogRecord[] =>
-  [...state.records.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
 
 /** A catalog that was given these records in this order. */
 export function catalogOf(records: Iterable<CatalogRecord>): CatalogState {

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { catalogSummary, newCatalog } from '../../../agent/core/catalog/catalog.ts';
 import { encodeRecord, loadCatalog } from '../../../agent/core/catalog/codec.ts';
 import { draft } from '../../../agent/core/catalog/draft.ts';
-import { anna, bert, catalogOf, NOW_MS, record, stamp } from './records.ts';
+import { anna, bert, catalogOf, heldKeys, heldRecords, NOW_MS, record, stamp } from './records.ts';
 
 const onDisk = (state: ReturnType<typeof newCatalog>) =>
-  [...state.records.values()].map((one) => [`catalog/${one.key}`, encodeRecord(one)] as const);
+  heldRecords(state).map((one) => [`catalog/${one.key}`, encodeRecord(one)] as const);
 
 it('is the same catalog after a restart, history and all, and nothing has to be written back', () => {
   const before = catalogOf(record({ author: anna }), record({ author: bert }), record({ key: 'apps/a/b' }));
@@ -35,7 +35,7 @@ it('quarantines each entry that can not be read by itself', () => {
   ] as const;
   const state = newCatalog();
   loadCatalog(state, entries, NOW_MS);
-  expect([...state.records.keys()]).toEqual(['groups/good']);
+  expect(heldKeys(state)).toEqual(['groups/good']);
   expect(state.quarantine.list().map(({ what, reason }) => [what.split(' ')[0], reason])).toEqual([
     ['catalog/groups/torn', 'undecodable'],
     ['catalog/groups/newer-form', 'undecodable'],

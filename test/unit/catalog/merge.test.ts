@@ -5,7 +5,7 @@ import { merge, wants } from '../../../agent/core/catalog/merge.ts';
 import type { Hlc } from '../../../agent/core/catalog/record.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { anna, bert, catalogOf, NOW_MS, record, stamp, write } from './records.ts';
+import { anna, bert, catalogOf, heldKeys, NOW_MS, record, stamp, write } from './records.ts';
 
 describe('what is not taken in', () => {
   const tooMany = Array.from({ length: 9 }, (_, i) => stamp(NOW_MS - 1 - i));
@@ -40,7 +40,7 @@ describe('what is not taken in', () => {
     const outcome = merge(state, [record(fields), good], NOW_MS);
     expect(outcome.quarantined.map((entry) => entry.reason)).toEqual([reason]);
     expect(outcome.changed).toEqual([good]);
-    expect([...state.records.keys()]).toEqual(['groups/good']);
+    expect(heldKeys(state)).toEqual(['groups/good']);
     expect(state.quarantine.list().length).toBe(1);
   });
 
@@ -84,7 +84,7 @@ describe('conflicts', () => {
     );
     const other = newCatalog();
     expect(merge(other, versions.toReversed(), NOW_MS).conflicts).toEqual([]);
-    expect([...other.records.keys()]).toEqual(['groups/shop']);
+    expect(heldKeys(other)).toEqual(['groups/shop']);
   });
 
   it('keep the later stamp, and the loser in the history', () => {

@@ -3,6 +3,7 @@ import { type CatalogWrite, draft } from '../../../agent/core/catalog/draft.ts';
 import { formatHlc } from '../../../agent/core/catalog/hlc.ts';
 import { merge } from '../../../agent/core/catalog/merge.ts';
 import type { CatalogRecord, Hlc } from '../../../agent/core/catalog/record.ts';
+import { compareText } from '../../../agent/core/order.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
 export const NOW_MS = 1_750_000_000_000;
@@ -30,6 +31,14 @@ export const catalogOf = (...records: readonly CatalogRecord[]): CatalogState =>
   merge(state, records, NOW_MS);
   return state;
 };
+
+/** Live records and tombstones, in key order. */
+export const heldRecords = ({ records }: CatalogState): CatalogRecord[] =>
+  [...records.allLive(), ...records.deletions()]
+    .flatMap(({ key }) => records.get(key) ?? [])
+    .sort((a, b) => compareText(a.key, b.key));
+
+export const heldKeys = (state: CatalogState): string[] => heldRecords(state).map(({ key }) => key);
 
 /** Drafts and merges; fails the test when the draft is refused. */
 export function write(state: CatalogState, author: HostId, nowMs: number, ...writes: readonly CatalogWrite[]) {
