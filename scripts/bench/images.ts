@@ -44,7 +44,8 @@ async function turn(arena: Arena, scenario: Scenario, mbit: number, run: number)
     for (const reference of references) await arena.forget(reference);
     console.error(
       `${arena.cluster.hosts.length} hosts, ${scenario.name}, run ${run + 1} of ${RUNS}: ${contestant.name}`,
-      `${played.lastBytesMs} ms, ${played.overBound} x the bound, ${played.originCopies} copies`,
+      `${played.lastBytesMs} ms, ${played.overBound} x the bound, ${played.originCopies} copies,`,
+      `${played.stolenPercent} % of the CPU stolen`,
     );
   }
   return rounds;
@@ -61,7 +62,7 @@ function medians(rounds: readonly Round[]): Record<string, number> {
 
 /** What a terminal has room for. */
 const SHOWN = ['lastBytesMs', 'lastPulledMs', 'extractPercent', 'overBound', 'originCopies', 'originGetsOfOne'];
-const SHOWN_TOO = ['receivedCopies', 'uploadMaxOverMean'];
+const SHOWN_TOO = ['receivedCopies', 'uploadMaxOverMean', 'stolenPercent'];
 const shown = (rows: Readonly<Record<string, Readonly<Record<string, number>>>>) =>
   Object.fromEntries(
     Object.entries(rows).map(([name, row]) => [

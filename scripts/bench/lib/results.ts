@@ -71,8 +71,16 @@ export function table(title: string, rows: Readonly<Record<string, Readonly<Reco
   }
 }
 
+/** Columns of the first line of /proc/stat (proc_stat(5)). */
+const CPU_COLUMN = { idle: 3, iowait: 4, steal: 7 };
+
 /** Share of CPU time that this machine idled since the last call. */
-export function idleShare(): () => number {
+export const idleShare = (): (() => number) => cpuShare([CPU_COLUMN.idle, CPU_COLUMN.iowait]);
+
+/** Share of CPU time that this machine, a virtual one, wanted and did not get since the last call. */
+export const stolenShare = (): (() => number) => cpuShare([CPU_COLUMN.steal]);
+
+function cpuShare(columns: readonly number[]): () => number {
   const read = () => (readFileSync('/proc/stat', 'utf8').split('\n')[0] ?? '').trim().split(/\s+/).slice(1).map(Number);
   let before = read();
   return () => {
@@ -80,7 +88,7 @@ export function idleShare(): () => number {
     const spent = now.map((value, index) => value - (before[index] ?? 0));
     before = now;
     const all = spent.reduce((sum, value) => sum + value, 0);
-    return ((spent[3] ?? 0) + (spent[4] ?? 0)) / Math.max(1, all);
+    return columns.reduce((sum, column) => sum + (spent[column] ?? 0), 0) / Math.max(1, all);
   };
 }
 

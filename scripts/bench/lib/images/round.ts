@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { type Image, imageBytes } from '../../../../test/framework/random-image.ts';
 import { blobTraffic } from '../../../../test/framework/upstream.ts';
 import { cable } from '../agent-process.ts';
-import { idleShare, median, quiet, round } from '../results.ts';
+import { idleShare, median, quiet, round, stolenShare } from '../results.ts';
 import type { Arena } from './arena.ts';
 import { boundsOf, type Links } from './bounds.ts';
 import type { Contestant } from './contestant.ts';
@@ -32,6 +32,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
   const before = arena.pids.map(cable);
   const originBefore = cable(arena.originPid);
   const idle = idleShare();
+  const stolen = stolenShare();
   const pulls = await Promise.all(
     hosts.map(async (host, index) => {
       await delay(index * plan.apartMs);
@@ -39,6 +40,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
     }),
   );
   const idlePercent = round(idle() * 100);
+  const stolenPercent = round(stolen() * 100);
   const cables = arena.pids.map(cable).map((after, index) => ({
     sentBytes: after.sentBytes - (before[index]?.sentBytes ?? 0),
     receivedBytes: after.receivedBytes - (before[index]?.receivedBytes ?? 0),
@@ -50,6 +52,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
     originWireBytes: cable(arena.originPid).sentBytes - originBefore.sentBytes,
     ...spentOf(cables, plan.newBytes),
     idlePercent,
+    stolenPercent,
     cables,
     pulls: pulls.map(({ startedMs, downloadedMs, pulledMs }) => ({
       waitedMs: round(startedMs - startOf(pulls)),
