@@ -1,46 +1,12 @@
-import { createHash } from 'node:crypto';
 import { newCatalog } from '../../agent/core/catalog/catalog.ts';
-import { encodeRecord, loadCatalog } from '../../agent/core/catalog/codec.ts';
+import { encodeRecord, loadRecord } from '../../agent/core/catalog/codec.ts';
 import { expire } from '../../agent/core/catalog/expire.ts';
-import { formatHlc } from '../../agent/core/catalog/hlc.ts';
-import { keys } from '../../agent/core/catalog/keys.ts';
 import type { CatalogRecord } from '../../agent/core/catalog/record.ts';
-import type { Digest } from '../../protocol/digest.ts';
-import { type HostId, newId } from '../../protocol/ids.ts';
-import { limits } from '../../protocol/limits.ts';
+import { pastEvents, pastTombstones } from './lib/past-records.ts';
 import { round, table, writeResults } from './lib/results.ts';
 
 /** What the past costs a member whose catalog remembers all it can of deleted images and of events: where the growth in a soak ends. */
 const NOW_MS = Date.now();
-const author = '12D3KooW'.padEnd(52, 'a') as HostId;
-const stamp = (ageMs: number) => formatHlc({ ms: NOW_MS - ageMs, counter: 0, author });
-const digestOf = (index: number) => `sha256:${createHash('sha256').update(`${index}`).digest('hex')}` as Digest;
-
-function tombstone(index: number): CatalogRecord {
-  const key = keys.manifest('team/app', digestOf(index));
-  return { key, hlc: stamp(index), author, deleted: true, value: '', ancestors: [stamp(index + 1)] };
-}
-
-function event(index: number): CatalogRecord {
-  const id = newId('event', NOW_MS - index, Math.random);
-  const at = new Date(NOW_MS - index).toISOString();
-  const value = {
-    kind: 'image.pushed',
-    message: `team/app@${digestOf(index)}`,
-    actor: 'admin',
-    id,
-    at,
-    source: author,
-  };
-  return {
-    key: keys.event(id),
-    hlc: stamp(index),
-    author,
-    deleted: false,
-    value: JSON.stringify(value),
-    ancestors: [],
-  };
-}
 
 function heapBytes(): number {
   if (globalThis.gc === undefined) throw new Error('Run it with node --expose-gc.');
@@ -54,11 +20,16 @@ function timeMs(work: () => unknown): number {
   return round(performance.now() - startMs);
 }
 
-function measure(count: number, make: (index: number) => CatalogRecord) {
-  const disk = Array.from({ length: count }, (_, index) => [`${index}`, encodeRecord(make(index))] as const);
+/** Made in a call of their own, so that none of the records is on the stack when the heap is weighed. */
+const onDisk = (make: (nowMs: number) => readonly CatalogRecord[]) =>
+  make(NOW_MS).map((record, index) => [`${index}`, encodeRecord(record)] as const);
+
+function measure(disk: ReturnType<typeof onDisk>) {
   const before = heapBytes();
   const catalog = newCatalog();
-  const loadMs = timeMs(() => loadCatalog(catalog, disk, NOW_MS));
+  const loadMs = timeMs(() => {
+    for (const [name, bytes] of disk) loadRecord(catalog, name, bytes, NOW_MS);
+  });
   const bytes = heapBytes() - before;
   const hourlyMs = timeMs(() => expire(catalog, NOW_MS));
   const records = catalog.records.size;
@@ -66,7 +37,7 @@ function measure(count: number, make: (index: number) => CatalogRecord) {
   return { records, bytesEach: round(bytes / records), heapMiB: round(bytes / 1024 ** 2, 1), loadMs, hourlyMs };
 }
 
-const results = { tombstones: measure(limits.tombstones, tombstone), events: measure(limits.events, event) };
+const results = { tombstones: measure(onDisk(pastTombstones)), events: measure(onDisk(pastEvents)) };
 process.env.BENCH_COMMAND = 'node --expose-gc scripts/bench/catalog-sim.ts';
 writeResults('catalog-sim', results);
 table('at their limits', results);

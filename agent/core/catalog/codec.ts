@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { CatalogState } from './catalog.ts';
-import { type MergeOutcome, merge } from './merge.ts';
+import { merge } from './merge.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
 /** Version of the form on disk. */
@@ -33,21 +33,14 @@ export function decodeRecord(
 }
 
 /**
- * Fills an empty catalog from disk at start. An entry that can't be read is quarantined under its name and stays on disk;
- * the rest is not affected.
+ * Takes in one entry of the own disk, at the start; their order does not matter. One that can't be read is quarantined under its name and
+ * stays on disk.
  *
- * @returns what differs from the disk, to be written back
+ * @returns keys to be deleted on the disk
  */
-export function loadCatalog(
-  state: CatalogState,
-  entries: Iterable<readonly [name: string, bytes: Uint8Array]>,
-  nowMs: number,
-): MergeOutcome {
-  const records: CatalogRecord[] = [];
-  for (const [name, bytes] of entries) {
-    const decoded = decodeRecord(bytes);
-    if (decoded.ok) records.push(decoded.record);
-    else state.quarantine.add(name, decoded.reason, nowMs);
-  }
-  return merge(state, records, nowMs, 'disk');
+export function loadRecord(state: CatalogState, name: string, bytes: Uint8Array, nowMs: number): readonly string[] {
+  const decoded = decodeRecord(bytes);
+  if (decoded.ok) return merge(state, [decoded.record], nowMs, 'disk').removed;
+  state.quarantine.add(name, decoded.reason, nowMs);
+  return [];
 }

@@ -27,12 +27,11 @@ function expireByAge(state: CatalogState, nowMs: number): Expired {
   const step = retentionStep(nowMs);
   if (step === state.expiredStep) return { changed: [], removed: [] };
   state.expiredStep = step;
-  const deletions = [...state.records.deletions()];
-  const deletedMs = deletions.map(({ ms }) => ms);
+  const deletedMs = Array.from(state.records.deletions(), ({ ms }) => ms);
   const floorMs = Math.max(state.tombstoneFloorMs, floorOfTombstones(deletedMs, limits.tombstones, nowMs));
   state.tombstoneFloorMs = floorMs;
   const old = [...state.records.allLive()].filter((record) => isExpired(record, nowMs, floorMs));
-  const oldDeletions = deletions.filter((deletion) => isDeletionExpired(deletion, nowMs, floorMs));
+  const oldDeletions = state.records.deletions().filter((deletion) => isDeletionExpired(deletion, nowMs, floorMs));
   const changed = old
     .filter(({ key }) => familyOf(key) === 'operations')
     .map((record): CatalogRecord => ({ ...record, deleted: true, value: '' }))

@@ -2,7 +2,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { HostRecord } from '../../../protocol/schemas/host.ts';
 import { type CatalogState, newCatalog } from '../../core/catalog/catalog.ts';
-import { encodeRecord, loadCatalog } from '../../core/catalog/codec.ts';
+import { encodeRecord, loadRecord } from '../../core/catalog/codec.ts';
 import { type DecodeHostRecord, HostRecordStore } from '../../core/catalog/host-records.ts';
 import { keys } from '../../core/catalog/keys.ts';
 import type { CatalogRecord } from '../../core/catalog/record.ts';
@@ -36,14 +36,12 @@ export interface LoadedMesh {
 
 /** Reads the catalog from the store. Of host records only the addresses are stored: their hosts tell the rest again. */
 export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<LoadedMesh> {
-  const catalog = newCatalog();
   const nowMs = clock.nowMs();
-  const entries: (readonly [string, Uint8Array])[] = [];
-  for await (const [key, value] of store.entries(CATALOG)) entries.push([key.slice(CATALOG.length), value]);
-  const loaded = loadCatalog(catalog, entries, nowMs);
-  if (loaded.quarantined.length > 0) log.warn({ count: loaded.quarantined.length }, 'stored records cannot be read');
-  const startIncarnation = nextIncarnation(await store.get(INCARNATION), nowMs);
   const writer = new BatchWriter(store, clock, log);
+  const catalog = await loadCatalog(store, writer, nowMs);
+  const count = catalog.quarantine.list().length;
+  if (count > 0) log.warn({ count }, 'stored records cannot be read');
+  const startIncarnation = nextIncarnation(await store.get(INCARNATION), nowMs);
   const addresses = new LastAddresses(writer);
   await addresses.load(store, (hostId) => {
     const { records } = catalog;
@@ -59,12 +57,20 @@ export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<Lo
     flushed: () => writer.flushed(),
     isFailing: () => writer.isFailing,
   };
-  const stored = new Set(entries.map(([key]) => key));
-  const changed = loaded.changed.filter(({ key }) => !stored.has(key));
   const incarnation = new TextEncoder().encode(String(startIncarnation));
-  writer.add([{ type: 'put', key: INCARNATION, value: incarnation }, ...opsOf(changed, loaded.removed)]);
+  writer.add([{ type: 'put', key: INCARNATION, value: incarnation }]);
   await writer.flushed().catch(unlessFull);
   return disk;
+}
+
+/** One entry at a time: all at once take several times the memory of the catalog, and the process would never give it back. */
+async function loadCatalog(store: Store, writer: BatchWriter, nowMs: number): Promise<CatalogState> {
+  const catalog = newCatalog();
+  for await (const [key, bytes] of store.entries(CATALOG)) {
+    const outdated = loadRecord(catalog, key.slice(CATALOG.length), bytes, nowMs);
+    writer.add(opsOf([], outdated));
+  }
+  return catalog;
 }
 
 /** The catalog's records of a joiner, or of a new mesh, before its agent ever ran. */

@@ -1,19 +1,24 @@
 import { expect, it } from 'vitest';
-import { catalogSummary, newCatalog } from '../../../agent/core/catalog/catalog.ts';
-import { encodeRecord, loadCatalog } from '../../../agent/core/catalog/codec.ts';
+import { type CatalogState, catalogSummary, newCatalog } from '../../../agent/core/catalog/catalog.ts';
+import { encodeRecord, loadRecord } from '../../../agent/core/catalog/codec.ts';
 import { draft } from '../../../agent/core/catalog/draft.ts';
 import { anna, bert, catalogOf, heldKeys, heldRecords, NOW_MS, record, stamp } from './records.ts';
 
-const onDisk = (state: ReturnType<typeof newCatalog>) =>
+const onDisk = (state: CatalogState) =>
   heldRecords(state).map((one) => [`catalog/${one.key}`, encodeRecord(one)] as const);
 
-it('is the same catalog after a restart, history and all, and nothing has to be written back', () => {
+/** @returns keys to be deleted on the disk */
+const loadCatalog = (state: CatalogState, entries: readonly (readonly [string, Uint8Array])[], nowMs: number) =>
+  entries.flatMap(([name, bytes]) => loadRecord(state, name, bytes, nowMs));
+
+it('is the same catalog after a restart, history and all, and nothing has to be deleted', () => {
   const before = catalogOf(record({ author: anna }), record({ author: bert }), record({ key: 'apps/a/b' }));
   const after = newCatalog();
-  const outcome = loadCatalog(after, onDisk(before).toReversed(), NOW_MS);
+  const outdated = loadCatalog(after, onDisk(before).toReversed(), NOW_MS);
   expect(catalogSummary(after)).toBe(catalogSummary(before));
   expect(after.losers).toEqual(before.losers);
-  expect(outcome).toMatchObject({ removed: [], conflicts: [], quarantined: [] });
+  expect(outdated).toEqual([]);
+  expect(after.quarantine.list()).toEqual([]);
 });
 
 it('keeps its own records and stamps later ones, though the clock was set back by a year', () => {

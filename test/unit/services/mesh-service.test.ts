@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { newCatalog } from '../../../agent/core/catalog/catalog.ts';
 import { draft } from '../../../agent/core/catalog/draft.ts';
 import type { SignedHostRecord } from '../../../agent/core/catalog/host-record.ts';
@@ -13,7 +13,8 @@ import { MemoryNetwork } from '../../../agent/ports/transport-memory.ts';
 import { loadMesh, storeRecords } from '../../../agent/services/mesh/mesh-disk.ts';
 import { type MeshListener, MeshService } from '../../../agent/services/mesh/mesh-service.ts';
 import type { Digest } from '../../../protocol/digest.ts';
-import type { HostId } from '../../../protocol/ids.ts';
+import { type HostId, newId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
 
 /** A mesh service with what it told its listener. */
@@ -340,6 +341,26 @@ describe('loadMesh', () => {
     expect(disk.catalog.records.size).toBe(0);
     expect(disk.catalog.quarantine.list()).toMatchObject([{ what: 'groups/odd' }]);
     expect(await store.get('catalog/groups/odd')).toBeDefined();
+  });
+
+  it('says that it can not read something', async () => {
+    const store = new MemoryStore();
+    await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
+    const warn = vi.fn();
+    await loadMesh(store, new VirtualClock(), { ...silentLog, warn });
+    expect(warn).toHaveBeenCalledExactlyOnceWith({ count: 1 }, 'stored records cannot be read');
+  });
+
+  it('deletes from the disk what has grown too old meanwhile', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const [event, group] = [keys.event(newId('event', 0, Math.random)), keys.group('team')];
+    await storeRecords(store, [...recordsOf(event, {}), ...recordsOf(group, {})]);
+    const laterMs = Date.parse(at) + 2 * limits.eventRetentionMs;
+    clock.nowMs = () => laterMs;
+    await loadMesh(store, clock, silentLog);
+    const left = await Array.fromAsync(store.entries('catalog/'), ([key]) => key);
+    expect(left).toEqual([`catalog/${group}`]);
   });
 });
 

@@ -1,0 +1,33 @@
+import { createHash } from 'node:crypto';
+import { formatHlc } from '../../../agent/core/catalog/hlc.ts';
+import { keys } from '../../../agent/core/catalog/keys.ts';
+import type { CatalogRecord } from '../../../agent/core/catalog/record.ts';
+import type { Digest } from '../../../protocol/digest.ts';
+import { type HostId, newId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+
+/** About the pace of `images-soak`. */
+const RECORD_EVERY_MS = 500;
+const author = '12D3KooW'.padEnd(52, 'a') as HostId;
+
+const stamp = (ms: number) => formatHlc({ ms, counter: 0, author });
+const digestOf = (ms: number) => `sha256:${createHash('sha256').update(`${ms}`).digest('hex')}` as Digest;
+
+const momentsBefore = (nowMs: number, count: number): readonly number[] =>
+  Array.from({ length: count }, (_, index) => nowMs - index * RECORD_EVERY_MS);
+
+/** As many tombstones of images as a catalog keeps, the newest of `nowMs`. */
+export const pastTombstones = (nowMs: number): readonly CatalogRecord[] =>
+  momentsBefore(nowMs, limits.tombstones).map((ms) => {
+    const key = keys.manifest('team/app', digestOf(ms));
+    return { key, hlc: stamp(ms), author, deleted: true, value: '', ancestors: [stamp(ms - 1)] };
+  });
+
+/** As many events of pushes as a catalog keeps, the newest of `nowMs`. */
+export const pastEvents = (nowMs: number): readonly CatalogRecord[] =>
+  momentsBefore(nowMs, limits.events).map((ms) => {
+    const id = newId('event', ms, Math.random);
+    const at = new Date(ms).toISOString();
+    const event = { kind: 'image.pushed', message: `team/app@${digestOf(ms)}`, actor: 'admin', id, at, source: author };
+    return { key: keys.event(id), hlc: stamp(ms), author, deleted: false, value: JSON.stringify(event), ancestors: [] };
+  });
