@@ -11,6 +11,10 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 /** What Node.js says after an error that nobody caught, and what an agent says that gives up. */
 const CRASH = /^Node\.js v|ending the process/m;
 
+const DATA = process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster';
+/** The archive of test images that `scripts/cluster` makes. */
+export const TEST_IMAGES = join(DATA, 'cache/shoal-test.tar');
+
 /** Whether hosts get the Docker of Debian testing, which keeps images in containerd's store (`scripts/cluster --help`). */
 export const hasNewEngine = process.env.SHOAL_CLUSTER_ENGINE === 'new';
 
@@ -67,6 +71,16 @@ export class RealCluster {
     const host = this.hosts[number - 1];
     if (host === undefined) throw new Error(`the cluster has no host h${number}`);
     return host;
+  }
+
+  /** The folder of this machine that is a host's disk. */
+  diskOf(host: RealHost): string {
+    return join(DATA, this.name, host.name);
+  }
+
+  /** The data directory of a host's agent. */
+  dataDirOf(host: RealHost): string {
+    return join(this.diskOf(host), 'agent');
   }
 
   /** Runs `scripts/cluster ARGS` for this cluster; the answer is its standard output. */

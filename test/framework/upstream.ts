@@ -1,14 +1,12 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import { type Blob, type Image, imageOf, wholeBlob } from './random-image.ts';
-import type { RealCluster } from './real-cluster.ts';
+import { type RealCluster, TEST_IMAGES } from './real-cluster.ts';
 import { RealHost } from './real-host.ts';
 import { RegistryClient } from './registry-client.ts';
 
 const PORT = 5000;
-const TEST_IMAGES = join(process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster', 'cache/shoal-test.tar');
 const MAX_LAYER_BYTES = 64 * 1024 ** 2;
 
 /** A request that the registry has answered. */

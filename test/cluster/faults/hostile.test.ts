@@ -7,7 +7,7 @@ import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { allSee, ask, makeGroup, metric, oneView, statuses, whole } from './fleet.ts';
 import type { Mischief, Verdict } from './intruder.ts';
-import { bareHosts, dataDirOf } from './joiner.ts';
+import { bareHosts } from './joiner.ts';
 import type { Lie } from './lies.ts';
 
 const script = join(import.meta.dirname, 'intruder.ts');
@@ -99,7 +99,7 @@ describe('a member that lies', () => {
   it.each(lies)('with %s is counted in %s', async (lie, counter, isCutOff) => {
     const liar = cluster.host(3);
     const before = await metric(target, counter);
-    const keyPath = join(dataDirOf(cluster, liar), 'identity.key');
+    const keyPath = join(cluster.dataDirOf(liar), 'identity.key');
     await cluster.script('kill', liar.name, 'agent').catch(() => undefined);
     expect(await misbehave(liar, { mode: 'member', keyPath, lie })).toMatchObject({ wasHeard: !isCutOff });
     await waitFor('the lie to be counted', async () => (await metric(target, counter)) > before);

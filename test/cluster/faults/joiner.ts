@@ -6,12 +6,6 @@ import type { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';
 import { ask } from './fleet.ts';
 
-const dataRoot = process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster';
-
-/** The data directory that `scripts/cluster` gives a host's agent. */
-export const dataDirOf = (cluster: RealCluster, host: RealHost): string =>
-  join(dataRoot, cluster.name, host.name, 'agent');
-
 /** A token as the API answers it. */
 export interface CreatedToken {
   readonly id: string;
@@ -47,7 +41,7 @@ export async function joinWith(
   cluster: RealCluster,
   host: RealHost,
   token: string,
-  dataDir = dataDirOf(cluster, host),
+  dataDir = cluster.dataDirOf(host),
 ): Promise<JoinOutcome> {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-token-'));
   const file = join(folder, 'token');
@@ -65,6 +59,6 @@ export async function joinWith(
 
 /** Starts the agent of a host that has joined. The mark tells `scripts/cluster` that the host has one. */
 export async function startJoined(cluster: RealCluster, host: RealHost): Promise<void> {
-  await writeFile(join(dataRoot, cluster.name, host.name, 'member'), '');
+  await writeFile(join(cluster.diskOf(host), 'member'), '');
   await cluster.script('start', host.name, 'agent');
 }

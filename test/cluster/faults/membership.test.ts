@@ -9,7 +9,7 @@ import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { allSee, ask, DEADLINE_MS, makeGroup, statuses, whole } from './fleet.ts';
-import { altered, bareHosts, createToken, dataDirOf, joinWith, startJoined, through } from './joiner.ts';
+import { altered, bareHosts, createToken, joinWith, startJoined, through } from './joiner.ts';
 
 let cluster: RealCluster;
 let bare: readonly RealHost[];
@@ -115,7 +115,7 @@ describe('an evicted member', () => {
     const { token } = await createToken(cluster.host(1));
     const dataDir = join(scratch, 'evicted');
     await mkdir(dataDir, { mode: 0o700 });
-    await cp(join(dataDirOf(cluster, victim), 'identity.key'), join(dataDir, 'identity.key'));
+    await cp(join(cluster.dataDirOf(victim), 'identity.key'), join(dataDir, 'identity.key'));
     expect(await joinWith(cluster, victim, token, dataDir)).toMatchObject({ isIn: false, why: /was evicted/ });
     for (const host of stay) expect(await isOut(host)).toBe(true);
     // It was told, so it gave its own ones up and starts nothing in the place of those it cannot see.

@@ -19,7 +19,6 @@ import {
   statuses,
   whole,
 } from './fleet.ts';
-import { dataDirOf } from './joiner.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -47,7 +46,7 @@ const connected = (from: RealHost, to: RealHost, isWanted: boolean) =>
 async function historyOn(host: RealHost, key: string): Promise<readonly string[]> {
   await cluster.script('kill', host.name, 'agent');
   // Threads of a killed process may hold its files a moment longer than the process is there.
-  const path = join(dataDirOf(cluster, host), 'store');
+  const path = join(cluster.dataDirOf(host), 'store');
   const store = await waitFor(`the store of ${host.name} to be free`, () => LevelStore.open(path), 10_000);
   const found: string[] = [];
   for await (const [entry] of store.entries(`catalog/history/${key}/`)) found.push(entry);

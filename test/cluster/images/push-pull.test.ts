@@ -5,11 +5,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ImageDetail, Repository } from '../../../protocol/schemas/image.ts';
 import type { Operation } from '../../../protocol/schemas/operation.ts';
 import { itemsOf } from '../../framework/deploys.ts';
-import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { RealCluster, runInCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { ask } from '../faults/fleet.ts';
-import { dataDirOf } from '../faults/joiner.ts';
 import { docker, dockerDoes, imageId, MB, makeImage, OWN, pulled, pulledOnAll, pushed } from './engines.ts';
 
 let cluster: RealCluster;
@@ -117,8 +116,13 @@ describe('skopeo', () => {
 
   it('copies an image in, inspects and lists it on another host, and deletes it for all', async () => {
     const name = `${OWN}/tools/web:1`;
-    const archive = join(process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster', 'cache/shoal-test.tar');
-    await skopeo(h2, 'copy', '--dest-tls-verify=false', `docker-archive:${archive}:shoal-test:2`, `docker://${name}`);
+    await skopeo(
+      h2,
+      'copy',
+      '--dest-tls-verify=false',
+      `docker-archive:${TEST_IMAGES}:shoal-test:2`,
+      `docker://${name}`,
+    );
     const detail = await waitFor('the tag to be known', () => tagOn(h3, 'tools/web', '1'));
     const shown: unknown = JSON.parse(await skopeo(h3, 'inspect', '--tls-verify=false', `docker://${name}`));
     expect(shown).toMatchObject({ Digest: detail.digest, Labels: { version: '2' }, RepoTags: ['1'] });
@@ -156,6 +160,6 @@ async function collectGarbage(): Promise<void> {
 
 /** Names of all whole blobs, straight from the disk of a host. */
 async function blobsOnDisk(host: RealHost): Promise<readonly string[]> {
-  const paths = await readdir(join(dataDirOf(cluster, host), 'images', 'blobs'), { recursive: true });
+  const paths = await readdir(join(cluster.dataDirOf(host), 'images', 'blobs'), { recursive: true });
   return paths.filter((path) => /[0-9a-f]{64}$/.test(path)).sort();
 }

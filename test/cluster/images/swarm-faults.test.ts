@@ -10,7 +10,6 @@ import type { RealHost } from '../../framework/real-host.ts';
 import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { allSee, ask, metric } from '../faults/fleet.ts';
-import { dataDirOf } from '../faults/joiner.ts';
 import { docker, idOf, MB, OWN, pulled, reachable } from './engines.ts';
 
 const LAYER_BYTES = 48 * MB;
@@ -141,7 +140,7 @@ describe('while all hosts pull one layer at the same time', () => {
   it('a host with a full disk fails with the reason, and the others do not notice', async () => {
     const { image, reference } = await put('full');
     const victim = cluster.host(4);
-    const images = join(dataDirOf(cluster, victim), 'images');
+    const images = join(cluster.dataDirOf(victim), 'images');
     await kill(victim);
     await victim.exec('mount', '-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', images);
     await start(victim);
