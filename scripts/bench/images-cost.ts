@@ -8,6 +8,7 @@ import { type Blob, imageOf, randomLayer } from '../../test/framework/random-ima
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
+import { age, isAged } from './lib/aged-mesh.ts';
 import { agentPid, cpuMs, whole } from './lib/agent-process.ts';
 import { lagOf } from './lib/event-loop.ts';
 import { peakRss } from './lib/images/peak.ts';
@@ -118,6 +119,7 @@ async function manyPulls(cluster: RealCluster, upstream: Upstream) {
 const cluster = await RealCluster.up({ purpose: 'z', hosts: HOSTS });
 try {
   await using upstream = await Upstream.start(cluster);
+  if (isAged) await age(cluster);
   await whole(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
   const observers = await Observer.all(cluster.hosts);
@@ -144,7 +146,7 @@ try {
     onBusyCores: spread(busyMs),
     duringTransfer: spread(all.flatMap((each) => each.gossipMs)),
   };
-  writeResults('images-cost', {
+  writeResults(isAged ? 'images-cost-aged' : 'images-cost', {
     ...{ hosts: HOSTS, layerBytes: LAYER_BYTES, runs: RUNS, targets: TARGETS },
     ...{ medians: middle, gossipMs, manyPulls: many, all },
   });

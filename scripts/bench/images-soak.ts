@@ -1,18 +1,16 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { LevelStore } from '../../agent/adapters/level/level-store.ts';
 import { dataFiles } from '../../agent/data-dir.ts';
-import { storeRecords } from '../../agent/services/mesh/mesh-disk.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { RegistryClient } from '../../test/framework/registry-client.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
 import { waitFor } from '../../test/framework/wait.ts';
+import { age, isAged } from './lib/aged-mesh.ts';
 import { agentPid, contentsOf, memoryOf, whole } from './lib/agent-process.ts';
 import { heapGrowth, snapshotHeaps } from './lib/heap/growth.ts';
 import { Churn } from './lib/images/churn.ts';
 import { bytesIn, wrongBlobs } from './lib/images/stored-blobs.ts';
-import { pastEvents, pastTombstones } from './lib/past-records.ts';
 import { isQuick, median, round, spread, table, writeResults } from './lib/results.ts';
 
 /**
@@ -22,7 +20,6 @@ import { isQuick, median, round, spread, table, writeResults } from './lib/resul
  */
 const HOSTS = 3;
 const MINUTES = Number(process.env.BENCH_MINUTES ?? (isQuick ? 2 : 30));
-const IS_AGED = process.env.BENCH_AGED === '1';
 const SAMPLE_EVERY_MS = isQuick ? 5_000 : 20_000;
 const COLLECT_EVERY_MS = 20_000;
 const GRACE_MS = 10_000;
@@ -30,8 +27,6 @@ const FAILED_MAX = 100;
 /** What is deleted stays up to a minute and a half; at this pace that is half of the quota. The cache fills the rest. */
 const TURN_MS = 2_000;
 const QUOTA = '512m';
-/** Records. The agent would replay one large batch in memory, and growth could hide in the room that this leaves. */
-const WRITTEN_AT_ONCE = 1_000;
 const MiB = 1024 ** 2;
 
 interface Sample {
@@ -69,31 +64,12 @@ async function operate(host: RealHost, path: string, body: object): Promise<Reco
 
 const collect = (host: RealHost, graceMs: number) => operate(host, '/v1/images/collect', { graceMs });
 
-/** The disk that `scripts/cluster` makes for a host. */
-const diskOf = (cluster: RealCluster, host: RealHost): string =>
-  join(process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster', cluster.name, host.name);
-
-const storeOf = (cluster: RealCluster, host: RealHost): string => join(diskOf(cluster, host), 'agent/images');
-
-/** Gives every host the catalog of a mesh that has lived like this for long: it forgets as much as it learns. */
-async function age(cluster: RealCluster): Promise<void> {
-  const nowMs = Date.now();
-  const records = [...pastTombstones(nowMs), ...pastEvents(nowMs)];
-  for (const host of cluster.hosts) await cluster.script('kill', host.name, 'agent');
-  for (const host of cluster.hosts) {
-    const path = dataFiles.store(join(diskOf(cluster, host), 'agent'));
-    const store = await waitFor(`the store of ${host.name} to be free`, () => LevelStore.open(path));
-    for (let at = 0; at < records.length; at += WRITTEN_AT_ONCE)
-      await storeRecords(store, records.slice(at, at + WRITTEN_AT_ONCE));
-    await store.close();
-  }
-  for (const host of cluster.hosts) await cluster.script('start', host.name, 'agent');
-}
+const storeOf = (cluster: RealCluster, host: RealHost): string => dataFiles.images(cluster.dataDirOf(host));
 
 /** @returns the folder that has them */
 async function takeHeaps(cluster: RealCluster, when: 'half' | 'end'): Promise<string> {
   const host = cluster.host(HOSTS);
-  const folder = join(diskOf(cluster, host), `heaps-${when}`);
+  const folder = join(cluster.diskOf(host), `heaps-${when}`);
   await snapshotHeaps(host, folder);
   return folder;
 }
@@ -157,7 +133,7 @@ process.env.SHOAL_IMAGES_QUOTA = QUOTA;
 const cluster = await RealCluster.up({ purpose: 's', hosts: HOSTS });
 try {
   await using upstream = await Upstream.start(cluster);
-  if (IS_AGED) await age(cluster);
+  if (isAged) await age(cluster);
   await whole(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
   const nodes = await Promise.all(cluster.hosts.map(async (host) => new RegistryClient(await host.tunnel(5000))));
@@ -177,7 +153,7 @@ try {
   const { push, pull, fromUpstream } = churn.times;
   const times = { push: spread(push), pull: spread(pull), fromUpstream: spread(fromUpstream) };
   const blobs = stores.map((store) => store.blobs);
-  writeResults(IS_AGED ? 'images-soak-aged' : 'images-soak', {
+  writeResults(isAged ? 'images-soak-aged' : 'images-soak', {
     ...{ hosts: HOSTS, minutes: MINUTES, quota: QUOTA, done: churn.done, failed, times, ...results },
     ...{ records, grown, atEnd: { blobs, wrong, verified }, samples },
   });

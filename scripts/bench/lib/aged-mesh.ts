@@ -1,0 +1,27 @@
+import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
+import { dataFiles } from '../../../agent/data-dir.ts';
+import { storeRecords } from '../../../agent/services/mesh/mesh-disk.ts';
+import type { RealCluster } from '../../../test/framework/real-cluster.ts';
+import { waitFor } from '../../../test/framework/wait.ts';
+import { pastEvents, pastTombstones } from './past-records.ts';
+
+/** Set by `scripts/bench/run --aged`. */
+export const isAged = process.env.BENCH_AGED === '1';
+
+/** Records. The agent would replay one large batch in memory, and growth could hide in the room that this leaves. */
+const WRITTEN_AT_ONCE = 1_000;
+
+/** Restarts all agents with the catalog of a mesh that has been busy for long: it forgets as much as it learns. */
+export async function age(cluster: RealCluster): Promise<void> {
+  const nowMs = Date.now();
+  const records = [...pastTombstones(nowMs), ...pastEvents(nowMs)];
+  for (const host of cluster.hosts) await cluster.script('kill', host.name, 'agent');
+  for (const host of cluster.hosts) {
+    const path = dataFiles.store(cluster.dataDirOf(host));
+    const store = await waitFor(`the store of ${host.name} to be free`, () => LevelStore.open(path));
+    for (let at = 0; at < records.length; at += WRITTEN_AT_ONCE)
+      await storeRecords(store, records.slice(at, at + WRITTEN_AT_ONCE));
+    await store.close();
+  }
+  for (const host of cluster.hosts) await cluster.script('start', host.name, 'agent');
+}
