@@ -45,7 +45,7 @@ async function turn(arena: Arena, scenario: Scenario, mbit: number, run: number)
     console.error(
       `${arena.cluster.hosts.length} hosts, ${scenario.name}, run ${run + 1} of ${RUNS}: ${contestant.name}`,
       `${played.lastBytesMs} ms, ${played.overBound} x the bound, ${played.originCopies} copies,`,
-      `${played.stolenPercent} % of the CPU stolen`,
+      `agents computed for ${played.agentsCpuMs} ms, ${played.stolenPercent} % of the CPU stolen`,
     );
   }
   return rounds;
@@ -62,7 +62,7 @@ function medians(rounds: readonly Round[]): Record<string, number> {
 
 /** What a terminal has room for. */
 const SHOWN = ['lastBytesMs', 'lastPulledMs', 'extractPercent', 'overBound', 'originCopies', 'originGetsOfOne'];
-const SHOWN_TOO = ['receivedCopies', 'uploadMaxOverMean', 'stolenPercent'];
+const SHOWN_TOO = ['receivedCopies', 'uploadMaxOverMean', 'agentsOverBound', 'stolenPercent'];
 const shown = (rows: Readonly<Record<string, Readonly<Record<string, number>>>>) =>
   Object.fromEntries(
     Object.entries(rows).map(([name, row]) => [

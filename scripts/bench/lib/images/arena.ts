@@ -3,12 +3,13 @@ import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { Upstream } from '../../../../test/framework/upstream.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { whole } from '../agent-process.ts';
+import { agentPid, whole } from '../agent-process.ts';
 import type { Links } from './bounds.ts';
 import { contestants } from './contestant.ts';
 import { allowPlainHttp, pullWithEngine } from './engine-pull.ts';
 
 const TAG = '1';
+const isMesh = contestants.some(({ name }) => name === 'shoal');
 
 /** Hosts with engines, and an upstream registry that both contestants get their images from. */
 export class Arena {
@@ -26,7 +27,6 @@ export class Arena {
   }
 
   static async up(hosts: number): Promise<Arena> {
-    const isMesh = contestants.some(({ name }) => name === 'shoal');
     const cluster = await RealCluster.up({ purpose: 'i', hosts, agents: isMesh });
     try {
       const upstream = await Upstream.start(cluster);
@@ -43,6 +43,11 @@ export class Arena {
       await cluster.down();
       throw error;
     }
+  }
+
+  /** None when Shoal does not take part. */
+  get agentPids(): readonly number[] {
+    return isMesh ? this.cluster.hosts.map(agentPid) : [];
   }
 
   /** Limits every cable, both ways; the slow ones are the last hosts'. */

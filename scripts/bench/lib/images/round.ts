@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Image, imageBytes } from '../../../../test/framework/random-image.ts';
 import { blobTraffic } from '../../../../test/framework/upstream.ts';
-import { cable } from '../agent-process.ts';
+import { cable, cpuMs } from '../agent-process.ts';
 import { idleShare, median, quiet, round, stolenShare } from '../results.ts';
 import type { Arena } from './arena.ts';
 import { boundsOf, type Links } from './bounds.ts';
@@ -31,6 +32,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
   const known = (await arena.upstream.requests()).length;
   const before = arena.pids.map(cable);
   const originBefore = cable(arena.originPid);
+  const agentsBeforeMs = agentsCpuMs(arena);
   const idle = idleShare();
   const stolen = stolenShare();
   const pulls = await Promise.all(
@@ -39,6 +41,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
       return pullWithEngine(host, reference);
     }),
   );
+  const agentsMs = agentsCpuMs(arena) - agentsBeforeMs;
   const idlePercent = round(idle() * 100);
   const stolenPercent = round(stolen() * 100);
   const cables = arena.pids.map(cable).map((after, index) => ({
@@ -46,11 +49,14 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
     receivedBytes: after.receivedBytes - (before[index]?.receivedBytes ?? 0),
   }));
   const traffic = [...blobTraffic((await arena.upstream.requests()).slice(known)).values()];
+  const times = timesOf(pulls, plan);
   return {
-    ...timesOf(pulls, plan),
+    ...times,
     ...originOf(traffic, plan),
     originWireBytes: cable(arena.originPid).sentBytes - originBefore.sentBytes,
     ...spentOf(cables, plan.newBytes),
+    agentsCpuMs: agentsMs,
+    agentsOverBound: round(agentsMs / availableParallelism() / times.boundMs, 2),
     idlePercent,
     stolenPercent,
     cables,
@@ -63,6 +69,8 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
 }
 
 export type Round = Awaited<ReturnType<typeof playRound>>;
+
+const agentsCpuMs = ({ agentPids }: Arena): number => agentPids.reduce((sum, pid) => sum + cpuMs(pid), 0);
 
 const startOf = (pulls: readonly PullTimes[]): number => Math.min(...pulls.map(({ startedMs }) => startedMs));
 
