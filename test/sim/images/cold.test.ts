@@ -61,6 +61,18 @@ describe('hosts that want the same blob at the same time', () => {
     },
   );
 
+  it.each(seedsFor(50, 5))('are offered few pieces twice, also when news wait in full lines (seed %i)', (seed) => {
+    const rate = mbit(50);
+    const plans = equalHosts(8, { upRate: rate, downRate: rate });
+    const world = worldOf(seed, plans, { sizeBytes: 40 * MiB, originRate: rate, latencyMs: 30 });
+    run(file, seed, world, () => {
+      wantAll(world);
+      expectWhole(world, world.hosts);
+      const movedPieces = (plans.length - 1) * world.content.sha256.length;
+      expect(world.declines / movedPieces).toBeLessThanOrEqual(0.13);
+    });
+  });
+
   it.each([0, 1, 300 * 1024, 3 * MiB + 1])('get a blob of %i bytes, be it of one piece or of few', (sizeBytes) => {
     for (const seed of seedsFor(42, 5)) {
       const world = worldOf(seed, equalHosts(8), { sizeBytes });

@@ -64,6 +64,8 @@ export class SwarmWorld {
   originBytes = 0;
   isOriginUp = true;
   messages = 0;
+  /** Of those, offers that were for nothing. */
+  declines = 0;
   /** Bytes that came from peers, and those of them that were for nothing. */
   peerBytes = 0;
   wastedBytes = 0;
@@ -151,6 +153,7 @@ export class SwarmWorld {
 
   sendSwarm(from: HostId, to: HostId, message: SwarmMessage): void {
     this.messages += 1;
+    if (message.type === 'swarm-decline') this.declines += 1;
     this.note(() => `${from} -> ${to} ${JSON.stringify(message).slice(0, 150)}`);
     this.#deliver(from, to, (host) => host.onSwarmMessage(from, message));
   }
