@@ -23,7 +23,7 @@ type Encryption<C> = (components: C) => ConnectionEncrypter;
  * network. With this, what one turn of the event loop sends to a peer leaves as one.
  *
  * After each packet it also looks for another, and an error with a stack trace says that there is none: a twentieth of what a member at
- * rest computes. With this, it is always the same error.
+ * rest computes. With this, nothing is thrown.
  */
 export function batched<C>(encryption: Encryption<C>): Encryption<C> {
   return (components) => {
@@ -31,9 +31,9 @@ export function batched<C>(encryption: Encryption<C>): Encryption<C> {
     return {
       protocol: encrypter.protocol,
       secureInbound: async (connection, options) =>
-        withOneError(await encrypter.secureInbound(batchWrites(connection), options)),
+        withoutThrowing(await encrypter.secureInbound(batchWrites(connection), options)),
       secureOutbound: async (connection, options) =>
-        withOneError(await encrypter.secureOutbound(batchWrites(connection), options)),
+        withoutThrowing(await encrypter.secureOutbound(batchWrites(connection), options)),
     };
   };
 }
@@ -77,17 +77,14 @@ const isDecoding = (connection: object): connection is Decoding =>
 
 /** Bytes of the length before each packet of noise. */
 const LENGTH_BYTES = 2;
-const isTooShort = new RangeError('the length of the next packet is not here yet');
 
-function withOneError(secured: SecuredConnection): SecuredConnection {
+function withoutThrowing(secured: SecuredConnection): SecuredConnection {
   const { connection } = secured;
   if (!isDecoding(connection)) return secured;
   const { decoder } = connection;
   const decode = decoder.lengthDecoder;
-  decoder.lengthDecoder = (data) => {
-    if (data.byteLength < LENGTH_BYTES) throw isTooShort;
-    return decode(data);
-  };
+  // Even an empty packet is longer than what is here, so the decoder waits, and asks again when more has come.
+  decoder.lengthDecoder = (data) => (data.byteLength < LENGTH_BYTES ? 0 : decode(data));
   return secured;
 }
 

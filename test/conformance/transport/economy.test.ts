@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import type { Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -12,17 +13,27 @@ import { eventually } from './world.ts';
 const PROTOCOL = '/economy/1';
 const FRAME_BYTES = 1_000;
 
+/** The first byte alone, and the rest when the event loop has had a turn to read that. */
+async function split(chunk: Buffer, to: Socket): Promise<void> {
+  to.setNoDelay().write(chunk.subarray(0, 1));
+  await setImmediate();
+  await setImmediate();
+  to.write(chunk.subarray(1));
+}
+
 /** Two nodes with a wire between them that counts what passes. */
 describe('what a stream costs on the wire', () => {
   const nodes: Libp2p[] = [];
   let wire: Server;
   let returnedBytes = 0;
   let receivedBytes = 0;
+  let isSplitting = false;
   let sender: Stream;
 
   beforeEach(async () => {
     receivedBytes = 0;
     returnedBytes = 0;
+    isSplitting = false;
     const receiver = await node(['/ip4/127.0.0.1/tcp/0']);
     await receiver.handle(PROTOCOL, (stream) => {
       stream.addEventListener('message', ({ data }) => {
@@ -32,7 +43,8 @@ describe('what a stream costs on the wire', () => {
     const port = Number(receiver.getMultiaddrs()[0]?.toString().split('/')[4]);
     wire = createServer((near) => {
       const far = connect(port, '127.0.0.1');
-      near.on('error', () => far.destroy()).pipe(far);
+      near.on('error', () => far.destroy()).on('end', () => far.end());
+      near.on('data', (chunk: Buffer) => (isSplitting ? void split(chunk, far) : far.write(chunk)));
       far.on('error', () => near.destroy()).pipe(near);
       far.on('data', (chunk: Buffer) => {
         returnedBytes += chunk.length;
@@ -68,6 +80,12 @@ describe('what a stream costs on the wire', () => {
     const before = returnedBytes;
     await send(20);
     expect(returnedBytes).toBe(before);
+  });
+
+  it('is read whole when a packet is cut within its length', async () => {
+    isSplitting = true;
+    await send(3);
+    expect(receivedBytes).toBe(4 * FRAME_BYTES);
   });
 
   it('is an update once half of the window is used, so that much more than a window goes through', async () => {
