@@ -64,7 +64,7 @@ export class BlobProgress {
       while (start < range.end) {
         signal.throwIfAborted();
         if (this.#end !== undefined) throw failures === this.#failures ? this.#end : this.#failure;
-        const end = Math.min(range.end, start + chunkBytes, this.#readableEnd(start));
+        const end = this.#readableEnd(start, Math.min(range.end, start + chunkBytes));
         if (end > start) {
           yield { start, end };
           start = end;
@@ -118,11 +118,13 @@ export class BlobProgress {
     this.#wake();
   }
 
-  #readableEnd(start: number): number {
-    if (this.#isComplete || this.#isChecked) return this.sizeBytes;
-    const piece = Math.floor(start / pieceBytesOf(this.sizeBytes));
-    const isReadable = this.have.has(piece) && piece < this.have.count - 1;
-    return isReadable ? pieceRange(this.sizeBytes, piece).end : start;
+  /** How far `[start, end)` may be read by now. */
+  #readableEnd(start: number, end: number): number {
+    if (this.#isComplete || this.#isChecked) return end;
+    const pieceBytes = pieceBytesOf(this.sizeBytes);
+    let piece = Math.floor(start / pieceBytes);
+    while (piece * pieceBytes < end && this.have.has(piece) && piece < this.have.count - 1) piece++;
+    return Math.min(end, Math.max(start, piece * pieceBytes));
   }
 
   #wake(): void {

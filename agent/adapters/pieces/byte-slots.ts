@@ -25,6 +25,11 @@ export class ByteSlots {
     this.#bounds = bounds;
   }
 
+  /** Whether `take` would not wait. */
+  hasRoom(peer: string, bytes: number): boolean {
+    return this.#waiters.size === 0 && this.#hasShare(peer, bytes) && this.#fits(bytes);
+  }
+
   /**
    * Waits for room.
    *
@@ -33,7 +38,7 @@ export class ByteSlots {
    */
   async take(peer: string, bytes: number, signal: AbortSignal): Promise<(() => void) | undefined> {
     signal.throwIfAborted();
-    if (this.#waiters.size === 0 && this.#hasShare(peer, bytes) && this.#fits(bytes)) this.#add(peer, bytes);
+    if (this.hasRoom(peer, bytes)) this.#add(peer, bytes);
     else if (this.#waiters.size >= this.#bounds.waiting) return undefined;
     else await this.#wait(peer, bytes, signal);
     return () => {

@@ -180,6 +180,8 @@ export class PieceServer {
   }
 
   async #room(peer: HostId, bytes: number, gone: AbortSignal): Promise<(() => void) | undefined> {
+    // Signals and a timer are too dear for every piece.
+    if (this.#slots.hasRoom(peer, bytes)) return this.#slots.take(peer, bytes, gone);
     const late = new AbortController();
     const cancel = this.#options.clock.after(QUEUE_MS, () => late.abort());
     try {
