@@ -4,8 +4,8 @@
  */
 export const CONNECTION_IDLE_MS = 120_000;
 
-/** The lowest cap that can be set, 64 KiB/s, shared by ten pieces. Bytes per millisecond. */
-const SLOWEST_RATE = 6;
+/** The lowest cap that can be set, 64 KiB/s, shared by a dozen pieces. Bytes per millisecond. */
+const SLOWEST_RATE = 5;
 
 /** No longer does anybody send or take one piece. Milliseconds. */
 export const longestPieceMs = (bytes: number): number => 60_000 + Math.ceil(bytes / SLOWEST_RATE);

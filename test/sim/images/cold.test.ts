@@ -41,6 +41,8 @@ describe('hosts that want the same blob at the same time', () => {
   it.each([
     { hosts: 4, mebibytes: 200, rate: mbit(100), latencyMs: 50, seeds: 5, atMost: 1.25 },
     { hosts: 8, mebibytes: 200, rate: mbit(50), latencyMs: 50, seeds: 5, atMost: 1.17 },
+    // Small pieces: it takes more of them to fill a line.
+    { hosts: 8, mebibytes: 40, rate: mbit(50), latencyMs: 30, seeds: 5, atMost: 1.18 },
     { hosts: 30, mebibytes: 24, rate: mbit(2), latencyMs: 100, seeds: 5, atMost: 1.27 },
     // Large pieces: each of those on their way at once takes most of a minute.
     { hosts: 8, mebibytes: 200, rate: mbit(1), latencyMs: 50, seeds: 2, atMost: 1.2 },

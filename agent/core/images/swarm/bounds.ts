@@ -31,8 +31,9 @@ export const bounds = {
    * Pieces on their way from this host at once, for all blobs. More keep the link busy while offers and requests travel; but
    * each piece takes that many times as long, what a host has not whole it can't pass on, and on a slow link some stand still.
    * So there is one more after a piece that took less than `fastMs`, and one less after one that took more than `slowMs`.
+   * Among few hosts a piece has two hops to make; in a crowd so many that `mostAmongFew` would cost 500 hosts a seventh more time.
    */
-  uploadSlots: { least: 5, most: 8, fastMs: 1_000, slowMs: 2_500 },
+  uploadSlots: { least: 5, most: 8, mostAmongFew: 12, fastMs: 1_000, slowMs: 2_500 },
   /** Of those to one peer, while others want something too. */
   uploadsPerPeer: 4,
   /**
@@ -59,9 +60,9 @@ export const bounds = {
   // Downloads
   /**
    * Pieces on their way to this host at once. Fewer mean more offers that are declined, each of which holds up a slot of somebody
-   * else until that is heard.
+   * else until that is heard. No fewer than upload slots, for a host gets about as much as it sends.
    */
-  downloadsPerBlob: 10,
+  downloadsPerBlob: 12,
   downloads: 16,
   /** Slots of one blob and overdue ones together. */
   downloadsMax: 14,

@@ -166,6 +166,9 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
   };
 }
 
+/** Whether so few hosts exchange it that all are each other's neighbours. */
+export const isAmongFew = ({ neighbours }: Blob): boolean => neighbours.size < bounds.neighboursWanted;
+
 export const isGetting = (blob: Blob, piece: number): boolean => blob.fetches.some((fetch) => fetch.piece === piece);
 
 /** Pieces on their way here, each once. */

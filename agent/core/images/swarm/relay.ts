@@ -1,5 +1,5 @@
 import { bounds } from './bounds.ts';
-import type { Blob, ExchangeState, Fetch } from './exchange-state.ts';
+import { type Blob, type ExchangeState, type Fetch, isAmongFew } from './exchange-state.ts';
 
 /*
  * Where all hosts are each other's neighbours, the one that got a piece from its maker, its *relay*, offers it to all the others
@@ -8,7 +8,7 @@ import type { Blob, ExchangeState, Fetch } from './exchange-state.ts';
 
 /** Whether relays are left to their work. Not towards the end: then the last pieces have to get round quickly, by all who have them. */
 export function isRelayed({ blobs }: ExchangeState, blob: Blob): boolean {
-  if (blob.neighbours.size >= bounds.neighboursWanted) return false;
+  if (!isAmongFew(blob)) return false;
   let missing = 0;
   for (const { have } of blobs.values()) missing += have.count - have.size;
   return missing > bounds.relay.endPieces;

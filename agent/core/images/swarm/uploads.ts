@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { bounds, slowestSharedMs } from './bounds.ts';
 import { type Candidate, type Choice, chooseCandidate, choosePiece, isOverdue } from './choose.ts';
-import type { Blob, ExchangeState, Neighbour, Turn } from './exchange-state.ts';
+import { type Blob, type ExchangeState, isAmongFew, type Neighbour, type Turn } from './exchange-state.ts';
 import { isIgnored, strike } from './faults.ts';
 import { removeNeighbour } from './neighbours.ts';
 
@@ -106,9 +106,9 @@ function candidatesOf({ state, rng }: Turn, blob: Blob): Candidate<Neighbour>[] 
   return candidates;
 }
 
-function slotsAfter(slots: number, tookMs: number): number {
-  const { least, most, fastMs, slowMs } = bounds.uploadSlots;
-  if (tookMs < fastMs) return Math.min(most, slots + 1);
+function slotsAfter(slots: number, blob: Blob, tookMs: number): number {
+  const { least, most, mostAmongFew, fastMs, slowMs } = bounds.uploadSlots;
+  if (tookMs < fastMs) return Math.min(isAmongFew(blob) ? mostAmongFew : most, slots + 1);
   return tookMs > slowMs ? Math.max(least, slots - 1) : slots;
 }
 
@@ -122,7 +122,7 @@ export function endUpload(state: ExchangeState, blob: Blob, to: string, piece: n
     return;
   }
   const tookMs = state.nowMs - upload.startedAtMs;
-  state.uploadSlots = slotsAfter(state.uploadSlots, tookMs);
+  state.uploadSlots = slotsAfter(state.uploadSlots, blob, tookMs);
   blob.uploadTimes.add(tookMs);
 }
 
