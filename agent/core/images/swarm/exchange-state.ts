@@ -166,7 +166,7 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
   };
 }
 
-/** Whether so few hosts exchange it that all are each other's neighbours. */
+/** Whether all who exchange it seem to be each other's neighbours: in a crowd this host would find as many as it wants. */
 export const isAmongFew = ({ neighbours }: Blob): boolean => neighbours.size < bounds.neighboursWanted;
 
 export const isGetting = (blob: Blob, piece: number): boolean => blob.fetches.some((fetch) => fetch.piece === piece);
