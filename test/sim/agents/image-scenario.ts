@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
+import { Limiter } from '../../../agent/services/host/limiter.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 
 export const MANIFEST_TYPE = 'application/vnd.oci.image.manifest.v1+json';
+/** Layers that an engine downloads at once (moby's default). */
+const ENGINE_DOWNLOADS = 3;
 const { signal } = new AbortController();
 
 /** An image of a test: what a client would send. */
@@ -78,11 +81,26 @@ export async function pulling(host: MemoryHost, repository: string, reference: s
   await Promise.all(parts.map(({ digest }) => readBlob(host, repository, digest)));
 }
 
-async function readBlob(host: MemoryHost, repository: string, digest: Digest): Promise<void> {
-  const sizeBytes = await host.services.registry.wantBlob(repository, digest, signal);
+/** The same at an engine's pace: a few layers at a time, from the bottom, and none of those below `firstNew`, which it has. */
+export async function pullingAsEngine(host: MemoryHost, repository: string, image: TestImage, firstNew: number) {
+  const { registry } = host.services;
+  await registry.resolve(repository, image.digest, signal);
+  await registry.manifest(repository, image.digest, signal, 'engine');
+  const downloads = new Limiter(ENGINE_DOWNLOADS);
+  const read = async (bytes: Uint8Array) => {
+    const request = new AbortController();
+    await readBlob(host, repository, sha256(bytes), request.signal);
+    request.abort();
+  };
+  const layers = image.layers.slice(firstNew);
+  await Promise.all([read(image.config), ...layers.map((bytes) => downloads.run(() => read(bytes)))]);
+}
+
+async function readBlob(host: MemoryHost, repository: string, digest: Digest, ended = signal): Promise<void> {
+  const sizeBytes = await host.services.registry.wantBlob(repository, digest, ended);
   if (sizeBytes === undefined) throw new Error(`${digest} is unknown on ${host.name}`);
   const hash = createHash('sha256');
-  for await (const chunk of host.layers.read(digest, { start: 0, end: sizeBytes }, signal)) hash.update(chunk);
+  for await (const chunk of host.layers.read(digest, { start: 0, end: sizeBytes }, ended)) hash.update(chunk);
   const got = `sha256:${hash.digest('hex')}`;
   if (got !== digest) throw new Error(`${host.name} got ${got} for ${digest}`);
 }
