@@ -7,16 +7,18 @@ import type { Log } from '../../ports/log.ts';
 import type { Holdings } from './holdings.ts';
 import type { Swarm } from './swarm.ts';
 
+const MiB = 1024 * 1024;
 /**
  * Layers brought ahead of those that an engine asks for: it asks for three at a time (moby's default), and each begins with
  * some round trips.
  */
-const AHEAD = 8;
+const AHEAD = 16;
 /**
  * No further layer begins while so much is still to come. Layers share the cable: with many large ones at once, the bottom one would be
- * as late as the others, and the engine could unpack nothing meanwhile. Less leaves the cable idle between two layers.
+ * as late as the others, and the engine could unpack nothing meanwhile. Less than `mostBytes` leaves the cable idle between two layers.
+ * It opens as pieces come, like the window of TCP: layers that all begin together get their first pieces late, and end together.
  */
-const COMING_BYTES = 16 * 1024 * 1024;
+const WINDOW = { firstBytes: 4 * MiB, bytesPerPiece: MiB / 2, mostBytes: 16 * MiB };
 /** A client that asks for nothing more in this time has given up, or has all it wants. */
 const IDLE_MS = 5_000;
 /** Images that were asked for here lately. */
@@ -32,6 +34,7 @@ interface Served {
   readonly coming: Map<Digest, AbortController>;
   /** Parts that are to be brought ahead and have not begun, from the bottom. */
   ahead: Part[];
+  windowBytes: number;
   /** Requests for parts of it under way, each by what ends it. */
   readonly readers: Set<() => void>;
   cancelIdle: (() => void) | undefined;
@@ -71,6 +74,7 @@ export class Prefetch {
       parts: layers,
       coming: new Map(),
       ahead: [],
+      windowBytes: WINDOW.firstBytes,
       readers: new Set(),
       cancelIdle: undefined,
     };
@@ -104,7 +108,11 @@ export class Prefetch {
 
   /** A piece of any blob has come. */
   progressed(): void {
-    for (const image of this.#served.values()) this.#advance(image);
+    for (const image of this.#served.values()) {
+      if (image.readers.size > 0)
+        image.windowBytes = Math.min(WINDOW.mostBytes, image.windowBytes + WINDOW.bytesPerPiece);
+      this.#advance(image);
+    }
   }
 
   /** Brings the layers from this one on, for a request. Returns what ends that. */
@@ -127,7 +135,7 @@ export class Prefetch {
 
   #advance(image: Served): void {
     for (const part of [...image.ahead]) {
-      if (this.#comingBytes(image) >= COMING_BYTES) return;
+      if (this.#comingBytes(image) >= image.windowBytes) return;
       image.ahead.shift();
       this.#bring(image, part);
     }
@@ -162,5 +170,6 @@ export class Prefetch {
       cancel.abort(new ShoalError('cancelled', 'The client asks for no more.'));
     image.coming.clear();
     image.ahead = [];
+    image.windowBytes = WINDOW.firstBytes;
   }
 }

@@ -19,11 +19,14 @@ async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: 
   return () => digests.map((digest) => layers.stat(digest));
 }
 
-it('small layers above the one that is read all begin at once', async () => {
+it('of small layers above the one that is read a few begin at once, and more as pieces come', async () => {
   await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
-    const stored = await readBottom(mesh, new AbortController().signal, MiB, MiB, MiB, MiB, MiB);
+    const stored = await readBottom(mesh, new AbortController().signal, ...new Array<number>(8).fill(MiB));
+    const begun = () => stored().filter((layer) => layer !== undefined);
     await mesh.advance(100);
-    expect(stored().map((layer) => layer?.isComplete)).toEqual([false, false, false, false, false]);
+    expect(begun()).toHaveLength(4);
+    await mesh.until('the bottom layer', () => stored()[0]?.isComplete === true);
+    expect(begun()).toHaveLength(8);
   });
 });
 
