@@ -71,7 +71,10 @@ async function bundle(): Promise<void> {
   mkdirSync(draft);
   try {
     await build({
-      entryPoints: { shoal: join(ROOT, 'agent/cli/main.ts'), 'image-thread': join(ROOT, 'agent/image-thread.ts') },
+      entryPoints: {
+        shoal: join(ROOT, 'agent/cli/main.ts'),
+        'image-thread': join(ROOT, 'agent/images/thread/image-thread.ts'),
+      },
       outdir: draft,
       bundle: true,
       splitting: true,

@@ -1,12 +1,12 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createApi } from '../agent/api/server.ts';
-import { readConsoleFiles } from '../agent/console-files.ts';
-import { silentLog } from '../agent/ports/log.ts';
+import { readConsoleFiles } from '../agent/daemon/console-files.ts';
+import { createApi } from '../agent/http/server.ts';
+import { silentLog } from '../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../test/framework/browser.ts';
+import { ADMIN_TOKEN } from '../test/framework/fake-platform.ts';
 import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
 import { rollOut, stock } from '../test/framework/synthetic-stock.ts';
-import { ADMIN_TOKEN } from '../test/unit/api/fake-platform.ts';
 
 // Takes pictures of every screen of the built console in both themes and three widths, on a synthetic mesh, so that people can look
 // at them: node scripts/console-pictures.ts [DIRECTORY] [SCREEN...]

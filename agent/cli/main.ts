@@ -39,7 +39,7 @@ const outside: Outside = {
 };
 
 /** Loaded only when asked for: the agent takes many times longer to load than the client. */
-const agent: AgentCommand = async (words) => (await import('../main.ts')).agentCommand(words);
+const agent: AgentCommand = async (words) => (await import('../daemon/main.ts')).agentCommand(words);
 
 // `shoal ps | head -1` closes the pipe early; that is no failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {

@@ -7,7 +7,7 @@ import type { Perform, Work } from './perform.ts';
 import { buildProgram, usageExitCode } from './program.ts';
 import { type GlobalOptions, Session } from './session.ts';
 
-/** Runs the agent of this host; `agent/main.ts` in a process, a fake in a test. Returns its exit code. */
+/** Runs the agent of this host; `agent/daemon/main.ts` in a process, a fake in a test. Returns its exit code. */
 export type AgentCommand = (words: string[]) => Promise<number>;
 
 /** Runs one command line (without the program's name) and returns its exit code. Never throws for an expected failure. */

@@ -3,8 +3,8 @@ import { phaseOf } from '../../protocol/rollout-phase.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { App } from '../../protocol/schemas/model.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
-import type { Tone } from '../format/tone.ts';
 import type { MessageKey } from '../text/messages.ts';
+import type { Tone } from './tone.ts';
 
 /** A state as it is shown. */
 export interface Shown {

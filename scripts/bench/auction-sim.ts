@@ -1,5 +1,5 @@
-import { chooseCandidates, type HostView } from '../../agent/core/placement/filter.ts';
-import { createLedger, free } from '../../agent/core/placement/ledger.ts';
+import { chooseCandidates, type HostView } from '../../agent/placement/core/filter.ts';
+import { createLedger, free } from '../../agent/placement/core/ledger.ts';
 import { type ContainerId, type HostId, newId } from '../../protocol/ids.ts';
 import { sample } from '../../test/sim/framework/rng.ts';
 import { World } from '../../test/sim/framework/world.ts';

@@ -1,7 +1,7 @@
-import { newCatalog } from '../../agent/core/catalog/catalog.ts';
-import { encodeRecord, loadRecord } from '../../agent/core/catalog/codec.ts';
-import { expire } from '../../agent/core/catalog/expire.ts';
-import type { CatalogRecord } from '../../agent/core/catalog/record.ts';
+import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
+import { encodeRecord, loadRecord } from '../../agent/mesh/core/records/codec.ts';
+import { expire } from '../../agent/mesh/core/records/expire.ts';
+import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { pastEvents, pastTombstones } from './lib/past-records.ts';
 import { round, table, writeResults } from './lib/results.ts';
 

@@ -1,4 +1,4 @@
-import { encodeMessage } from '../../agent/services/codec/gossip.ts';
+import { encodeMessage } from '../../agent/mesh/codec/gossip.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { calmNetwork, type NetworkOptions } from '../../test/sim/framework/network.ts';
 import { intBetween } from '../../test/sim/framework/rng.ts';

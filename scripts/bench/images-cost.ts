@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { rendezvousKey } from '../../agent/core/images/holders.ts';
-import { rank } from '../../agent/core/rendezvous.ts';
+import { rendezvousKey } from '../../agent/images/core/holders.ts';
+import { rank } from '../../agent/mesh/core/rendezvous.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { type Blob, imageOf, randomLayer } from '../../test/framework/random-image.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { dataFiles } from '../../agent/data-dir.ts';
+import { dataFiles } from '../../agent/daemon/data-dir.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { RegistryClient } from '../../test/framework/registry-client.ts';

@@ -1,4 +1,4 @@
-import { openApiText } from '../../agent/api/openapi-text.ts';
+import { openApiText } from '../../agent/daemon/openapi-text.ts';
 import type { Generated } from '../generate.ts';
 
 /** The OpenAPI document, from the routes of the API. */

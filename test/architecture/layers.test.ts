@@ -16,18 +16,18 @@ const layers: readonly { readonly folder: string; readonly may: readonly string[
     may: [
       'protocol',
       'agent/core/access',
-      'agent/core/order.ts',
-      'agent/core/placement/constraints.ts',
+      'agent/lib/core/order.ts',
+      'agent/hosts/core/constraints.ts',
       'agent/ports',
-      'agent/services/platform.ts',
-      'agent/services/images/image-platform.ts',
+      'agent/daemon/platform.ts',
+      'agent/images/image-platform.ts',
     ],
   },
   {
     folder: 'agent/registry',
-    may: ['protocol', 'agent/core', 'agent/ports', 'agent/services/images/registry-backend.ts'],
+    may: ['protocol', 'agent/core', 'agent/ports', 'agent/images/registry-backend.ts'],
   },
-  { folder: 'agent/cli', may: ['protocol', 'agent/main.ts', 'package.json'] },
+  { folder: 'agent/cli', may: ['protocol', 'agent/daemon/main.ts', 'package.json'] },
   { folder: 'console', may: ['protocol'] },
 ];
 

@@ -1,13 +1,13 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createApi } from '../../agent/api/server.ts';
-import type { Api } from '../../agent/api/typed.ts';
-import { readConsoleFiles } from '../../agent/console-files.ts';
-import { silentLog } from '../../agent/ports/log.ts';
+import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import { createApi } from '../../agent/http/server.ts';
+import type { Api } from '../../agent/http/typed.ts';
+import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
+import { ADMIN_TOKEN, GUEST_TOKEN } from '../framework/fake-platform.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
 import { anOperation, stock } from '../framework/synthetic-stock.ts';
-import { ADMIN_TOKEN, GUEST_TOKEN } from '../unit/api/fake-platform.ts';
 
 /** What somebody sees who may look only, beside what an admin sees at the same place. */
 

@@ -1,7 +1,7 @@
-import type { GossipMessage } from '../../agent/core/mesh/messages.ts';
-import type { Clock } from '../../agent/ports/clock.ts';
-import type { VirtualClock } from '../../agent/ports/clock-virtual.ts';
-import type { Transport } from '../../agent/ports/transport.ts';
+import type { Clock } from '../../agent/lib/clock.ts';
+import type { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import type { GossipMessage } from '../../agent/mesh/core/messages.ts';
+import type { Transport } from '../../agent/mesh/transport.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
 /** What an agent said and asked since the mesh started, by message type or `call METHOD`. */

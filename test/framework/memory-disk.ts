@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { StoreOp } from '../../agent/ports/store.ts';
-import { MemoryStore } from '../../agent/ports/store-memory.ts';
+import type { StoreOp } from '../../agent/mesh/store.ts';
+import { MemoryStore } from '../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
 /** A disk that counts, can be full, and can be compared with another. */

@@ -1,12 +1,12 @@
 import { duplexPair } from 'node:stream';
-import { VirtualClock } from '../../agent/ports/clock-virtual.ts';
-import { MemoryExec } from '../../agent/ports/engine-exec-memory.ts';
-import { silentLog } from '../../agent/ports/log.ts';
-import { MemoryNetwork } from '../../agent/ports/transport-memory.ts';
-import type { Happening } from '../../agent/services/events/event-recorder.ts';
-import { MeshShells } from '../../agent/services/shell/mesh-shells.ts';
-import { ShellCalls } from '../../agent/services/shell/shell-calls.ts';
-import { Shells } from '../../agent/services/shell/shells.ts';
+import { MemoryExec } from '../../agent/docker/engine-exec-fake.ts';
+import type { Happening } from '../../agent/events/event-recorder.ts';
+import { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import { MemoryNetwork } from '../../agent/mesh/transport-fake.ts';
+import { MeshShells } from '../../agent/terminal/mesh-shells.ts';
+import { ShellCalls } from '../../agent/terminal/shell-calls.ts';
+import { Shells } from '../../agent/terminal/shells.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Container, ContainerState } from '../../protocol/schemas/host.ts';
 

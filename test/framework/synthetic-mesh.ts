@@ -1,8 +1,8 @@
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { humanBytes } from '../../agent/core/placement/sizes.ts';
-import type { Platform, ShellPlatform } from '../../agent/services/platform.ts';
-import { framed } from '../../agent/services/shell/frame-stream.ts';
+import type { Platform, ShellPlatform } from '../../agent/daemon/platform.ts';
+import { humanBytes } from '../../agent/lib/core/format.ts';
+import { framed } from '../../agent/terminal/frame-stream.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { ulid } from '../../protocol/ids.ts';
 import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
@@ -10,7 +10,7 @@ import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { LogEntry, LogLine } from '../../protocol/schemas/logs.ts';
 import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
 import { encodeShellFrame } from '../../protocol/shell-frames.ts';
-import { FakePlatform } from '../unit/api/fake-platform.ts';
+import { FakePlatform } from './fake-platform.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;

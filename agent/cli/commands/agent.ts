@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Perform } from '../perform.ts';
 
-/** Verbs of the agent, listed here for help and completion; `agent/main.ts` reads their words itself. */
+/** Verbs of the agent, listed here for help and completion; `agent/daemon/main.ts` reads their words itself. */
 const VERBS = [
   ['init', 'start a new mesh with this host as its first member', '[--name NAME] [--advertise ADDRESS]'],
   ['join', 'make this host a member of a mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],

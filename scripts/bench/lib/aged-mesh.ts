@@ -1,6 +1,6 @@
-import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
-import { dataFiles } from '../../../agent/data-dir.ts';
-import { storeRecords } from '../../../agent/services/mesh/mesh-disk.ts';
+import { dataFiles } from '../../../agent/daemon/data-dir.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
+import { storeRecords } from '../../../agent/mesh/mesh-disk.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
 import { pastEvents, pastTombstones } from './past-records.ts';

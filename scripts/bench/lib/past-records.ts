@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { formatHlc } from '../../../agent/core/catalog/hlc.ts';
-import { keys } from '../../../agent/core/catalog/keys.ts';
-import type { CatalogRecord } from '../../../agent/core/catalog/record.ts';
+import { formatHlc } from '../../../agent/mesh/core/records/hlc.ts';
+import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';

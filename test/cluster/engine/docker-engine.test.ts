@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll } from 'vitest';
-import { DockerEngine } from '../../../agent/adapters/dockerode/docker-engine.ts';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { engineSuite } from '../../conformance/engine/engine.suite.ts';
 import { RealHost } from './real-host.ts';
 

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { DockerEngine } from '../../../agent/adapters/dockerode/docker-engine.ts';
-import { NetProber } from '../../../agent/adapters/probe/net-prober.ts';
-import { createMachine } from '../../../agent/adapters/proc/machine.ts';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { MemoryMountFiles } from '../../../agent/ports/mount-files-memory.ts';
-import { MemoryStore } from '../../../agent/ports/store-memory.ts';
-import { HostAgent } from '../../../agent/services/host/host-agent.ts';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
+import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { HostAgent } from '../../../agent/runtime/host-agent.ts';
+import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
+import { NetProber } from '../../../agent/runtime/net-prober.ts';
+import { createMachine } from '../../../agent/runtime/system-machine.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
-import { Customer } from '../../unit/host/customer.ts';
+import { Customer } from '../../unit/runtime/customer.ts';
 import { RealHost } from './real-host.ts';
 
 const host = new RealHost('enghost');

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { DockerEngine } from '../../../agent/adapters/dockerode/docker-engine.ts';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { hasNewEngine } from '../../framework/real-cluster.ts';
 import { RealHost } from './real-host.ts';
 

@@ -1,5 +1,5 @@
-import { canonicalJson } from '../../../agent/core/canonical-json.ts';
-import { labelKeys } from '../../../agent/services/host/labels.ts';
+import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
+import { labelKeys } from '../../../agent/runtime/labels.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { Event } from '../../../protocol/schemas/model.ts';
 import { itemsOf } from '../../framework/deploys.ts';

@@ -1,7 +1,7 @@
-import { formatHlc } from '../../../agent/core/catalog/hlc.ts';
-import type { CatalogRecord } from '../../../agent/core/catalog/record.ts';
-import type { GossipMessage } from '../../../agent/core/mesh/messages.ts';
-import type { Identity } from '../../../agent/ports/identity.ts';
+import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
+import { formatHlc } from '../../../agent/mesh/core/records/hlc.ts';
+import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
+import type { Identity } from '../../../agent/mesh/identity.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { HostRecord } from '../../../protocol/schemas/host.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { keys } from '../../../agent/core/catalog/keys.ts';
-import { stewardOf } from '../../../agent/core/rendezvous.ts';
+import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';

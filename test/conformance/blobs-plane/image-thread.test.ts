@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { startImageThread } from '../../../agent/start-image-thread.ts';
+import { startImageThread } from '../../../agent/images/thread/start-image-thread.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { digestOf } from '../blobs/content.ts';
 import { ScriptedRegistry, sendBlob } from '../upstream/scripted-registry.ts';
 import { type PlaneHost, planeSuite } from './plane.suite.ts';

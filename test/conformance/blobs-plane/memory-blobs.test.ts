@@ -1,8 +1,8 @@
-import { MemoryBlobStore } from '../../../agent/ports/blob-store-memory.ts';
-import { MemoryBlobs } from '../../../agent/ports/blobs-memory.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { MemoryPieceNetwork } from '../../../agent/ports/piece-network-memory.ts';
-import { MemoryUpstream } from '../../../agent/ports/upstream-memory.ts';
+import { MemoryBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { MemoryBlobs } from '../../../agent/images/blobs-fake.ts';
+import { MemoryPieceNetwork } from '../../../agent/images/pieces/piece-network-fake.ts';
+import { MemoryUpstream } from '../../../agent/images/upstream/upstream-fake.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type PlaneHost, planeSuite } from './plane.suite.ts';
 

@@ -1,8 +1,8 @@
 import { randomFillSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { pieceCountOf, pieceRange } from '../../../agent/core/images/pieces.ts';
-import type { BlobStoreEvent } from '../../../agent/ports/blob-store.ts';
-import type { Blobs, FetchOrigin, FetchPiece, PieceSource } from '../../../agent/ports/blobs.ts';
+import type { BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
+import type { Blobs, FetchOrigin, FetchPiece, PieceSource } from '../../../agent/images/blobs.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { waitFor } from '../../framework/wait.ts';

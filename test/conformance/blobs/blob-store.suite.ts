@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PieceSet } from '../../../agent/core/images/pieces.ts';
-import type { BlobStore, BlobStoreEvent } from '../../../agent/ports/blob-store.ts';
-import type { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { readWhole } from '../../../agent/ports/read-whole.ts';
+import type { BlobStore, BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
+import { readWhole } from '../../../agent/images/blob-store/read-whole.ts';
+import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import type { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { bodyOf, chunksOf, cut, digestOf, fill, MiB, randomBytes, readAll, sha256Of } from './content.ts';

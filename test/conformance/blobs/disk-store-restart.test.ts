@@ -16,11 +16,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DiskStore } from '../../../agent/adapters/blobs/disk-store.ts';
-import { Layout } from '../../../agent/adapters/blobs/layout.ts';
-import { PieceSet } from '../../../agent/core/images/pieces.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
+import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
+import { Layout } from '../../../agent/images/blob-store/layout.ts';
+import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 import { isDigest } from '../../../protocol/digest.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
 

@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { MemoryBlobStore } from '../../../agent/ports/blob-store-memory.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
+import { MemoryBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { MiB } from './content.ts';
 import { roomSuite } from './room.suite.ts';

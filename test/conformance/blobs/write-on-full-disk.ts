@@ -1,8 +1,8 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DiskStore } from '../../../agent/adapters/blobs/disk-store.ts';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
+import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes } from './content.ts';
 

@@ -1,6 +1,6 @@
-import { DiskStore } from '../../../agent/adapters/blobs/disk-store.ts';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
+import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { bodyOf, cut, digestOf, MiB, randomBytes } from './content.ts';
 
 /**

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import { NetCollectors } from '../../../agent/adapters/collector/net-collectors.ts';
-import { type ForwardedLine, octetCounted, syslogMessage } from '../../../agent/core/forward/line.ts';
+import { type ForwardedLine, octetCounted, syslogMessage } from '../../../agent/logs/core/forwarded-line.ts';
+import { NetCollectors } from '../../../agent/logs/forwarding/net-collectors.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const signal = new AbortController().signal;

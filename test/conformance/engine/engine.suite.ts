@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CreateContainer, Engine, EngineContainer, EngineEvent, LogRange } from '../../../agent/ports/engine.ts';
+import type { CreateContainer, Engine, EngineContainer, EngineEvent, LogRange } from '../../../agent/docker/engine.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
 
 /** An engine to judge, and what the suite needs to know of it. */

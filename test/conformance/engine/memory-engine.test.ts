@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { MemoryEngine } from '../../../agent/ports/engine-memory.ts';
+import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { engineSuite } from './engine.suite.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-engine-'));

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { DiskFolder } from '../../../agent/adapters/disk-folder.ts';
-import type { Folder } from '../../../agent/ports/folder.ts';
-import { MemoryFolder } from '../../../agent/ports/folder-memory.ts';
+import { DiskFolder } from '../../../agent/lib/disk-folder.ts';
+import type { Folder } from '../../../agent/lib/folder.ts';
+import { MemoryFolder } from '../../../agent/lib/folder-fake.ts';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 const paths: string[] = [];

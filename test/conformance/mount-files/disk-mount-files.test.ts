@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { DiskMountFiles } from '../../../agent/adapters/disk-mount-files.ts';
+import { DiskMountFiles } from '../../../agent/runtime/disk-mount-files.ts';
 import { mountFilesSuite } from './mount-files.suite.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-files-'));

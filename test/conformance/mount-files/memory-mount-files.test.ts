@@ -1,4 +1,4 @@
-import { MemoryMountFiles } from '../../../agent/ports/mount-files-memory.ts';
+import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import { mountFilesSuite } from './mount-files.suite.ts';
 
 mountFilesSuite('in-memory twin', async () => {

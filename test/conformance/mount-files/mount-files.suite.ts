@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { MountFiles } from '../../../agent/ports/mount-files.ts';
+import type { MountFiles } from '../../../agent/runtime/mount-files.ts';
 
 export interface MountFilesUnderTest {
   readonly files: MountFiles;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { ask, introduce, randomBlob, World } from './world.ts';
 

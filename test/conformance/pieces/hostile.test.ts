@@ -2,7 +2,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { createServer, connect as tcpConnect } from 'node:net';
 import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { ask, type Blob, type Host, introduce, randomBlob, World } from './world.ts';
 

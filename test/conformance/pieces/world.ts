@@ -1,15 +1,15 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { type HostIdentity, newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { BufferPool } from '../../../agent/adapters/pieces/buffer-pool.ts';
-import { type HostCertificate, makeCertificate } from '../../../agent/adapters/pieces/certificate.ts';
-import { PieceClient } from '../../../agent/adapters/pieces/piece-client.ts';
-import { PieceServer } from '../../../agent/adapters/pieces/piece-server.ts';
-import { TokenBucket } from '../../../agent/adapters/pieces/token-bucket.ts';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import { pieceRange } from '../../../agent/core/images/pieces.ts';
-import type { FetchPiece } from '../../../agent/ports/blobs.ts';
-import type { Clock } from '../../../agent/ports/clock.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
+import type { FetchPiece } from '../../../agent/images/blobs.ts';
+import { pieceRange } from '../../../agent/images/core/pieces.ts';
+import { BufferPool } from '../../../agent/images/pieces/buffer-pool.ts';
+import { type HostCertificate, makeCertificate } from '../../../agent/images/pieces/certificate.ts';
+import { PieceClient } from '../../../agent/images/pieces/piece-client.ts';
+import { PieceServer } from '../../../agent/images/pieces/piece-server.ts';
+import type { Clock } from '../../../agent/lib/clock.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
+import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
+import { type HostIdentity, newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { PieceShelf } from '../../framework/piece-shelf.ts';
 

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { compareNames } from '../../../agent/core/order.ts';
-import type { BlobStore } from '../../../agent/ports/blob-store.ts';
-import type { ListPath, UpstreamList } from '../../../agent/ports/upstream.ts';
+import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
 import type {
   PutManifest,
   Referrer,
   RegistryAccess,
   RegistryBackend,
   ResolvedManifest,
-} from '../../../agent/services/images/registry-backend.ts';
+} from '../../../agent/images/registry-backend.ts';
+import type { ListPath, UpstreamList } from '../../../agent/images/upstream/upstream.ts';
+import { compareNames } from '../../../agent/lib/core/order.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { makeCertificate } from '../../../agent/adapters/pieces/certificate.ts';
+import { makeCertificate } from '../../../agent/images/pieces/certificate.ts';
+import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { limits } from '../../../protocol/limits.ts';
 import {
   digestOf,

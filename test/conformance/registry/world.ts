@@ -1,7 +1,7 @@
-import { MemoryBlobStore } from '../../../agent/ports/blob-store-memory.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { type Log, silentLog } from '../../../agent/ports/log.ts';
-import { createRegistry, type ListenOptions, type Registry } from '../../../agent/registry/registry.ts';
+import { MemoryBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { createRegistry, type ListenOptions, type Registry } from '../../../agent/images/registry/registry.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { RegistryClient } from './client.ts';
 import { MemoryRegistryBackend } from './memory-backend.ts';
 

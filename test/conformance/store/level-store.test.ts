@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 import { storeSuite } from './store.suite.ts';
 
 const run = promisify(execFile);

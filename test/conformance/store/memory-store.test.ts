@@ -1,4 +1,4 @@
-import { MemoryStore } from '../../../agent/ports/store-memory.ts';
+import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
 import { storeSuite } from './store.suite.ts';
 
 storeSuite('MemoryStore', async () => {

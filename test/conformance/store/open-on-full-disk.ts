@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 
 /*
  * In the directory given, on a small disk of its own: writes an entry, fills the disk, and opens the store again and again. Prints

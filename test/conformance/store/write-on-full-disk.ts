@@ -1,4 +1,4 @@
-import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 
 /*

@@ -1,4 +1,4 @@
-import { LevelStore } from '../../../agent/adapters/level/level-store.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 
 /**
  * Writes batches of two equal entries for ever, numbered from `first`, and says the number of each once it is acknowledged. Started by

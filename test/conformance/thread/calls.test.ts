@@ -2,9 +2,9 @@
 // when the other one is gone.
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type CallerOptions, callerOf, type MethodOf } from '../../../agent/adapters/thread/caller.ts';
-import { serve } from '../../../agent/adapters/thread/serve.ts';
-import { type Log, silentLog } from '../../../agent/ports/log.ts';
+import { type CallerOptions, callerOf, type MethodOf } from '../../../agent/images/thread/caller.ts';
+import { serve } from '../../../agent/images/thread/serve.ts';
+import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { waitFor } from '../../framework/wait.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import '../../../agent/image-thread.ts';
+import '../../../agent/images/thread/image-thread.ts';
 
 // The image thread, which throws where nobody catches once there is a file of this name.
 

@@ -7,10 +7,14 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import type { RegistryBackend } from '../../../agent/services/images/registry-backend.ts';
-import { type ImageThread, type ImageThreadOptions, startImageThread } from '../../../agent/start-image-thread.ts';
+import type { RegistryBackend } from '../../../agent/images/registry-backend.ts';
+import {
+  type ImageThread,
+  type ImageThreadOptions,
+  startImageThread,
+} from '../../../agent/images/thread/start-image-thread.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf } from '../blobs/content.ts';

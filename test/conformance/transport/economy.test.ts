@@ -6,8 +6,8 @@ import type { Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { createNode } from '../../../agent/adapters/libp2p/node.ts';
+import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
+import { createNode } from '../../../agent/mesh/libp2p/node.ts';
 import { eventually } from './world.ts';
 
 const PROTOCOL = '/economy/1';

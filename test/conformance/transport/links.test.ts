@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { GossipMessage } from '../../../agent/core/mesh/messages.ts';
+import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { eventually, lastLink, Mesh, ping, seqsFrom } from './world.ts';
 import { Libp2pWorld, MemoryWorld } from './worlds.ts';

@@ -1,5 +1,5 @@
-import type { GossipMessage } from '../../../agent/core/mesh/messages.ts';
-import type { Admission, Transport } from '../../../agent/ports/transport.ts';
+import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
+import type { Admission, Transport } from '../../../agent/mesh/transport.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
 /** One agent as the suite sees it: its transport, and what came out of it so far. */

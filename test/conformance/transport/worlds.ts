@@ -1,11 +1,11 @@
-import { type HostIdentity, newIdentity } from '../../../agent/adapters/libp2p/identity.ts';
-import { dialJoin } from '../../../agent/adapters/libp2p/join.ts';
-import { createLibp2pTransport } from '../../../agent/adapters/libp2p/transport.ts';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import type { Clock } from '../../../agent/ports/clock.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { MemoryNetwork } from '../../../agent/ports/transport-memory.ts';
-import * as codec from '../../../agent/services/codec/gossip.ts';
+import type { Clock } from '../../../agent/lib/clock.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
+import * as codec from '../../../agent/mesh/codec/gossip.ts';
+import { type HostIdentity, newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
+import { dialJoin } from '../../../agent/mesh/libp2p/join.ts';
+import { createLibp2pTransport } from '../../../agent/mesh/libp2p/transport.ts';
+import { MemoryNetwork } from '../../../agent/mesh/transport-fake.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import type { World } from './world.ts';
 

@@ -2,10 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { systemClock } from '../../../agent/adapters/system-clock.ts';
-import { UpstreamClient } from '../../../agent/adapters/upstream/upstream-client.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import type { UpstreamAccess } from '../../../agent/ports/upstream.ts';
+import type { UpstreamAccess } from '../../../agent/images/upstream/upstream.ts';
+import { UpstreamClient } from '../../../agent/images/upstream/upstream-client.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf, ScriptedRegistry } from './scripted-registry.ts';
 

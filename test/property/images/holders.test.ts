@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { holdersOf } from '../../../agent/core/images/holders.ts';
+import { holdersOf } from '../../../agent/images/core/holders.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { digestOf } from '../../unit/images/fixtures.ts';
 

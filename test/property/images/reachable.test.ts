@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { reachable } from '../../../agent/core/images/reachable.ts';
-import { matchesGlob } from '../../../agent/core/images/retention.ts';
-import { blobsOf } from '../../../agent/core/images/sizes.ts';
+import { reachable } from '../../../agent/images/core/reachable.ts';
+import { matchesGlob } from '../../../agent/images/core/retention.ts';
+import { blobsOf } from '../../../agent/images/core/sizes.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
 import { blob, digestOf, factsOf, recordOf } from '../../unit/images/fixtures.ts';

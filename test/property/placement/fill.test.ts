@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fill } from '../../../agent/core/placement/fill.ts';
-import { FAILURES_TO_COME_LAST } from '../../../agent/core/placement/recent-failures.ts';
-import type { Offer } from '../../../agent/core/placement/types.ts';
+import { fill } from '../../../agent/placement/core/fill.ts';
+import { FAILURES_TO_COME_LAST } from '../../../agent/placement/core/recent-failures.ts';
+import type { Offer } from '../../../agent/placement/core/types.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { offer } from '../../unit/placement/fixtures.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { assertNever } from '../../../agent/core/context.ts';
-import { ask } from '../../../agent/core/placement/ask.ts';
+import { assertNever } from '../../../agent/lib/core/context.ts';
+import { ask } from '../../../agent/placement/core/ask.ts';
 import {
   adopt,
   award,
@@ -12,9 +12,9 @@ import {
   release,
   setCapacity,
   totals,
-} from '../../../agent/core/placement/ledger.ts';
-import { portKey } from '../../../agent/core/placement/ports.ts';
-import type { Offer, Requirement } from '../../../agent/core/placement/types.ts';
+} from '../../../agent/placement/core/ledger.ts';
+import { portKey } from '../../../agent/placement/core/ports.ts';
+import type { Offer, Requirement } from '../../../agent/placement/core/types.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { awardOf, container, facts, requirement } from '../../unit/placement/fixtures.ts';
 

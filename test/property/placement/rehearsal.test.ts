@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ask, quote } from '../../../agent/core/placement/ask.ts';
-import { Auction } from '../../../agent/core/placement/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AwardReply } from '../../../agent/core/placement/auction-types.ts';
-import { adopt, award, createLedger, type Ledger, release } from '../../../agent/core/placement/ledger.ts';
-import type { Requirement } from '../../../agent/core/placement/types.ts';
+import { ask, quote } from '../../../agent/placement/core/ask.ts';
+import { Auction } from '../../../agent/placement/core/auction.ts';
+import type { AuctionEffect, AuctionOutcome, AwardReply } from '../../../agent/placement/core/auction-types.ts';
+import { adopt, award, createLedger, type Ledger, release } from '../../../agent/placement/core/ledger.ts';
+import type { Requirement } from '../../../agent/placement/core/types.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { container, facts, requirement } from '../../unit/placement/fixtures.ts';

@@ -1,4 +1,4 @@
-import { pickSome } from '../../../agent/core/order.ts';
+import { pickSome } from '../../../agent/lib/core/order.ts';
 
 /** Uniform in [0, 1). The only source of chance in a simulation. */
 export type Rng = () => number;

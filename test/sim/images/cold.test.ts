@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isIdle } from '../../../agent/core/images/swarm/exchange.ts';
+import { isIdle } from '../../../agent/images/core/swarm/exchange.ts';
 import { seedsFor } from '../framework/seeds.ts';
 import { boundMs } from './bound.ts';
 import { equalHosts, expectWhole, MiB, mbit, run, trackerOf, wantAll, worldOf } from './scenario.ts';

@@ -1,5 +1,5 @@
-import { hashHex } from '../../../agent/core/hash.ts';
-import { pieceCountOf, pieceRange } from '../../../agent/core/images/pieces.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import { hashHex } from '../../../agent/lib/core/hash.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 /** A blob of which only the hashes exist. */

@@ -1,4 +1,4 @@
-import type { DueQueue } from '../../../agent/ports/due-queue.ts';
+import type { DueQueue } from '../../../agent/lib/due-queue.ts';
 
 /** A transfer that goes on. */
 export interface Transfer {

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { stewardOf } from '../../../agent/core/rendezvous.ts';
+import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { runSeed } from '../framework/seeds.ts';

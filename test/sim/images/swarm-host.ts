@@ -1,16 +1,16 @@
-import { PieceSet } from '../../../agent/core/images/pieces.ts';
-import { bounds, REJOIN_MS } from '../../../agent/core/images/swarm/bounds.ts';
+import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import { bounds, REJOIN_MS } from '../../../agent/images/core/swarm/bounds.ts';
 import type {
   ExchangeEffect,
   ExchangeEvent,
   FetchEnd,
   TrackerEffect,
   TrackerEvent,
-} from '../../../agent/core/images/swarm/events.ts';
-import { createExchange, type ExchangeState, stepExchange } from '../../../agent/core/images/swarm/exchange.ts';
-import type { PieceProof, SwarmMessage } from '../../../agent/core/images/swarm/messages.ts';
-import { createTracker, stepTracker, type TrackerState } from '../../../agent/core/images/swarm/tracker.ts';
-import { stewardOf } from '../../../agent/core/rendezvous.ts';
+} from '../../../agent/images/core/swarm/events.ts';
+import { createExchange, type ExchangeState, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
+import type { PieceProof, SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
+import { createTracker, stepTracker, type TrackerState } from '../../../agent/images/core/swarm/tracker.ts';
+import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import type { Rng } from '../framework/rng.ts';

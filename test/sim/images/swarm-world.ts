@@ -1,7 +1,7 @@
-import { EXCHANGE_TICK_MS } from '../../../agent/core/images/swarm/bounds.ts';
-import type { FetchEnd } from '../../../agent/core/images/swarm/events.ts';
-import type { SwarmMessage } from '../../../agent/core/images/swarm/messages.ts';
-import { DueQueue } from '../../../agent/ports/due-queue.ts';
+import { EXCHANGE_TICK_MS } from '../../../agent/images/core/swarm/bounds.ts';
+import type { FetchEnd } from '../../../agent/images/core/swarm/events.ts';
+import type { SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
+import { DueQueue } from '../../../agent/lib/due-queue.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { forkRng, makeRng, type Rng } from '../framework/rng.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keys } from '../../../agent/core/catalog/keys.ts';
+import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { calmNetwork } from '../framework/network.ts';

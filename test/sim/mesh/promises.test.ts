@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bounds } from '../../../agent/core/gossip/bounds.ts';
+import { bounds } from '../../../agent/mesh/core/gossip/bounds.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { calmNetwork } from '../framework/network.ts';
 import { intBetween } from '../framework/rng.ts';

@@ -1,7 +1,7 @@
-import { keys } from '../../../agent/core/catalog/keys.ts';
-import { bounds } from '../../../agent/core/gossip/bounds.ts';
-import { timing } from '../../../agent/core/membership/timing.ts';
-import type { MeshState } from '../../../agent/core/mesh/state.ts';
+import { bounds } from '../../../agent/mesh/core/gossip/bounds.ts';
+import { timing } from '../../../agent/mesh/core/membership/timing.ts';
+import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import type { MeshState } from '../../../agent/mesh/core/state.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant, NeverFalls } from '../framework/invariants.ts';
 import type { Member, MeshWorld } from './mesh-world.ts';

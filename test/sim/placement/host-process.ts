@@ -1,9 +1,9 @@
-import { assertNever, type Context } from '../../../agent/core/context.ts';
-import { ask, type HostFacts } from '../../../agent/core/placement/ask.ts';
-import { Auction } from '../../../agent/core/placement/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../agent/core/placement/auction-types.ts';
-import { type AwardAnswer, award, expire, type Ledger, release } from '../../../agent/core/placement/ledger.ts';
-import type { Ask, Award, Bid } from '../../../agent/core/placement/types.ts';
+import { assertNever, type Context } from '../../../agent/lib/core/context.ts';
+import { ask, type HostFacts } from '../../../agent/placement/core/ask.ts';
+import { Auction } from '../../../agent/placement/core/auction.ts';
+import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../agent/placement/core/auction-types.ts';
+import { type AwardAnswer, award, expire, type Ledger, release } from '../../../agent/placement/core/ledger.ts';
+import type { Ask, Award, Bid } from '../../../agent/placement/core/types.ts';
 import type { HostId, ReservationId } from '../../../protocol/ids.ts';
 import type { Process } from '../framework/world.ts';
 

@@ -1,6 +1,6 @@
-import type { HostFacts } from '../../../agent/core/placement/ask.ts';
-import type { AuctionOutcome } from '../../../agent/core/placement/auction-types.ts';
-import { chooseCandidates, type HostView } from '../../../agent/core/placement/filter.ts';
+import type { HostFacts } from '../../../agent/placement/core/ask.ts';
+import type { AuctionOutcome } from '../../../agent/placement/core/auction-types.ts';
+import { chooseCandidates, type HostView } from '../../../agent/placement/core/filter.ts';
 import {
   adopt,
   createLedger,
@@ -8,9 +8,9 @@ import {
   type LedgerCapacity,
   RESERVATION_MS,
   totals,
-} from '../../../agent/core/placement/ledger.ts';
-import { portKey } from '../../../agent/core/placement/ports.ts';
-import type { Requirement } from '../../../agent/core/placement/types.ts';
+} from '../../../agent/placement/core/ledger.ts';
+import { portKey } from '../../../agent/placement/core/ports.ts';
+import type { Requirement } from '../../../agent/placement/core/types.ts';
 import { type ContainerId, type HostId, newId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import type { NetworkOptions } from '../framework/network.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Requirement } from '../../../agent/core/placement/types.ts';
+import type { Requirement } from '../../../agent/placement/core/types.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { calmNetwork, type NetworkOptions } from '../framework/network.ts';
 import { intBetween, makeRng, type Rng, sample } from '../framework/rng.ts';

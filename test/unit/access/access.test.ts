@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { actionsOf, may } from '../../../agent/core/access/access.ts';
+import { actionsOf, may } from '../../../agent/access/core/access.ts';
 import type { AccessAction } from '../../../protocol/actions.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
+import { openApi } from '../../framework/api-fixture.ts';
+import { ADMIN_TOKEN } from '../../framework/fake-platform.ts';
 import { shellsOfHost } from '../../framework/memory-shells.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { openApi } from '../api/api-fixture.ts';
-import { ADMIN_TOKEN } from '../api/fake-platform.ts';
 import { fakeOutside } from './fake-outside.ts';
 
 // Each has an API of its own, and waits for retries.

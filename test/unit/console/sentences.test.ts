@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { actOf } from '../../../agent/core/model/act-events.ts';
-import { cpuDetail, memoryDetail } from '../../../agent/core/placement/slot-limits.ts';
-import { outlineRollout } from '../../../agent/core/rollout/outline.ts';
-import { startRollout } from '../../../agent/core/rollout/rollout.ts';
+import { outlineRollout } from '../../../agent/apps/core/rollout/outline.ts';
+import { startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
+import { actOf } from '../../../agent/daemon/act-events.ts';
+import { cpuDetail, memoryDetail } from '../../../agent/placement/core/slot-limits.ts';
 import { translator } from '../../../console/text/sentences.ts';
 import { events } from '../../../console/text/zh/events.ts';
 import { sentences } from '../../../console/text/zh/index.ts';

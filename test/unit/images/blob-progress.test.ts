@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { PieceSet, pieceBytesOf } from '../../../agent/core/images/pieces.ts';
-import { BlobProgress } from '../../../agent/ports/blob-progress.ts';
+import { BlobProgress } from '../../../agent/images/blob-store/blob-progress.ts';
+import { PieceSet, pieceBytesOf } from '../../../agent/images/core/pieces.ts';
 
 const PIECE = pieceBytesOf(0);
 const PIECES = 5;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { PieceSet } from '../../../agent/core/images/pieces.ts';
-import { type Candidate, chooseCandidate, choosePiece, isOverdue } from '../../../agent/core/images/swarm/choose.ts';
-import { LastTimes } from '../../../agent/core/images/swarm/last-times.ts';
+import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import { type Candidate, chooseCandidate, choosePiece, isOverdue } from '../../../agent/images/core/swarm/choose.ts';
+import { LastTimes } from '../../../agent/images/core/swarm/last-times.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 
 const setOf = (...pieces: number[]): PieceSet => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { bounds, EXCHANGE_TICK_MS, firstPieceMs } from '../../../agent/core/images/swarm/bounds.ts';
-import type { ExchangeEffect, ExchangeEvent } from '../../../agent/core/images/swarm/events.ts';
-import { createExchange, isWelcome, stepExchange } from '../../../agent/core/images/swarm/exchange.ts';
+import { bounds, EXCHANGE_TICK_MS, firstPieceMs } from '../../../agent/images/core/swarm/bounds.ts';
+import type { ExchangeEffect, ExchangeEvent } from '../../../agent/images/core/swarm/events.ts';
+import { createExchange, isWelcome, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 

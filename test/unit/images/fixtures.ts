@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { Descriptor, ManifestFacts, ManifestRecord } from '../../../protocol/schemas/image.ts';
-import { hostA } from '../model/world.ts';
+import { hostA } from '../../framework/model-world.ts';
 
 /** A digest that is told apart by its number. */
 export const digestOf = (number: number): Digest => `sha256:${number.toString(16).padStart(64, '0')}` as Digest;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { Garbage, type GarbageParts } from '../../../agent/services/images/garbage.ts';
-import { ImageCatalog } from '../../../agent/services/images/image-catalog.ts';
+import { ImageCatalog } from '../../../agent/images/image-catalog.ts';
+import { Garbage, type GarbageParts } from '../../../agent/images/replication/garbage.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 import type { TagRecord } from '../../../protocol/schemas/image.ts';
-import { hostA, newWorld } from '../model/world.ts';
+import { hostA, newWorld } from '../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
 
 const HUB = 'docker.io/library/nginx';

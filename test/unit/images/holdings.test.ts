@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import type { RequestOf } from '../../../agent/services/images/calls.ts';
-import { Holdings } from '../../../agent/services/images/holdings.ts';
+import type { RequestOf } from '../../../agent/images/calls.ts';
+import { Holdings } from '../../../agent/images/replication/holdings.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';

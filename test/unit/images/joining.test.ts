@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import type { ImagePeers } from '../../../agent/services/images/image-peers.ts';
-import { Joining } from '../../../agent/services/images/joining.ts';
-import { Want } from '../../../agent/services/images/want.ts';
+import type { ImagePeers } from '../../../agent/images/image-peers.ts';
+import { Joining } from '../../../agent/images/swarm/joining.ts';
+import { Want } from '../../../agent/images/swarm/want.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';

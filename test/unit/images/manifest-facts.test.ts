@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { artifactTypeOf, readManifestFacts, revisionOfConfig } from '../../../agent/core/images/manifest-facts.ts';
+import { artifactTypeOf, readManifestFacts, revisionOfConfig } from '../../../agent/images/core/manifest-facts.ts';
 import { digestOf } from './fixtures.ts';
 
 const OCI = 'application/vnd.oci.image.manifest.v1+json';

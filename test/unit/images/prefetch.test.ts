@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { Prefetch } from '../../../agent/services/images/prefetch.ts';
+import { Prefetch } from '../../../agent/images/swarm/prefetch.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { blob, factsOf, digestOf as layer, recordOf } from './fixtures.ts';
 

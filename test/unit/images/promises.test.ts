@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { Promises } from '../../../agent/services/images/promises.ts';
+import { Promises } from '../../../agent/images/replication/promises.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type ReachableInput, reachable } from '../../../agent/core/images/reachable.ts';
+import { type ReachableInput, reachable } from '../../../agent/images/core/reachable.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
 import { blob, digestOf, factsOf, indexOf, recordOf } from './fixtures.ts';
 

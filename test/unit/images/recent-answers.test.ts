@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RecentAnswers } from '../../../agent/services/images/recent-answers.ts';
+import { RecentAnswers } from '../../../agent/images/recent-answers.ts';
 
 const MINUTE_MS = 60_000;
 

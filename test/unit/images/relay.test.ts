@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { PieceSet, pieceBytesOf } from '../../../agent/core/images/pieces.ts';
-import { bounds, EXCHANGE_TICK_MS } from '../../../agent/core/images/swarm/bounds.ts';
-import type { ExchangeEffect, ExchangeEvent } from '../../../agent/core/images/swarm/events.ts';
-import { createExchange, stepExchange } from '../../../agent/core/images/swarm/exchange.ts';
+import { PieceSet, pieceBytesOf } from '../../../agent/images/core/pieces.ts';
+import { bounds, EXCHANGE_TICK_MS } from '../../../agent/images/core/swarm/bounds.ts';
+import type { ExchangeEffect, ExchangeEvent } from '../../../agent/images/core/swarm/events.ts';
+import { createExchange, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 

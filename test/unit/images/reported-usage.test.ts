@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { silentLog } from '../../../agent/ports/log.ts';
-import { ReportedUsage } from '../../../agent/services/images/reported-usage.ts';
+import { ReportedUsage } from '../../../agent/images/replication/reported-usage.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 ** 3;

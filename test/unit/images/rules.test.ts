@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { holdersOf, isSpare } from '../../../agent/core/images/holders.ts';
-import { manifestsOf, tagsOf } from '../../../agent/core/images/records.ts';
-import { matchesGlob, tagsToDelete } from '../../../agent/core/images/retention.ts';
-import { blobsOf, reachedFrom, sizeOfDifferent } from '../../../agent/core/images/sizes.ts';
+import { holdersOf, isSpare } from '../../../agent/images/core/holders.ts';
+import { manifestsOf, tagsOf } from '../../../agent/images/core/records.ts';
+import { matchesGlob, tagsToDelete } from '../../../agent/images/core/retention.ts';
+import { blobsOf, reachedFrom, sizeOfDifferent } from '../../../agent/images/core/sizes.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Retention } from '../../../protocol/schemas/image.ts';
-import { World } from '../model/world.ts';
+import { World } from '../../framework/model-world.ts';
 import { blob, digestOf, factsOf, indexOf } from './fixtures.ts';
 
 const member = (name: string, zone: string) => ({ hostId: name as HostId, zone });

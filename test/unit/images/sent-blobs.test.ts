@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { BlobStore } from '../../../agent/ports/blob-store.ts';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { SentBlobs } from '../../../agent/registry/sent-blobs.ts';
+import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
+import { SentBlobs } from '../../../agent/images/registry/sent-blobs.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;

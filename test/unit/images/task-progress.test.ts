@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { judgeImageOperation, type WatchedHost } from '../../../agent/core/images/task-progress.ts';
-import { composeImageOperation } from '../../../agent/core/model/image-operation-view.ts';
-import { faultOfValue } from '../../../agent/services/catalog/families.ts';
+import { faultOfValue } from '../../../agent/catalog/families.ts';
+import { composeImageOperation } from '../../../agent/images/core/image-operation-view.ts';
+import { judgeImageOperation, type WatchedHost } from '../../../agent/images/core/task-progress.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import type { HostTask, Liveness } from '../../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { hostA, hostB, hostC } from '../model/world.ts';
+import { hostA, hostB, hostC } from '../../framework/model-world.ts';
 import { digestOf } from './fixtures.ts';
 
 const id = `op_${'0'.repeat(26)}` as OperationId;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { PieceSet } from '../../../agent/core/images/pieces.ts';
-import { trackerBounds } from '../../../agent/core/images/swarm/bounds.ts';
-import type { TrackerEffect, TrackerEvent } from '../../../agent/core/images/swarm/events.ts';
-import { createTracker, isResting, stepTracker } from '../../../agent/core/images/swarm/tracker.ts';
+import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import { trackerBounds } from '../../../agent/images/core/swarm/bounds.ts';
+import type { TrackerEffect, TrackerEvent } from '../../../agent/images/core/swarm/events.ts';
+import { createTracker, isResting, stepTracker } from '../../../agent/images/core/swarm/tracker.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 

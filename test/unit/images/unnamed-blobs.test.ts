@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/ports/clock-virtual.ts';
-import { UnnamedBlobs } from '../../../agent/services/images/unnamed-blobs.ts';
+import { UnnamedBlobs } from '../../../agent/images/replication/unnamed-blobs.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { digestOf } from './fixtures.ts';
 
 const MINUTE_MS = 60_000;

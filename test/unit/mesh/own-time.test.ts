@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { advance, createOwnTime } from '../../../agent/core/mesh/own-time.ts';
+import { advance, createOwnTime } from '../../../agent/mesh/core/own-time.ts';
 
 it('own time runs with the clock, but neither a stall nor a clock that was set moves it by more than a tick', () => {
   const time = createOwnTime();

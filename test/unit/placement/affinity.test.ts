@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ask } from '../../../agent/core/placement/ask.ts';
-import { adopt, createLedger, type Ledger, release } from '../../../agent/core/placement/ledger.ts';
+import { ask } from '../../../agent/placement/core/ask.ts';
+import { adopt, createLedger, type Ledger, release } from '../../../agent/placement/core/ledger.ts';
 import type { Affinity } from '../../../protocol/schemas/version.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { container, facts, MiB, offered, requirement } from './fixtures.ts';

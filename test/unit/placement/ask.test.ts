@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ask, type HostFacts } from '../../../agent/core/placement/ask.ts';
-import { award, createLedger, RESERVATION_MS, RESERVATIONS_MAX, totals } from '../../../agent/core/placement/ledger.ts';
-import type { Requirement } from '../../../agent/core/placement/types.ts';
+import { ask, type HostFacts } from '../../../agent/placement/core/ask.ts';
+import { award, createLedger, RESERVATION_MS, RESERVATIONS_MAX, totals } from '../../../agent/placement/core/ledger.ts';
+import type { Requirement } from '../../../agent/placement/core/types.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { awardOf, facts, MiB, offered, requirement } from './fixtures.ts';
 

@@ -7,7 +7,7 @@ import {
   BACKOFF_MIN_MS,
   ROUNDS_MAX,
   STRAGGLERS_MS,
-} from '../../../agent/core/placement/auction.ts';
+} from '../../../agent/placement/core/auction.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { requirement } from './fixtures.ts';
 import { refusal, Trial } from './trial.ts';

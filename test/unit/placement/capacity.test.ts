@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { memoryCapacity } from '../../../agent/core/placement/capacity.ts';
-import { humanBytes, humanCores } from '../../../agent/core/placement/sizes.ts';
+import { humanBytes, humanCores } from '../../../agent/lib/core/format.ts';
+import { memoryCapacity } from '../../../agent/placement/core/capacity.ts';
 import { MiB } from './fixtures.ts';
 
 const host = { totalBytes: 8_192 * MiB, reserveBytes: 512 * MiB, unlimitedBytes: 256 * MiB };

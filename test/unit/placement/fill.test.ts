@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fill } from '../../../agent/core/placement/fill.ts';
-import type { Offer } from '../../../agent/core/placement/types.ts';
+import { fill } from '../../../agent/placement/core/fill.ts';
+import type { Offer } from '../../../agent/placement/core/types.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { MiB, offer } from './fixtures.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CANDIDATES_MAX, chooseCandidates, type HostView } from '../../../agent/core/placement/filter.ts';
+import { CANDIDATES_MAX, chooseCandidates, type HostView } from '../../../agent/placement/core/filter.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { MiB, requirement } from './fixtures.ts';

@@ -1,7 +1,7 @@
-import type { HostFacts } from '../../../agent/core/placement/ask.ts';
-import { ask } from '../../../agent/core/placement/ask.ts';
-import type { Ledger } from '../../../agent/core/placement/ledger.ts';
-import type { Award, Offer, Requirement } from '../../../agent/core/placement/types.ts';
+import type { HostFacts } from '../../../agent/placement/core/ask.ts';
+import { ask } from '../../../agent/placement/core/ask.ts';
+import type { Ledger } from '../../../agent/placement/core/ledger.ts';
+import type { Award, Offer, Requirement } from '../../../agent/placement/core/types.ts';
 import type { ContainerId, HostId, ReservationId } from '../../../protocol/ids.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 

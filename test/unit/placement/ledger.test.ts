@@ -9,7 +9,7 @@ import {
   release,
   setCapacity,
   totals,
-} from '../../../agent/core/placement/ledger.ts';
+} from '../../../agent/placement/core/ledger.ts';
 import type { ReservationId } from '../../../protocol/ids.ts';
 import { awardOf, container, MiB, offered, requirement } from './fixtures.ts';
 

@@ -4,7 +4,7 @@ import {
   FAILURE_WINDOW_MS,
   type RecentFailures,
   recordFailure,
-} from '../../../agent/core/placement/recent-failures.ts';
+} from '../../../agent/placement/core/recent-failures.ts';
 
 it('counts failures of each app within the window', () => {
   const failures: RecentFailures = new Map();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { match } from '../../../agent/core/placement/constraints.ts';
-import { fill, type SpreadTarget } from '../../../agent/core/placement/fill.ts';
-import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../../agent/core/placement/rebalance.ts';
+import { match } from '../../../agent/hosts/core/constraints.ts';
+import { fill, type SpreadTarget } from '../../../agent/placement/core/fill.ts';
+import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../../agent/placement/core/rebalance.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { MiB, offer } from './fixtures.ts';

@@ -1,6 +1,6 @@
-import { Auction } from '../../../agent/core/placement/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../agent/core/placement/auction-types.ts';
-import type { Award, Bid, Offer } from '../../../agent/core/placement/types.ts';
+import { Auction } from '../../../agent/placement/core/auction.ts';
+import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../agent/placement/core/auction-types.ts';
+import type { Award, Bid, Offer } from '../../../agent/placement/core/types.ts';
 import type { HostId, ReservationId } from '../../../protocol/ids.ts';
 import type { Refusal, RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { makeRng } from '../../sim/framework/rng.ts';

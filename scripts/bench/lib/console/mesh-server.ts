@@ -1,6 +1,6 @@
-import { createApi } from '../../../../agent/api/server.ts';
-import { readConsoleFiles } from '../../../../agent/console-files.ts';
-import { silentLog } from '../../../../agent/ports/log.ts';
+import { readConsoleFiles } from '../../../../agent/daemon/console-files.ts';
+import { createApi } from '../../../../agent/http/server.ts';
+import { silentLog } from '../../../../agent/lib/log.ts';
 import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 
 // The API of a member of a synthetic mesh, in a process of its own so that its memory and time can be told from the browser's.

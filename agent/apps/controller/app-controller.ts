@@ -1,0 +1,132 @@
+import type { App } from '../../../protocol/schemas/model.ts';
+import type { Catalog } from '../../catalog/catalog.ts';
+import type { EventRecorder } from '../../events/event-recorder.ts';
+import { isGone, type PlacedContainer } from '../../hosts/core/actual.ts';
+import type { MeshView } from '../../hosts/mesh-view.ts';
+import type { Clock } from '../../lib/clock.ts';
+import type { Log } from '../../lib/log.ts';
+import { keys } from '../../mesh/core/records/keys.ts';
+import type { Auctioneer } from '../../placement/auctioneer.ts';
+import type { HostCalls } from '../../runtime/host-calls.ts';
+import { planRemoval } from '../core/deploy/plan.ts';
+import { DeploymentDriver } from './deployment-driver.ts';
+import type { OperationWriter } from './operation-writer.ts';
+import { Removals } from './removals.ts';
+import { type Stuck, StuckNotes } from './stuck-notes.ts';
+import { WorkTimes } from './work-times.ts';
+
+export interface AppControllerParts {
+  readonly catalog: Catalog;
+  readonly view: Pick<MeshView, 'containersOf' | 'surroundings' | 'aliveIds' | 'memberIds'>;
+  readonly auctioneer: Pick<Auctioneer, 'place'>;
+  readonly hosts: Pick<HostCalls, 'power'>;
+  readonly operations: OperationWriter;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Ends with the agent. */
+  readonly signal: AbortSignal;
+  /** Asks to be called again for this app after a delay. */
+  readonly later: (delayMs: number) => void;
+}
+
+/** Records of all members are the same again within so long after a partition. */
+const STRANGERS_MS = 10_000;
+
+/**
+ * Drives one app from what runs to what is wanted. Everything it must remember is in the catalog or in the hosts'
+ * records, so the next steward goes on where this one fell; what it holds itself only saves it from doing things twice.
+ */
+export class AppController {
+  readonly #group: string;
+  readonly #app: string;
+  readonly #parts: AppControllerParts;
+  readonly #removals: Removals;
+  readonly #workTimes: WorkTimes;
+  readonly #stuckNotes: StuckNotes;
+  /** Since when there are any, under which record of this app. */
+  #strangers: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
+  /** By cluster. */
+  readonly #drivers = new Map<string, DeploymentDriver>();
+
+  constructor(group: string, app: string, parts: AppControllerParts) {
+    this.#group = group;
+    this.#app = app;
+    this.#parts = parts;
+    this.#removals = new Removals(parts);
+    this.#workTimes = new WorkTimes(parts.clock);
+    this.#stuckNotes = new StuckNotes(group, app, parts);
+  }
+
+  async step(): Promise<void> {
+    const { view } = this.#parts;
+    const containers = this.#removals.applied(view.containersOf(this.#group, this.#app));
+    this.#workTimes.see(containers);
+    const stuck = await this.#bringAbout(containers);
+    const { mustLeave } = view.surroundings();
+    const byId = new Map(containers.map((c) => [c.id, c]));
+    await this.#stuckNotes.update(stuck, (id) => {
+      const container = byId.get(id);
+      return container !== undefined && mustLeave(container) && !containers.some((c) => replaces(c, container));
+    });
+  }
+
+  async #bringAbout(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
+    const { catalog, operations } = this.#parts;
+    const key = keys.app(this.#group, this.#app);
+    await operations.endLosers(this.#group, this.#app);
+    const app = catalog.get<App>(key)?.value;
+    if (app === undefined) {
+      // A tombstone is a proof that it was deleted; no record at all may only mean that this member knows little.
+      if (catalog.record(key)?.deleted === true) await this.#removeStrangers(containers, undefined);
+      return [];
+    }
+    await this.#removeStrangers(
+      containers.filter((c) => c.appUid !== app.uid),
+      app.uid,
+    );
+    const own = containers.filter((c) => c.appUid === app.uid);
+    if (app.state === 'deleting') {
+      const plan = planRemoval(own);
+      await this.#removals.carryOut(plan.actions);
+      if (plan.isSettled) await operations.finishDeletion(app);
+      return [];
+    }
+    const deployed = new Set(app.deployments.map((d) => d.cluster));
+    await this.#removals.carryOut(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
+    for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
+    const stuck: Stuck[] = [];
+    for (const deployment of app.deployments) {
+      const inCluster = own.filter((c) => c.cluster === deployment.cluster);
+      stuck.push(...(await this.#driverOf(deployment.cluster).step(app, deployment, inCluster)));
+    }
+    return stuck;
+  }
+
+  /**
+   * Containers of another app that had this name. After a partition they may be those of the app that wins, whose record comes a
+   * moment later than what its hosts run.
+   */
+  async #removeStrangers(strangers: readonly PlacedContainer[], ownUid: string | undefined): Promise<void> {
+    const { clock, later } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    const known = this.#strangers?.ownUid === ownUid ? this.#strangers : undefined;
+    this.#strangers = strangers.length === 0 ? undefined : (known ?? { ownUid, sinceMs: nowMs });
+    if (this.#strangers === undefined) return;
+    const waitMs = this.#strangers.sinceMs + STRANGERS_MS - nowMs;
+    if (waitMs > 0) later(waitMs);
+    else await this.#removals.carryOut(planRemoval(strangers).actions);
+  }
+
+  #driverOf(cluster: string): DeploymentDriver {
+    const known = this.#drivers.get(cluster);
+    if (known !== undefined) return known;
+    const made = new DeploymentDriver({ ...this.#parts, removals: this.#removals, workTimes: this.#workTimes });
+    this.#drivers.set(cluster, made);
+    return made;
+  }
+}
+
+/** Whether one container is there in place of another. */
+const replaces = (one: PlacedContainer, other: PlacedContainer): boolean =>
+  one.id !== other.id && one.replica === other.replica && one.cluster === other.cluster && !isGone(one);

@@ -1,0 +1,91 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { Move, MoveOperation, MoveOperationRecord, MoveStep } from '../../../../protocol/schemas/operation.ts';
+import { leftOf, leftOn, type MoveSight, replacementOf, type SeenContainer } from './judge.ts';
+
+interface Places {
+  readonly nameOf: (hostId: HostId) => string;
+  /** Among which is what took the place of a moved one. */
+  readonly containers: MoveSight['containers'];
+}
+
+/**
+ * An operation that moves containers, as people watch it: its record, and a line for each container, composed from what hosts
+ * report right now. Nobody writes progress.
+ *
+ * @param hasTargets whether it also says where moved ones went; a long list of operations does without
+ */
+export function composeMoves(
+  record: MoveOperationRecord,
+  sight: MoveSight & Pick<Places, 'nameOf'>,
+  steward?: HostId,
+  hasTargets = true,
+): MoveOperation {
+  const places = { nameOf: sight.nameOf, containers: hasTargets ? sight.containers : [] };
+  const left = new Map(
+    (record.state !== 'running' ? [] : record.kind === 'drain' ? leftOn(record, sight) : leftOf(record, sight)).map(
+      (container) => [container.id, container],
+    ),
+  );
+  const steps = [
+    ...record.moves.map((move): MoveStep => {
+      const container = left.get(move.containerId);
+      left.delete(move.containerId);
+      return container === undefined ? overStep(move, record, places) : leavingStep(container, sight);
+    }),
+    ...[...left.values()].map((container) => leavingStep(container, sight)),
+  ];
+  const { host } = sight;
+  const isOpen = record.state === 'running' && record.kind === 'drain';
+  return {
+    ...record,
+    ...(steward === undefined ? {} : { steward }),
+    ...(host === undefined ? {} : { hostName: host.name }),
+    ...(isOpen && host?.blobsLeftBytes !== undefined ? { blobsLeftBytes: host.blobsLeftBytes } : {}),
+    steps,
+    done: steps.filter(({ step }) => step === 'moved').length,
+    total: steps.length,
+  };
+}
+
+/** It is not where it was any more, or its operation has ended. */
+function overStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: Places): MoveStep {
+  const ended = record.unmoved.find(({ containerId }) => containerId === move.containerId);
+  const step = ended?.outcome ?? (record.state === 'cancelled' ? 'stayed' : 'moved');
+  const replacement = step === 'moved' ? containers.find(isReplacementOf(move, record)) : undefined;
+  return {
+    containerId: move.containerId,
+    name: `${move.group}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`,
+    group: move.group,
+    app: move.app,
+    hostId: move.hostId,
+    hostName: nameOf(move.hostId),
+    ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
+    step,
+    ...(ended === undefined ? {} : { detail: ended.detail }),
+  };
+}
+
+/** Made for it while the operation went on; what came later is of other moves. */
+const isReplacementOf =
+  (move: Move, { createdAt, finishedAt = '9' }: MoveOperationRecord) =>
+  (c: SeenContainer): boolean =>
+    c.group === move.group &&
+    c.app === move.app &&
+    c.cluster === move.cluster &&
+    c.replica === move.replica &&
+    c.hostId !== move.hostId &&
+    c.createdAt >= createdAt &&
+    c.createdAt <= finishedAt;
+
+function leavingStep(container: SeenContainer, sight: MoveSight): MoveStep {
+  const replacement = replacementOf(container, sight);
+  const stuck = sight.stuck.get(container.id);
+  const { id: containerId, name, group, app, hostId, hostName } = container;
+  const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
+  const detail = step === 'blocked' ? stuck?.detail : step === 'replacing' ? replacement?.phase : undefined;
+  return {
+    ...{ containerId, name, group, app, hostId, hostName, step },
+    ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
+    ...(detail === undefined ? {} : { detail }),
+  };
+}

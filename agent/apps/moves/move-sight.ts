@@ -1,0 +1,43 @@
+import type { Container } from '../../../protocol/schemas/host.ts';
+import type { StuckRecord } from '../../../protocol/schemas/model.ts';
+import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
+import type { Catalog } from '../../catalog/catalog.ts';
+import type { MeshView } from '../../hosts/mesh-view.ts';
+import { prefixes } from '../../mesh/core/records/keys.ts';
+import type { MoveSight } from '../core/moves/judge.ts';
+
+export interface MoveSightParts {
+  readonly catalog: Pick<Catalog, 'list'>;
+  readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'standingOf'>;
+}
+
+/** What this member sees of an operation that moves containers. */
+export function seeMoves(
+  { hostId }: Pick<MoveOperationRecord, 'hostId'>,
+  parts: MoveSightParts,
+  nowMs: number,
+): MoveSight {
+  const { catalog, view } = parts;
+  const stuck = catalog.list<StuckRecord>(prefixes.stuck).map(({ value }) => [value.containerId, value] as const);
+  const host = hostId === undefined ? undefined : view.host(hostId);
+  const blobs = host?.record?.blobs;
+  // With its engine lost nothing can be removed there any more, and what works elsewhere counts as moved.
+  const asItStands = (c: Container): Container =>
+    c.hostId === hostId ? { ...c, hostStatus: view.standingOf(hostId).hostStatus } : c;
+  return {
+    containers: view.containers().map(asItStands),
+    stuck: new Map(stuck),
+    host:
+      host === undefined
+        ? undefined
+        : {
+            name: host.name,
+            status: host.status,
+            isEngineAway: host.status === 'alive' && host.record?.engine.state === 'unreachable',
+            // A host without a store of blobs has none to hand over.
+            blobsLeftBytes: host.record !== undefined && blobs === undefined ? 0 : blobs?.leftBytes,
+          },
+    hasOtherHosts: view.hosts().some((other) => other.hostId !== hostId && other.status === 'alive' && !other.cordoned),
+    nowMs,
+  };
+}

@@ -1,0 +1,83 @@
+import type { App, Cluster } from '../../../protocol/schemas/model.ts';
+import type { Move } from '../../../protocol/schemas/operation.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
+import type { Catalog } from '../../catalog/catalog.ts';
+import { match } from '../../hosts/core/constraints.ts';
+import { countByHost } from '../../hosts/count-by-host.ts';
+import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
+import { keys } from '../../mesh/core/records/keys.ts';
+import { requirementOf } from '../../placement/auctioneer.ts';
+import { affinityLimits } from '../../placement/core/affinity.ts';
+import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
+import type { Requirement } from '../../placement/core/types.ts';
+
+const ALL_HOSTS = 'default';
+
+export interface RebalancePlanParts {
+  readonly catalog: Pick<Catalog, 'get'>;
+  readonly view: Pick<MeshView, 'hosts' | 'containers'>;
+}
+
+/** The moves that would even hosts out, as this member sees the mesh. Containers with volumes stay, and so do stopped ones. */
+export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: number): readonly Move[] {
+  const taking = view
+    .hosts()
+    .filter(({ status, cordoned, record }) => status === 'alive' && !cordoned && record !== undefined);
+  const labels = new Map(taking.map((host) => [host.hostId, host.labels]));
+  const hosts = taking.map(({ hostId, name, labels: own, record }): RebalanceHost => {
+    const { allocatableBytes = 0, promisedBytes = 0 } = record?.capacity ?? {};
+    return { hostId, hostName: name, zone: own.zone ?? record?.zone ?? '', allocatableBytes, promisedBytes };
+  });
+  const settled = view.containers().filter((c) => c.ready && c.wanted === 'running' && labels.has(c.hostId));
+  const countOn = countByHost(view.containers());
+  const movable = settled.flatMap((container): RebalanceContainer[] => {
+    const app = catalog.get<App>(keys.app(container.group, container.app))?.value;
+    const version = catalog.get<Version>(keys.version(container.group, container.app, container.version))?.value;
+    const deployment = app?.deployments.find(({ cluster }) => cluster === container.cluster);
+    const selector =
+      container.cluster === ALL_HOSTS ? [] : catalog.get<Cluster>(keys.cluster(container.cluster))?.value.selector;
+    const isFree = deployment !== undefined && deployment.rollout === undefined && app?.uid === container.appUid;
+    if (
+      !isFree ||
+      app === undefined ||
+      version === undefined ||
+      selector === undefined ||
+      (version.spec.volumes ?? []).length > 0
+    )
+      return [];
+    const rules = requirementOf(app, container, version, selector);
+    const from = labels.get(container.hostId) ?? {};
+    return [
+      {
+        containerId: container.id,
+        hostId: container.hostId,
+        spreadKey: `${container.group}/${container.app}`,
+        hasOwnSpread: (rules.spread ?? []).length > 0,
+        memoryBytes: container.memoryBytes,
+        fits: (hostId) => mayMove(rules, from, labels.get(hostId) ?? {}, countOn(hostId)),
+      },
+    ];
+  });
+  const byId = new Map(settled.map((container) => [container.id, container]));
+  return planRebalance(hosts, movable, maxMoves).flatMap(({ containerId, why }): Move[] => {
+    const container = byId.get(containerId);
+    if (container === undefined) return [];
+    const { group, app, cluster, replica, hostId } = container;
+    return [{ containerId, group, app, cluster, replica, hostId, why: why.slice(0, 256) }];
+  });
+}
+
+/**
+ * Whether a container's rules let it go from a host with these labels to one with those. Who spreads an app by a rule of its own may
+ * want uneven shares, so its containers stay among hosts that are alike in that.
+ */
+function mayMove(
+  rules: Requirement,
+  from: HostView['labels'],
+  to: HostView['labels'],
+  countOf: (app: string) => number,
+): boolean {
+  const isAlike = (rules.spread ?? []).every(({ label }) => from[label] === to[label]);
+  const company = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
+  return isAlike && match(to, rules.constraints).ok && company.every(({ slots }) => slots > 0);
+}

@@ -1,0 +1,13 @@
+import type { Container } from '../../protocol/schemas/host.ts';
+
+type Counted = Pick<Container, 'hostId' | 'group' | 'app'>;
+
+/** How many containers each host runs of an app, by `group/name`: what required affinities ask for. */
+export function countByHost(containers: readonly Counted[]): (hostId: string) => (app: string) => number {
+  const counts = new Map<string, number>();
+  for (const { hostId, group, app } of containers) {
+    const key = `${hostId} ${group}/${app}`;
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
+  return (hostId) => (app) => counts.get(`${hostId} ${app}`) ?? 0;
+}

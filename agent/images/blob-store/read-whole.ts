@@ -1,0 +1,28 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { BlobStore } from './blob-store.ts';
+import { hasDigest } from './has-digest.ts';
+
+/** A complete blob in memory, as `Blobs.readAll`; one that is damaged on the disk is dropped. @throws ShoalError not-found, too-large */
+export async function readWhole(
+  store: Pick<BlobStore, 'stat' | 'read' | 'verify'>,
+  digest: Digest,
+  maxBytes: number,
+): Promise<Uint8Array> {
+  const stored = store.stat(digest);
+  if (stored?.isComplete !== true) throw new ShoalError('not-found', 'There is no such blob on this host.');
+  const { sizeBytes } = stored;
+  if (sizeBytes > maxBytes) throw new ShoalError('too-large', `The blob has more than ${maxBytes} bytes.`);
+  const { signal } = new AbortController();
+  const bytes = new Uint8Array(sizeBytes);
+  let at = 0;
+  for await (const chunk of store.read(digest, { start: 0, end: sizeBytes }, signal)) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  if (!hasDigest(bytes, digest)) {
+    await store.verify(digest, signal);
+    throw new ShoalError('not-found', 'The blob was damaged on the disk and is removed.');
+  }
+  return bytes;
+}

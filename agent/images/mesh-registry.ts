@@ -1,0 +1,369 @@
+import { createHash } from 'node:crypto';
+import type { Digest } from '../../protocol/digest.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
+import { limits } from '../../protocol/limits.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../protocol/schemas/image.ts';
+import { may } from '../access/core/access.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { CommandService } from '../catalog/command-service.ts';
+import { actOf } from '../daemon/act-events.ts';
+import type { Actor } from '../daemon/platform.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { Clock } from '../lib/clock.ts';
+import { humanBytes } from '../lib/core/format.ts';
+import { compareNames, compareText } from '../lib/core/order.ts';
+import { deadlineAfter } from '../lib/deadline-after.ts';
+import type { Log } from '../lib/log.ts';
+import { keys } from '../mesh/core/records/keys.ts';
+import type { Blobs } from './blobs.ts';
+import { artifactTypeOf, revisionOfConfig } from './core/manifest-facts.ts';
+import { countedIn } from './core/quotas.ts';
+import { blobsOf, sizeOfDifferent } from './core/sizes.ts';
+import type { ImageCatalog } from './image-catalog.ts';
+import { readManifest } from './manifest-bytes.ts';
+import type { PutManifest, Referrer, RegistryAccess, RegistryBackend, ResolvedManifest } from './registry-backend.ts';
+import type { Garbage } from './replication/garbage.ts';
+import type { Holdings } from './replication/holdings.ts';
+import type { Replication } from './replication/replication.ts';
+import { UNNAMED_KEPT_MS, UnnamedBlobs } from './replication/unnamed-blobs.ts';
+import type { Prefetch } from './swarm/prefetch.ts';
+import type { Swarm } from './swarm/swarm.ts';
+import type { ListPath, UpstreamList } from './upstream/upstream.ts';
+import type { UpstreamImages } from './upstream-images.ts';
+
+/** Whoever reaches the registry: on the loopback address nobody says who asks. */
+const LOCAL: Actor = { id: 'registry', role: 'admin' };
+const GIVEN_MAX = 64;
+const RENEW_MS = 60_000;
+/** So long members have to give a manifest of another registry: the only one that holds it may be out of this host's reach. */
+const MANIFEST_MS = 15_000;
+const CONFIG_BYTES_MAX = 1024 ** 2;
+
+export interface MeshRegistryParts {
+  readonly blobs: Blobs;
+  readonly catalog: Pick<Catalog, 'get'>;
+  readonly log: Log;
+  readonly images: ImageCatalog;
+  readonly upstreams: UpstreamImages;
+  readonly holdings: Holdings;
+  readonly swarm: Pick<Swarm, 'want'>;
+  readonly replication: Replication;
+  readonly prefetch: Prefetch;
+  readonly garbage: Pick<Garbage, 'dropEverywhere'>;
+  readonly commands: Pick<CommandService, 'run'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  /** Whom an API token stands for. */
+  readonly actorOf: (token: string) => Actor | undefined;
+  readonly clock: Clock;
+}
+
+/** The registry as the mesh has it: tags and manifests are catalog records, bytes are blobs of several hosts. */
+export class MeshRegistry implements RegistryBackend {
+  readonly #parts: MeshRegistryParts;
+  /** Manifests given out last, by repository and digest: an engine asks for their blobs before their record may have come here. */
+  readonly #given = new Map<string, ManifestRecord>();
+  readonly #unnamed: UnnamedBlobs;
+
+  constructor(parts: MeshRegistryParts) {
+    this.#parts = parts;
+    this.#unnamed = new UnnamedBlobs(parts.clock);
+  }
+
+  /** A push may go on over a restart of the agent. */
+  async start(): Promise<void> {
+    const { blobs, clock } = this.#parts;
+    const sinceMs = clock.nowMs() - UNNAMED_KEPT_MS;
+    const recent = (await blobs.list()).filter(({ isComplete, usedAtMs }) => isComplete && usedAtMs > sinceMs);
+    for (const { digest } of recent) this.#unnamed.found(undefined, digest);
+  }
+
+  async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
+    const actor = this.#parts.actorOf(password);
+    if (actor === undefined) return undefined;
+    if (may(actor, 'image.push', {}).ok) return 'push';
+    return may(actor, 'image.pull', {}).ok ? 'pull' : undefined;
+  }
+
+  async resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined> {
+    const record = await this.#record(repository, reference, signal);
+    if (record === undefined) return undefined;
+    this.#remember(record);
+    const { digest, mediaType, sizeBytes } = record;
+    return { digest, mediaType, sizeBytes };
+  }
+
+  async manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array> {
+    const { blobs, prefetch } = this.#parts;
+    const record = await this.#record(repository, digest, signal);
+    if (record === undefined) throw new ShoalError('not-found', `${repository} has no manifest ${digest}.`);
+    this.#remember(record);
+    const left = reader === 'engine' ? prefetch.pulling(digest, signal) : undefined;
+    await this.#bring(record, signal).finally(left);
+    try {
+      return await blobs.readAll(digest, limits.manifestBytes);
+    } catch (error) {
+      // Damaged on this disk, and dropped for that.
+      if (!isNotFound(error)) throw error;
+      await this.#bring(record, signal);
+      return await blobs.readAll(digest, limits.manifestBytes);
+    }
+  }
+
+  async putManifest(put: PutManifest): Promise<{ digest: Digest; subject: Digest | undefined }> {
+    const { repository, tag, mediaType, bytes } = put;
+    this.#refuseUpstream(repository);
+    const digest = sha256Of(bytes);
+    if (put.digest !== undefined && put.digest !== digest) {
+      const fault = { pointer: '/digest', detail: `is ${digest}` };
+      const detail = 'The manifest does not have the digest it was sent under; manifests are named by sha256 here.';
+      throw new ShoalError('invalid-request', detail, { faults: [fault] });
+    }
+    const read = readManifest(bytes, mediaType, digest);
+    if (!read.ok) throw new ShoalError('invalid-request', read.detail, { faults: read.faults });
+    const { blobs, replication } = this.#parts;
+    const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
+    // Such layers are the lowest of an image.
+    const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
+    const facts = { ...read.facts, layers };
+    await this.#secureParts(repository, facts);
+    await blobs.write(bytes);
+    await replication.spread({ digest, sizeBytes: bytes.length });
+    const revision = facts.revision ?? (await this.#revisionOf(facts));
+    const manifest = revision === undefined ? facts : { ...facts, revision };
+    await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) });
+    this.#unnamed.named(
+      repository,
+      blobsOf(manifest).map((blob) => blob.digest),
+    );
+    return { digest, subject: facts.subject };
+  }
+
+  async deleteTag(repository: string, tag: string): Promise<void> {
+    await this.#run({ kind: 'image.untag', repository, tag });
+  }
+
+  async deleteManifest(repository: string, digest: Digest): Promise<void> {
+    await this.#run({ kind: 'image.delete', repository, digest });
+  }
+
+  async tags(repository: string, { count, last }: { count: number; last: string | undefined }) {
+    const { images } = this.#parts;
+    if (!images.has(repository)) return undefined;
+    // The specification's lexical order.
+    const after = images
+      .tags(repository)
+      .map(({ tag }) => tag)
+      .sort(compareNames)
+      .filter((tag) => last === undefined || compareNames(tag, last) > 0);
+    return { tags: after.slice(0, count), hasMore: after.length > count };
+  }
+
+  async referrers(repository: string, digest: Digest): Promise<readonly Referrer[]> {
+    return this.#parts.images
+      .manifests(repository)
+      .filter(({ subject }) => subject === digest)
+      .map((record) => ({
+        digest: record.digest,
+        mediaType: record.mediaType,
+        sizeBytes: record.sizeBytes,
+        artifactType: artifactTypeOf(record),
+        annotations: record.annotations,
+      }));
+  }
+
+  async upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
+    return this.#parts.upstreams.list(repository, path, query, signal);
+  }
+
+  async repositories({ count, last, access }: { count: number; last: string | undefined; access: RegistryAccess }) {
+    const after = this.#parts.images
+      .repositories()
+      .filter((name) => last === undefined || compareText(name, last) > 0)
+      .filter((name) => access === 'push' || upstreamOf(name) === undefined);
+    return { repositories: after.slice(0, count), hasMore: after.length > count };
+  }
+
+  async isNamed(repository: string, digest: Digest): Promise<boolean> {
+    return this.#sizeInRecords(repository, digest) !== undefined;
+  }
+
+  async blobSize(repository: string, digest: Digest): Promise<number | undefined> {
+    const { holdings, replication, blobs } = this.#parts;
+    const isUpstream = upstreamOf(repository) !== undefined;
+    const own = holdings.sizeOf(digest);
+    if (own !== undefined) {
+      replication.hold(digest);
+      await blobs.touch([digest]);
+    }
+    if (isUpstream) return own ?? this.#sizeInRecords(repository, digest);
+    const sizeBytes = own ?? (await replication.promise(digest));
+    // Also when a manifest names it: that may be deleted before the next one comes.
+    if (sizeBytes !== undefined) this.#unnamed.found(repository, digest);
+    return sizeBytes;
+  }
+
+  async wantBlob(repository: string, digest: Digest, signal: AbortSignal): Promise<number | undefined> {
+    const { holdings, swarm, blobs, replication, prefetch } = this.#parts;
+    const own = holdings.sizeOf(digest);
+    if (own !== undefined) {
+      await blobs.touch([digest]);
+      prefetch.reading(repository, digest, signal);
+      return own;
+    }
+    const origin = upstreamOf(repository) === undefined ? undefined : repository;
+    const sizeBytes = this.#sizeInRecords(repository, digest) ?? (await replication.find([digest])).get(digest);
+    if (sizeBytes === undefined) return undefined;
+    const { opened } = swarm.want({ digest, sizeBytes, origin }, signal);
+    const left = prefetch.reading(repository, digest, signal);
+    try {
+      await opened;
+      return sizeBytes;
+    } catch (error) {
+      left();
+      if (isNotFound(error)) return undefined;
+      throw error;
+    }
+  }
+
+  async admitUpload(repository: string, sizeBytes: number): Promise<void> {
+    this.#refuseUpstream(repository);
+    this.#renewUnnamed(repository);
+    if (sizeBytes === 0) return;
+    const { catalog, images, holdings } = this.#parts;
+    const namespace = namespaceOf(repository);
+    const quotaBytes = catalog.get<NamespaceRecord>(keys.namespace(namespace))?.value.quotaBytes;
+    if (quotaBytes === undefined) return;
+    const usedBytes = sizeOfDifferent([
+      ...countedIn(namespace, images.allManifests()).flatMap(blobsOf),
+      ...this.#unnamed.of(namespace).filter(({ digest }) => holdings.sizeOf(digest) !== undefined),
+    ]);
+    if (usedBytes + sizeBytes <= quotaBytes) return;
+    const more = usedBytes >= quotaBytes ? 'nothing more fits' : `${humanBytes(sizeBytes)} more do not fit`;
+    const detail = `Namespace "${namespace}" uses ${humanBytes(usedBytes)} of its quota of ${humanBytes(quotaBytes)}; ${more}. Delete images, or raise the quota.`;
+    throw new ShoalError('quota-exceeded', detail);
+  }
+
+  async uploaded(repository: string, digest: Digest, sizeBytes: number): Promise<void> {
+    const { blobs, replication, clock } = this.#parts;
+    this.#unnamed.uploaded(repository, { digest, sizeBytes });
+    // Its answer comes after the news that the blob is here.
+    await blobs.touch([digest]);
+    // The client says nothing until the copies are made.
+    const stop = clock.every(RENEW_MS, () => this.#renewUnnamed(repository));
+    try {
+      await replication.spread({ digest, sizeBytes });
+    } finally {
+      stop();
+    }
+  }
+
+  async deleteBlob(_repository: string, digest: Digest): Promise<void> {
+    if (!(await this.#parts.garbage.dropEverywhere(digest))) {
+      throw new ShoalError('not-found', `Nobody holds the blob ${digest}.`);
+    }
+  }
+
+  /** Whoever holds what a push has brought so far keeps it until its manifest comes. */
+  #renewUnnamed(repository: string): void {
+    const { replication, log } = this.#parts;
+    const digests = this.#unnamed.renew(repository);
+    if (digests.length === 0) return;
+    replication
+      .find(digests)
+      .catch((error: unknown) => log.warn({ repository, error }, 'holders were not told that a push goes on'));
+  }
+
+  async #record(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
+    const { upstreams } = this.#parts;
+    if (upstreamOf(repository) === undefined) return upstreams.resolveOwn(repository, reference, signal);
+    return (await upstreams.resolve(repository, reference, signal))?.record;
+  }
+
+  /** The bytes of a manifest, to this host. One of another registry that no member gives is looked for there again. */
+  async #bring({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
+    const { holdings, swarm, upstreams, clock } = this.#parts;
+    if (holdings.sizeOf(digest) !== undefined) return;
+    if (upstreamOf(repository) === undefined) return swarm.want({ digest, sizeBytes, holder }, signal).done;
+    const late = new AbortController();
+    const cancel = clock.after(MANIFEST_MS, () =>
+      late.abort(new ShoalError('not-found', `No member gives ${digest}.`)),
+    );
+    try {
+      await swarm.want({ digest, sizeBytes, holder }, AbortSignal.any([signal, late.signal])).done;
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      const again = await upstreams.resolve(repository, digest, signal, true);
+      if (again === undefined) throw error;
+      if (holdings.sizeOf(digest) !== undefined) return;
+      await swarm.want({ digest, sizeBytes, holder: again.holder }, signal).done;
+    } finally {
+      cancel();
+    }
+  }
+
+  /** Everything that a manifest names has to be safe before it is. */
+  async #secureParts(repository: string, facts: ManifestFacts) {
+    const { images, replication } = this.#parts;
+    const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
+    const lost = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
+    const missing = [...lost.map(({ digest }) => digest), ...(await replication.secure(blobs))];
+    if (missing.length === 0) return;
+    const faults = missing.map((digest) => ({ pointer: digest, detail: 'is not there' }));
+    throw new ShoalError(
+      'blob-unknown',
+      `The manifest names what is not there: ${missing.join(', ')}. Push it first.`,
+      { faults },
+    );
+  }
+
+  /** Builders write the git commit into a label of the image; that is in its config, which this host has as a rule. */
+  async #revisionOf({ config }: ManifestFacts): Promise<string | undefined> {
+    const { holdings, blobs, log } = this.#parts;
+    if (config === undefined || config.sizeBytes > CONFIG_BYTES_MAX || holdings.sizeOf(config.digest) === undefined) {
+      return undefined;
+    }
+    try {
+      const text = new TextDecoder().decode(await blobs.readAll(config.digest, CONFIG_BYTES_MAX));
+      return revisionOfConfig(JSON.parse(text));
+    } catch (error) {
+      log.debug({ digest: config.digest, error }, 'the config of an image does not say what it was built from');
+      return undefined;
+    }
+  }
+
+  #sizeInRecords(repository: string, digest: Digest): number | undefined {
+    const known = this.#parts.images.sizeOf(repository, digest);
+    if (known !== undefined) return known;
+    const given = [...this.#given.values()].filter((record) => record.repository === repository);
+    return given.flatMap(blobsOf).find((blob) => blob.digest === digest)?.sizeBytes;
+  }
+
+  #remember(record: ManifestRecord): void {
+    this.#parts.prefetch.told(record);
+    const key = `${record.repository} ${record.digest}`;
+    this.#given.delete(key);
+    this.#given.set(key, record);
+    const [oldest] = this.#given.size > GIVEN_MAX ? this.#given.keys() : [];
+    if (oldest !== undefined) this.#given.delete(oldest);
+  }
+
+  #refuseUpstream(repository: string): void {
+    if (upstreamOf(repository) === undefined) return;
+    throw new ShoalError(
+      'forbidden',
+      `${repository} belongs to another registry; push there, or to a name without its host.`,
+    );
+  }
+
+  async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>): Promise<void> {
+    const { commands, events } = this.#parts;
+    await commands.run(command, { actor: LOCAL, signal: deadlineAfter(limits.apiCommandMs) });
+    events.record({ ...actOf(command, (hostId) => hostId), actor: LOCAL.id });
+  }
+}
+
+const isNotFound = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-found';
+
+const sha256Of = (bytes: Uint8Array): Digest => `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;

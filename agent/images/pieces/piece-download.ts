@@ -1,0 +1,130 @@
+import type { Clock } from '../../lib/clock.ts';
+import type { TokenBucket } from '../../lib/token-bucket.ts';
+import type { AnswerHead } from './answer-head.ts';
+import { longestPieceMs } from './patience.ts';
+import type { Asker, PeerConnection } from './peer-connection.ts';
+
+/** No byte for so long: the piece is better had elsewhere. On a full slow cable one of a dozen connections may rest for some seconds. */
+const STALL_MS = 10_000;
+
+export type DownloadEnd =
+  | { readonly ok: true }
+  | {
+      readonly ok: false;
+      /** unanswered: the connection ended before the answer began. */
+      readonly reason: 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'unanswered';
+      /** Bytes that came in vain. */
+      readonly wastedBytes: number;
+    };
+
+export interface DownloadOptions {
+  readonly connection: PeerConnection;
+  readonly path: string;
+  /** Filled with what comes; so many bytes have to come. */
+  readonly bytes: Buffer;
+  readonly download: TokenBucket;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** One request for one piece: at most as many bytes as it has, and an end in bounded time. */
+export class PieceDownload implements Asker {
+  readonly #options: DownloadOptions;
+  readonly #end = Promise.withResolvers<DownloadEnd>();
+  readonly #startedAtMs: number;
+  /** A trickle is a stall too. */
+  readonly #longestMs: number;
+  readonly #stop: () => void;
+  #movedAtMs: number;
+  /** Bytes that wait for the cap; meanwhile the silence is ours. */
+  #held = 0;
+  #isWhole = false;
+  #isAnswered = false;
+  /** Why there is no piece, from a peer that answered well. */
+  #refusal: 'absent' | 'stalled' | undefined;
+  #received = 0;
+
+  private constructor(options: DownloadOptions) {
+    const { connection, path, bytes, clock, signal } = options;
+    this.#options = options;
+    this.#startedAtMs = clock.monotonicMs();
+    this.#movedAtMs = this.#startedAtMs;
+    this.#longestMs = longestPieceMs(bytes.length);
+    const onAbort = () => this.#fail('cancelled');
+    const cancelWatch = clock.every(STALL_MS / 5, () => this.#watch());
+    this.#stop = () => {
+      cancelWatch();
+      signal.removeEventListener('abort', onAbort);
+    };
+    signal.addEventListener('abort', onAbort, { once: true });
+    connection.ask(path, this);
+  }
+
+  /** The connection can be asked again afterwards, unless it has ended. */
+  static async run(options: DownloadOptions): Promise<DownloadEnd> {
+    if (options.signal.aborted) return { ok: false, reason: 'cancelled', wastedBytes: 0 };
+    return new PieceDownload(options).#end.promise;
+  }
+
+  onHead({ status, bodyBytes }: AnswerHead): void {
+    this.#moved();
+    this.#isAnswered = true;
+    if (status !== 200) {
+      this.#refusal = status === 503 ? 'stalled' : 'absent';
+      if (bodyBytes !== 0) this.#fail(this.#refusal);
+    } else if (bodyBytes !== this.#options.bytes.length) {
+      this.#fail('corrupt');
+    }
+  }
+
+  onBytes(chunk: Buffer): void {
+    const { bytes, connection, download, signal } = this.#options;
+    chunk.copy(bytes, this.#received);
+    this.#received += chunk.length;
+    this.#moved();
+    const turn = download.take(chunk.length, signal);
+    if (turn === undefined) return;
+    connection.pause();
+    this.#held += chunk.length;
+    const goOn = () => {
+      this.#held -= chunk.length;
+      this.#moved();
+      if (this.#held > 0) return;
+      connection.resume();
+      if (this.#isWhole) this.#finish();
+    };
+    turn.then(goOn, () => this.#fail('cancelled'));
+  }
+
+  onEnd(): void {
+    this.#isWhole = true;
+    if (this.#held === 0) this.#finish();
+  }
+
+  onClose(): void {
+    this.#fail(this.#isAnswered ? 'unreachable' : 'unanswered');
+  }
+
+  #finish(): void {
+    this.#stop();
+    this.#end.resolve(
+      this.#refusal === undefined ? { ok: true } : { ok: false, reason: this.#refusal, wastedBytes: 0 },
+    );
+  }
+
+  #moved(): void {
+    this.#movedAtMs = this.#options.clock.monotonicMs();
+  }
+
+  #watch(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const isSilent = this.#held === 0 && nowMs - this.#movedAtMs >= STALL_MS;
+    if (isSilent || nowMs - this.#startedAtMs >= this.#longestMs) this.#fail('stalled');
+  }
+
+  #fail(reason: Extract<DownloadEnd, { ok: false }>['reason']): void {
+    this.#stop();
+    this.#end.resolve({ ok: false, reason, wastedBytes: this.#received });
+    this.#options.connection.end();
+  }
+}

@@ -1,0 +1,14 @@
+import type { Clock } from '../../lib/clock.ts';
+import type { BlobStore } from '../blob-store/blob-store.ts';
+import type { RegistryBackend } from '../registry-backend.ts';
+import type { SentBlobs } from './sent-blobs.ts';
+import type { UploadSessions } from './upload-sessions.ts';
+
+/** What answers are made of. */
+export interface Parts {
+  readonly backend: RegistryBackend;
+  readonly store: BlobStore;
+  readonly uploads: UploadSessions;
+  readonly sent: SentBlobs;
+  readonly clock: Clock;
+}

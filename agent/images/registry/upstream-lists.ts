@@ -1,0 +1,28 @@
+import type { ListPath } from '../upstream/upstream.ts';
+import type { Exchange } from './exchange.ts';
+import { linkTo } from './pages.ts';
+import type { Parts } from './parts.ts';
+import { type Name, pathIn } from './route.ts';
+
+interface Listed {
+  readonly name: Name;
+  readonly path: ListPath;
+  readonly mediaType: string;
+}
+
+/**
+ * A list of another registry, as that gives it: the mesh knows only what was pulled through it. Where there are no referrers, the
+ * 404 sends clients on to the tag that stands for them (distribution-spec, "Referrers Tag Schema").
+ */
+export async function serveUpstreamList(
+  exchange: Exchange,
+  { name, path, mediaType }: Listed,
+  query: URLSearchParams,
+  { backend }: Parts,
+): Promise<void> {
+  const asked = new URLSearchParams(query);
+  asked.delete('ns');
+  const { bytes, next } = await backend.upstreamList(name.repository, path, asked.toString(), exchange.signal);
+  const link = next === undefined ? {} : linkTo(pathIn(name, path, Object.fromEntries(new URLSearchParams(next))));
+  exchange.send(200, { 'Content-Type': mediaType, ...link }, bytes);
+}

@@ -1,0 +1,217 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { KEPT_SHARE } from '../../../protocol/schemas/image.ts';
+import type { Clock } from '../../lib/clock.ts';
+import type { Log } from '../../lib/log.ts';
+import { Rounds } from '../../lib/rounds.ts';
+import type { Blobs } from '../blobs.ts';
+import { isSpare } from '../core/holders.ts';
+import type { ImageCatalog } from '../image-catalog.ts';
+import { type ImagePeers, WRITE_COPIES } from '../image-peers.ts';
+import type { Holdings } from './holdings.ts';
+import { longestCopyMs, type Replication, type SizedBlob } from './replication.ts';
+
+const ROUND_MS = 10_000;
+/** After a change, so that many changes make one round. */
+const SOON_MS = 1_000;
+/** Copies made at once: moving copies must not crowd out pulls. */
+const COPIES_AT_ONCE = 2;
+/** Blobs looked at in one turn of the event loop. */
+const TURN = 100;
+/** Copies that this host gives up in one round. */
+const RELEASED_MAX = 256;
+/** Copies handed to others in one round, since the quota was lowered: a round holds up the next one. */
+const RELIEVED_MAX = 16;
+
+export interface KeeperParts {
+  readonly blobs: Blobs;
+  readonly images: ImageCatalog;
+  readonly peers: ImagePeers;
+  readonly holdings: Holdings;
+  readonly replication: Pick<Replication, 'keep' | 'handOn' | 'locate' | 'isPromised'>;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Whether this member knows enough of the catalog to judge. */
+  readonly isReady: () => boolean;
+  /** What the host's record tells of images may have changed. */
+  readonly changed: () => void;
+}
+
+/**
+ * Sees to this host's own share of copies: whatever the mesh keeps and ranks this host for is brought here and pinned; what
+ * it is no longer ranked for is released once those who are have it. Every host does so, so nobody has to lead.
+ */
+export class Keeper {
+  readonly #parts: KeeperParts;
+  readonly #stopped = new AbortController();
+  readonly #rounds: Rounds;
+  #leftBytes: number | undefined;
+
+  constructor(parts: KeeperParts) {
+    this.#parts = parts;
+    this.#rounds = new Rounds({
+      ...{ clock: parts.clock, log: parts.log, what: 'a round of keeping copies' },
+      ...{ soonMs: SOON_MS, everyMs: ROUND_MS, retryMs: ROUND_MS },
+      round: async () => {
+        if (parts.isReady()) await this.#reconcile();
+      },
+    });
+  }
+
+  start(): void {
+    this.#rounds.start();
+  }
+
+  stop(): void {
+    this.#stopped.abort(new ShoalError('not-ready', 'This agent is stopping.'));
+    this.#rounds.stop();
+  }
+
+  /**
+   * While this host is drained: bytes of pinned blobs that those who are to keep them do not keep yet. Undefined before it has
+   * looked, and while nobody drains it.
+   */
+  get leftBytes(): number | undefined {
+    return this.#leftBytes;
+  }
+
+  /** Members or images changed. */
+  wake(): void {
+    this.#rounds.wake();
+  }
+
+  async #reconcile(): Promise<void> {
+    const { images, peers, holdings } = this.#parts;
+    const missing: SizedBlob[] = [];
+    const foreign: Digest[] = [];
+    let looked = 0;
+    const own = images.ownBlobs();
+    for (const [digest, sizeBytes] of own) {
+      if (++looked % TURN === 0) await this.#pause();
+      const isDuty = peers.holdersOf(digest).includes(peers.hostId);
+      const isKept = holdings.isPinned(digest);
+      if (isDuty && !isKept) missing.push({ digest, sizeBytes });
+      if (!isDuty && isKept) foreign.push(digest);
+    }
+    await this.#bring(missing);
+    await this.#relieve(own);
+    await this.#release(foreign);
+    await this.#unpin(this.#leftToOthers());
+    this.#count(foreign);
+  }
+
+  #count(foreign: readonly Digest[]): void {
+    const { peers, holdings, changed } = this.#parts;
+    const before = this.#leftBytes;
+    this.#leftBytes = peers.isLeaving(peers.hostId)
+      ? foreign
+          .filter((digest) => holdings.isPinned(digest))
+          .reduce((sum, digest) => sum + (holdings.sizeOf(digest) ?? 0), 0)
+      : undefined;
+    if (this.#leftBytes !== before) changed();
+    if ((this.#leftBytes ?? 0) > 0) this.#rounds.wake();
+  }
+
+  async #bring(missing: readonly SizedBlob[]): Promise<void> {
+    const { log, replication } = this.#parts;
+    const queue = [...missing];
+    const refused: SizedBlob[] = [];
+    const work = async () => {
+      for (let blob = queue.shift(); blob !== undefined; blob = queue.shift()) {
+        if (this.#stopped.signal.aborted) return;
+        try {
+          await this.#keep(blob);
+        } catch (error) {
+          if (!(error instanceof ShoalError)) throw error;
+          if (error.code === 'not-stored') refused.push(blob);
+          log.debug({ digest: blob.digest, error }, 'a copy could not be made now; the next round tries again');
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: COPIES_AT_ONCE }, work));
+    if (refused.length > 0) await replication.handOn(refused);
+  }
+
+  /** What is more than this host may keep, since its quota was lowered, goes to others; once two have it, it is a cached copy here. */
+  async #relieve(own: ReadonlyMap<Digest, number>): Promise<void> {
+    const { blobs, holdings, replication, peers } = this.#parts;
+    const kept = [...own]
+      .filter(([digest]) => holdings.isPinned(digest))
+      .map(([digest, sizeBytes]) => ({ digest, sizeBytes }));
+    if (kept.length === 0) return;
+    const { pinnedBytes, quotaBytes } = await blobs.usage();
+    let tooManyBytes = pinnedBytes - quotaBytes * KEPT_SHARE;
+    const surplus: SizedBlob[] = [];
+    for (const blob of kept.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
+      if (tooManyBytes <= 0 || surplus.length === RELIEVED_MAX) break;
+      surplus.push(blob);
+      tooManyBytes -= blob.sizeBytes;
+    }
+    if (surplus.length === 0) return;
+    await replication.handOn(surplus);
+    const digests = surplus.map(({ digest }) => digest);
+    const located = await replication.locate(digests);
+    const keepersOf = (digest: Digest) =>
+      (located.get(digest)?.holders ?? []).filter(
+        ({ hostId, isPinned }) => isPinned && hostId !== peers.hostId && !peers.isLeaving(hostId),
+      );
+    await this.#unpin(digests.filter((digest) => keepersOf(digest).length >= WRITE_COPIES));
+  }
+
+  /** With a deadline: a blob whose holders can't be reached must not hold up all others for ever. */
+  async #keep(blob: SizedBlob): Promise<void> {
+    const { replication, clock } = this.#parts;
+    const late = new AbortController();
+    const isLate = () => late.abort(new ShoalError('timeout', 'The copy takes too long.'));
+    const cancel = clock.after(longestCopyMs(blob.sizeBytes), isLate);
+    try {
+      await replication.keep(blob, AbortSignal.any([late.signal, this.#stopped.signal]));
+    } finally {
+      cancel();
+    }
+  }
+
+  /** The copy stays as a cached one, so nothing is lost if somebody is mistaken. */
+  async #release(all: readonly Digest[]): Promise<void> {
+    if (all.length === 0) return;
+    const { peers, replication, clock } = this.#parts;
+    // From anywhere on: those that have to stay must not keep others from going.
+    const first = Math.floor(clock.random() * all.length);
+    const digests = [...all.slice(first), ...all.slice(0, first)].slice(0, RELEASED_MAX);
+    const located = await replication.locate(digests);
+    const safe = digests.filter((digest) => {
+      const wanted = peers.holdersOf(digest);
+      const keepers = (located.get(digest)?.holders ?? [])
+        .filter(({ hostId, isPinned }) => isPinned && (wanted.includes(hostId) || !peers.isLeaving(hostId)))
+        .map(({ hostId }) => hostId);
+      return isSpare(digest, peers.hostId, wanted, keepers);
+    });
+    await this.#unpin(safe);
+  }
+
+  /**
+   * Pinned for an image of the mesh's own that is deleted, while one of another registry still has them: as copies of that they may
+   * make room. What no image has is garbage soon, or its manifest is on its way.
+   */
+  #leftToOthers(): readonly Digest[] {
+    const { images, holdings, replication } = this.#parts;
+    const own = images.ownBlobs();
+    const former = holdings
+      .digests()
+      .filter((digest) => holdings.isPinned(digest) && !own.has(digest) && !replication.isPromised(digest));
+    if (former.length === 0) return [];
+    const named = images.namedBlobs();
+    return former.filter((digest) => named.has(digest));
+  }
+
+  async #unpin(digests: readonly Digest[]): Promise<void> {
+    const { blobs, holdings } = this.#parts;
+    if (digests.length === 0) return;
+    await blobs.pin(digests, false);
+    for (const digest of digests) holdings.pinned(digest, false);
+  }
+
+  #pause(): Promise<void> {
+    return new Promise((resolve) => this.#parts.clock.after(0, resolve));
+  }
+}

@@ -1,0 +1,32 @@
+import type { BlobStoreEvent } from '../blob-store/blob-store.ts';
+import type { Blobs } from '../blobs.ts';
+import type { Upstream } from '../upstream/upstream.ts';
+import type { MethodOf } from './caller.ts';
+
+/** What the thread of the bytes can be asked for: `Blobs`, as far as it is calls. */
+export interface BlobCalls extends Omit<Blobs, 'piecePort' | 'upstream' | 'onEvent'> {
+  /** Tells what happens in the store until the signal aborts, and resolves then. */
+  watch(onEvent: (event: BlobStoreEvent) => void, signal: AbortSignal): Promise<void>;
+}
+
+export const blobMethods = [
+  'list',
+  'usage',
+  'stats',
+  'open',
+  'complete',
+  'fail',
+  'readAll',
+  'write',
+  'pin',
+  'touch',
+  'remove',
+  'verify',
+  'fetchPiece',
+  'fetchOrigin',
+  'setMembers',
+  'setCaps',
+  'watch',
+] as const satisfies readonly MethodOf<BlobCalls>[];
+
+export const upstreamMethods = ['resolve', 'manifest', 'list'] as const satisfies readonly MethodOf<Upstream>[];

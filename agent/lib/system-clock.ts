@@ -1,0 +1,16 @@
+import type { Clock } from './clock.ts';
+
+/** The machine's own time and chance. Its timers don't keep the process alive. */
+export const systemClock: Clock = {
+  nowMs: () => Date.now(),
+  monotonicMs: () => performance.now(),
+  random: () => Math.random(),
+  after(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs).unref();
+    return () => clearTimeout(timer);
+  },
+  every(periodMs, callback) {
+    const timer = setInterval(callback, periodMs).unref();
+    return () => clearInterval(timer);
+  },
+};

@@ -1,0 +1,34 @@
+import type { EngineContainer } from '../docker/engine.ts';
+import type { Sighting } from './core/messages.ts';
+
+/** What a container's life depends on, out of what the engine says of it. */
+export function sightingOf(container: EngineContainer): Sighting {
+  return {
+    engineId: container.engineId,
+    state: upOrDown(container.state),
+    health: container.health,
+    exitCode: container.exitCode,
+    isOomKilled: container.isOomKilled,
+    createdAtMs: timeOf(container.createdAt),
+    startedAtMs: timeOf(container.startedAt),
+    finishedAtMs: timeOf(container.finishedAt),
+    hasHealthcheck: container.hasHealthcheck,
+  };
+}
+
+function upOrDown(state: EngineContainer['state']): Sighting['state'] {
+  switch (state) {
+    case 'created':
+      return 'created';
+    case 'running':
+    case 'paused':
+    case 'restarting':
+      return 'up';
+    case 'exited':
+    case 'dead':
+    case 'removing':
+      return 'down';
+  }
+}
+
+const timeOf = (rfc3339: string): number => (rfc3339 === '' ? 0 : Date.parse(rfc3339));

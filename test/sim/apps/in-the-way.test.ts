@@ -1,0 +1,381 @@
+import { describe, expect, it } from 'vitest';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { AppOperation, Move } from '../../../protocol/schemas/operation.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  MiB,
+  onEngines,
+  onMesh,
+  replicasOn,
+  scaleOf,
+  settledAt,
+} from '../framework/agent-scenario.ts';
+import { watching } from '../framework/watch-app.ts';
+
+/** Hosts that take nothing, hosts that are lost and requests that overlap: what a deploy, a rollout or a drain finds in its way. */
+
+const hosts = (count: number) => ({ hosts: count, latencyMs: 2, registry: ['slow:1'] });
+const ports = [{ container: 80, host: 8_080 }];
+const volumes = [{ name: 'data', target: '/data' }];
+const inDefault = { group: 'team', app: 'web', cluster: 'default' } as const;
+
+const upgradeOf = (replicas: number, change: Partial<VersionSpec> = {}) =>
+  deployOf('web', replicas, { image: 'test:2', ...change });
+
+const operation = (mesh: MemoryMesh, via: number, id: string) => mesh.host(via).platform.operation(id) as AppOperation;
+const isOver = (mesh: MemoryMesh, via: number, id: string) => () =>
+  (mesh.host(via).platform.operation(id)?.state ?? 'running') !== 'running';
+const versions = (mesh: MemoryMesh) => onEngines(mesh, 'web').map((line) => line.split(' ')[1]);
+
+const cordon = (mesh: MemoryMesh, number: number) =>
+  mesh.run(1, { kind: 'host.set', hostId: mesh.host(number).id, cordoned: true });
+
+function drain(mesh: MemoryMesh, via: number, number: number): Promise<string> {
+  const { id: hostId } = mesh.host(number);
+  const { platform } = mesh.host(via);
+  const moves = platform
+    .containers({ host: hostId })
+    .map(
+      (c): Move => ({ containerId: c.id, group: c.group, app: c.app, cluster: c.cluster, replica: c.replica, hostId }),
+    );
+  return begin(mesh, via, { kind: 'host.drain', hostId, moves });
+}
+
+/** The number of the host that runs this replica. */
+const hostOf = (mesh: MemoryMesh, replica: number): number =>
+  mesh.hosts.find(({ name }) => onEngines(mesh, 'web').some((line) => line.startsWith(`${replica}@${name} `)))
+    ?.number ?? 0;
+
+function lose(mesh: MemoryMesh, number: number): void {
+  mesh.kill(number);
+  mesh.host(number).engine.crash();
+}
+
+describe('a cordoned host', () => {
+  it.each([
+    ['a fixed port', { ports }],
+    ['volumes', { volumes }],
+  ])('keeps its replica when a new version with %s can not start there', async (_, change) => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3, change));
+      const before = onEngines(mesh, 'web');
+      await cordon(mesh, 2);
+      const id = await begin(mesh, 1, upgradeOf(3, change));
+      const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
+      expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
+      expect(operation(mesh, 1, id).problem?.detail).toMatch(/cordoned/);
+      expect(seen.leastWorking).toBeGreaterThanOrEqual(2);
+      await mesh.advance(10_000);
+      expect(onEngines(mesh, 'web')).toEqual(before);
+    });
+  });
+});
+
+describe('a deploy over one that has not ended', () => {
+  it.each([
+    ['a fixed port', { ports }],
+    ['memory for one of them', { memoryBytes: 600 * MiB }],
+  ])('takes its place where there is only %s', async (_, change) => {
+    await onMesh(hosts(1), async (mesh) => {
+      await begin(mesh, 1, deployOf('web', 1, { ...change, image: 'slow:1' }));
+      await mesh.advance(200);
+      const id = await begin(mesh, 1, deployOf('web', 1, change));
+      expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
+      expect(versions(mesh)).toEqual(['v2']);
+    });
+  });
+});
+
+it('a deploy over one that has not ended fails at once where no host will ever take it', async () => {
+  await onMesh(hosts(2), async (mesh) => {
+    await begin(mesh, 1, deployOf('web', 2, { ports, image: 'slow:1' }));
+    await mesh.advance(200);
+    await cordon(mesh, 2);
+    const id = await begin(mesh, 1, deployOf('web', 2, { ports }));
+    expect(await mesh.finished(1, id, 60_000)).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
+  });
+});
+
+it('an upgrade that also adds replicas begins where old containers have to stop first', async () => {
+  await onMesh(hosts(3), async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 2, { volumes }));
+    const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
+    expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
+  });
+});
+
+it('an upgrade of containers that are younger than they must be to count goes on', async () => {
+  await onMesh(hosts(6), async (mesh) => {
+    const rollout = { batch: 2, minHealthyMs: 60_000 };
+    await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
+    await deployed(mesh, 1, deployOf('web', 6));
+    const id = await begin(mesh, 1, upgradeOf(6));
+    expect(await mesh.finished(1, id, 210_000)).toMatchObject({ state: 'succeeded' });
+  });
+});
+
+describe('a replica that waits for its lost host', () => {
+  const never = { kind: 'app.put', group: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } } as const;
+
+  it('does not keep others from being drained', async () => {
+    await onMesh(hosts(4), async (mesh) => {
+      await mesh.run(1, never);
+      await deployed(mesh, 1, deployOf('web', 4));
+      lose(mesh, 4);
+      await mesh.advance(15_000);
+      const id = await drain(mesh, 1, 3);
+      await mesh.until('the end of the drain', isOver(mesh, 1, id));
+      expect(mesh.host(1).platform.operation(id)).toMatchObject({ state: 'succeeded', unmoved: [] });
+      expect(replicasOn(mesh, 'web', mesh.running)).toHaveLength(3);
+    });
+  });
+
+  it('is left out of an upgrade, and gets the new version when its host is back', async () => {
+    await onMesh(hosts(4), async (mesh) => {
+      await mesh.run(1, never);
+      await deployed(mesh, 1, deployOf('web', 4));
+      lose(mesh, 4);
+      await mesh.advance(15_000);
+      const id = await begin(mesh, 1, upgradeOf(4));
+      expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
+      mesh.host(4).engine.recover();
+      await mesh.restart(4);
+      await mesh.until('the new version everywhere', () => versions(mesh).join() === 'v2,v2,v2,v2');
+    });
+  });
+
+  it('counts as missing where old containers have to stop first, and the reason says so', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3, { volumes }));
+      lose(mesh, 3);
+      await mesh.advance(15_000);
+      const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
+      const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 900_000);
+      expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
+      expect(operation(mesh, 1, id).problem?.detail).toMatch(/wait for a lost host: 1\..*Rolled back to version 1/);
+      expect(seen.leastWorking).toBe(2);
+    });
+  });
+
+  it('keeps no way back from its end', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3, { volumes }));
+      const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
+      await mesh.until('a new one', () => versions(mesh).includes('v2'));
+      const old = mesh.hosts.find(({ name }) => onEngines(mesh, 'web').some((line) => line.endsWith(`@${name} v1`)));
+      const lost = old?.number ?? 0;
+      lose(mesh, lost);
+      const via = lost === 1 ? 2 : 1;
+      await mesh.until('the end', isOver(mesh, via, id), 900_000);
+      expect(operation(mesh, via, id).state).toBe('failed');
+      expect(onEngines(mesh, 'web', mesh.running).map((line) => line.split(' ')[1])).toEqual(['v1', 'v1']);
+    });
+  });
+
+  it('proves nothing when it is the only one', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 1, { volumes }));
+      const lost = hostOf(mesh, 0);
+      const via = lost === 1 ? 2 : 1;
+      lose(mesh, lost);
+      await mesh.advance(15_000);
+      const id = await begin(mesh, via, deployOf('web', 1, { volumes, command: ['sh', '-c', 'exit 3'] }));
+      await mesh.until('the end', isOver(mesh, via, id), 900_000);
+      expect(operation(mesh, via, id).state).toBe('failed');
+      mesh.host(lost).engine.recover();
+      await mesh.restart(lost);
+      await mesh.until('what ran before', () => versions(mesh).join() === 'v1');
+    });
+  });
+
+  it('is begun anew elsewhere when its new container was lost in the middle of an exchange', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await mesh.run(1, never);
+      await deployed(mesh, 1, deployOf('web', 4));
+      const id = await begin(mesh, 1, upgradeOf(4));
+      await mesh.until('a new one', () => onEngines(mesh, 'web').some((line) => line.endsWith('v2')));
+      const name = onEngines(mesh, 'web')
+        .find((line) => line.endsWith('v2'))
+        ?.replace(/^.*@| .*$/g, '');
+      const lost = mesh.hosts.find((host) => host.name === name)?.number ?? 0;
+      const via = lost === 1 ? 2 : 1;
+      lose(mesh, lost);
+      expect(await mesh.finished(via, id, 200_000)).toMatchObject({ state: 'succeeded' });
+    });
+  });
+});
+
+describe('a rollback', () => {
+  const crashing = deployOf('web', 4, { command: ['sh', '-c', 'exit 3'] });
+  const isGoingBack = (mesh: MemoryMesh, id: string) => () => operation(mesh, 1, id).rollout?.phase === 'reverting';
+
+  it('while the rollout goes back by itself goes no further than that, and succeeds', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      await deployed(mesh, 1, upgradeOf(4));
+      const id = await begin(mesh, 1, crashing);
+      await mesh.until('the way back', isGoingBack(mesh, id));
+      await deployed(mesh, 2, { kind: 'app.rollback', ...inDefault });
+      expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'superseded' } });
+      await settledAt(mesh, 'web', 4);
+      expect(versions(mesh)).toEqual(Array(4).fill('v2'));
+    });
+  });
+
+  it('asked for twice is one', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      await deployed(mesh, 1, upgradeOf(4));
+      const id = await begin(mesh, 1, { kind: 'app.rollback', ...inDefault });
+      expect(await begin(mesh, 2, { kind: 'app.rollback', ...inDefault })).toBe(id);
+      await mesh.finished(1, id);
+      expect(versions(mesh)).toEqual(Array(4).fill('v1'));
+    });
+  });
+
+  it('is not what a deploy of the version that failed is taken for', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      const id = await begin(mesh, 1, crashing);
+      await mesh.until('the way back', isGoingBack(mesh, id));
+      expect(await begin(mesh, 1, crashing)).not.toBe(id);
+    });
+  });
+
+  it('by itself is not paused by one failure, however often the new version had failed', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      let failures = 0;
+      for (const { engine } of mesh.hosts) {
+        const create = engine.create.bind(engine);
+        engine.create = async (container, signal) => {
+          if (failures === 0) return create(container, signal);
+          failures -= 1;
+          throw new ShoalError('create-failed', 'no space left on device');
+        };
+      }
+      await deployed(mesh, 1, deployOf('web', 4));
+      const id = await begin(mesh, 1, upgradeOf(4));
+      await mesh.until('the second batch', () => (operation(mesh, 1, id).rollout?.open ?? 0) > 1);
+      failures = Number.POSITIVE_INFINITY;
+      await mesh.until('the way back', isGoingBack(mesh, id));
+      failures = 1;
+      await mesh.until('the end', isOver(mesh, 1, id));
+      expect(failures).toBe(0);
+      await settledAt(mesh, 'web', 4);
+      expect(versions(mesh)).toEqual(Array(4).fill('v1'));
+    });
+  });
+
+  it('that is taken back is no success, and what was there before is restored', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      await deployed(mesh, 1, upgradeOf(4));
+      const back = await begin(mesh, 1, { kind: 'app.rollback', ...inDefault });
+      await mesh.run(1, { kind: 'app.rollout', ...inDefault, action: 'abort' });
+      expect((await mesh.finished(1, back)).state).not.toBe('succeeded');
+      const id = await begin(mesh, 1, crashing);
+      await mesh.until('the way back', isGoingBack(mesh, id));
+      await begin(mesh, 2, { kind: 'app.rollback', ...inDefault });
+      const tooMuch = await begin(mesh, 1, { ...upgradeOf(500), ifRunning: 'supersede' });
+      expect((await mesh.finished(1, tooMuch)).state).toBe('failed');
+      await settledAt(mesh, 'web', 4);
+      expect(versions(mesh)).toEqual(Array(4).fill('v2'));
+    });
+  });
+});
+
+describe('a drain in a rollout', () => {
+  it('is no fault of the new version where what runs it finds no other host', async () => {
+    await onMesh(hosts(4), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4, { ports }));
+      const id = await begin(mesh, 1, upgradeOf(4, { ports }));
+      await mesh.until('a new one', () => onEngines(mesh, 'web').some((line) => line.endsWith('v2')));
+      const first = Number(
+        onEngines(mesh, 'web')
+          .find((line) => line.endsWith('v2'))
+          ?.split('@')[0],
+      );
+      await drain(mesh, 1, hostOf(mesh, first));
+      const seen = await watching(mesh, 'web', 'the end of the rollout', isOver(mesh, 1, id), 300_000);
+      expect(operation(mesh, 1, id).state).toBe('succeeded');
+      expect(seen.leastWorking).toBeGreaterThanOrEqual(3);
+      expect(versions(mesh)).toEqual(Array(4).fill('v2'));
+    });
+  });
+
+  it('that was paused half-way goes on all the same', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      await begin(mesh, 1, upgradeOf(4));
+      await mesh.until('a new one', () => onEngines(mesh, 'web').some((line) => line.endsWith('v2')));
+      await mesh.run(1, { kind: 'app.rollout', ...inDefault, action: 'pause' });
+      const id = await drain(mesh, 1, hostOf(mesh, 2));
+      await mesh.until('the end of the drain', isOver(mesh, 1, id));
+      expect(mesh.host(1).platform.operation(id)).toMatchObject({ state: 'succeeded', unmoved: [] });
+    });
+  });
+
+  it('that goes slowly does not wait for it', async () => {
+    await onMesh(hosts(6), async (mesh) => {
+      const rollout = { batch: 1, minHealthyMs: 120_000 };
+      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
+      await deployed(mesh, 1, deployOf('web', 6));
+      await mesh.advance(120_000);
+      await begin(mesh, 1, upgradeOf(6));
+      await mesh.until('a new one', () => onEngines(mesh, 'web').some((line) => line.endsWith('v2')));
+      const id = await drain(mesh, 1, hostOf(mesh, 5));
+      await mesh.until('the end of the drain', isOver(mesh, 1, id), 600_000);
+      expect(mesh.host(1).platform.operation(id)).toMatchObject({ state: 'succeeded', unmoved: [] });
+    });
+  });
+
+  it('that finds no host is told once, and tried with pauses', async () => {
+    await onMesh(hosts(2), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 2, { ports }));
+      await drain(mesh, 1, 2);
+      await mesh.advance(300_000);
+      const told = mesh.host(1).platform.events({ app: 'web', kind: 'app.unplaced' });
+      expect(told).toHaveLength(1);
+    });
+  });
+});
+
+describe('a container that people stopped', () => {
+  it('is stopped on its new host too when its host is drained', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3));
+      const stopped = mesh.host(1).platform.containers({ app: 'web', host: mesh.host(3).id })[0];
+      const power = { kind: 'container.power', group: 'team', app: 'web', action: 'stop' } as const;
+      await mesh.run(1, { ...power, containerId: stopped?.id as never });
+      await mesh.until('its end', () => onEngines(mesh, 'web').length === 2);
+      const id = await drain(mesh, 1, 3);
+      await mesh.until('the end of the drain', isOver(mesh, 1, id));
+      expect(mesh.host(1).platform.operation(id)).toMatchObject({ state: 'succeeded', unmoved: [] });
+      await mesh.advance(20_000);
+      const moved = mesh
+        .host(1)
+        .platform.containers({ app: 'web' })
+        .filter(({ wanted }) => wanted === 'stopped');
+      expect(moved.map(({ replica, phase }) => [replica, phase])).toEqual([[stopped?.replica, 'stopped']]);
+      expect(onEngines(mesh, 'web')).toHaveLength(2);
+    });
+  });
+});
+
+describe('a scale that is taken back at once', () => {
+  it('leaves what works alone', async () => {
+    await onMesh(hosts(5), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3));
+      const before = onEngines(mesh, 'web');
+      await begin(mesh, 1, scaleOf('web', 5));
+      const id = await begin(mesh, 1, scaleOf('web', 3));
+      await mesh.until('the end', isOver(mesh, 1, id));
+      await settledAt(mesh, 'web', 3);
+      expect(onEngines(mesh, 'web')).toEqual(before);
+    });
+  });
+});

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import type { Admission } from '../../../agent/mesh/transport.ts';
+import { onMesh } from '../framework/agent-scenario.ts';
+
+it('a host that starts alone after a power cut looks for the others where they said last that they are', async () => {
+  await onMesh({ hosts: 2 }, async (mesh) => {
+    const dialled: Admission['addressesOf'][] = [];
+    const make = mesh.network.transport.bind(mesh.network);
+    mesh.network.transport = (hostId) => {
+      const transport = make(hostId);
+      const start = transport.start.bind(transport);
+      transport.start = (admission) => {
+        dialled.push((peer) => admission.addressesOf(peer));
+        return start(admission);
+      };
+      return transport;
+    };
+    for (const number of [1, 2]) mesh.kill(number);
+    await mesh.restart(1);
+    const { id, name } = mesh.host(2);
+    // It was admitted at the second one.
+    expect(dialled.map((addressesOf) => addressesOf(id))).toEqual([[`/memory/${id}`, `/memory/${name}`]]);
+  });
+});

@@ -1,0 +1,79 @@
+import { expect, it, vi } from 'vitest';
+import { pause } from '../../../agent/lib/pause.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { MiB, onMesh } from '../framework/agent-scenario.ts';
+import { pulling, putUpstream, sha256, testImage } from './image-scenario.ts';
+
+/** Shows what a host does around the layers that its engine reads. */
+
+const repository = 'registry.test/library/thing';
+
+/** An engine of the first host begins to read the bottom layer of an image with layers of these sizes. */
+async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: readonly number[]) {
+  const image = testImage('thing', ...layerBytes);
+  putUpstream(mesh, image, 'library/thing', '1');
+  const { services, layers } = mesh.host(1);
+  const digests = image.layers.map(sha256);
+  await mesh.settle(services.registry.resolve(repository, '1', signal));
+  for (const bottom of digests.slice(0, 1)) await mesh.settle(services.registry.wantBlob(repository, bottom, signal));
+  return () => digests.map((digest) => layers.stat(digest));
+}
+
+it('of small layers above the one that is read a few begin at once, and more as pieces come', async () => {
+  await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
+    const stored = await readBottom(mesh, new AbortController().signal, ...new Array<number>(8).fill(MiB));
+    const begun = () => stored().filter((layer) => layer !== undefined);
+    await mesh.advance(100);
+    expect(begun()).toHaveLength(4);
+    await mesh.until('the bottom layer', () => stored()[0]?.isComplete === true);
+    expect(begun()).toHaveLength(8);
+  });
+});
+
+it('large layers leave the cable to the bottom one, and the next begins before that ends', async () => {
+  await onMesh({ hosts: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+    const stored = await readBottom(mesh, new AbortController().signal, 24 * MiB, 24 * MiB, MiB);
+    await mesh.until('the second layer to begin', () => stored()[1] !== undefined);
+    const [bottom, , top] = stored();
+    expect(bottom?.heldBytes).toBeGreaterThanOrEqual(8 * MiB);
+    expect(bottom?.isComplete).toBe(false);
+    expect(top).toBeUndefined();
+    await mesh.until('all layers', () => stored().every((layer) => layer?.isComplete));
+  });
+});
+
+it('a layer of which all has come is not given up when its reader leaves before the disk has it', async () => {
+  await onMesh({ hosts: 3, lineBytesPerS: MiB }, async (mesh) => {
+    const { layers } = mesh.host(1);
+    const reader = new AbortController();
+    const stored = await readBottom(mesh, reader.signal, 2 * MiB);
+    const complete = layers.complete.bind(layers);
+    vi.spyOn(layers, 'complete').mockImplementation(async (...blob) => {
+      reader.abort();
+      await pause(mesh.clock, 1_000, new AbortController().signal);
+      return complete(...blob);
+    });
+    const fail = vi.spyOn(layers, 'fail');
+    await mesh.until('the layer', () => stored()[0]?.isComplete === true);
+    expect(fail).not.toHaveBeenCalled();
+  });
+});
+
+it.each([
+  { who: 'an engine', reader: 'engine', stored: [true, true] },
+  { who: 'another client', reader: undefined, stored: [true, false] },
+] as const)(
+  'after $who has read the manifest of a next version, its layers are here: $stored',
+  async ({ reader, stored }) => {
+    await onMesh({ hosts: 1 }, async (mesh) => {
+      const host = mesh.host(1);
+      const next = testImage('thing', MiB, MiB);
+      putUpstream(mesh, testImage('thing', MiB), 'library/thing', '1');
+      putUpstream(mesh, next, 'library/thing', '2');
+      await mesh.settle(pulling(host, repository, '1'));
+      await mesh.settle(host.services.registry.manifest(repository, next.digest, new AbortController().signal, reader));
+      await mesh.advance(4_000);
+      expect(next.layers.map((bytes) => host.layers.stat(sha256(bytes))?.isComplete === true)).toEqual(stored);
+    });
+  },
+);

@@ -1,0 +1,129 @@
+import { describe, expect, it } from 'vitest';
+import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
+import {
+  descriptorOf,
+  holdersOf,
+  MANIFEST_TYPE,
+  namedBy,
+  pulling,
+  push,
+  pushing,
+  putUpstream,
+  sha256,
+  type TestImage,
+  testImage,
+} from './image-scenario.ts';
+
+const image = testImage('one', 3 * MiB, 5 * MiB);
+const [base = new Uint8Array()] = image.layers;
+
+/** A base layer that a host has because it once ran something with it. */
+describe('a push of an image whose base layer only another host has', () => {
+  it.each(seeds(3))('is answered when this host has the layer too (seed %i)', async (seed) => {
+    await onMesh({ hosts: 2, seed }, async (mesh) => {
+      await mesh.host(2).layers.write(base);
+      await mesh.advance(500);
+      await push(mesh, 1, image, 'team/app', '1');
+      mesh.kill(2);
+      await mesh.settle(pulling(mesh.host(1), 'team/app', '1'));
+    });
+  });
+
+  it.each(seeds(3))('is taken although a third host has no room for it (seed %i)', async (seed) => {
+    await onMesh({ hosts: 3, seed }, async (mesh) => {
+      mesh.host(3).layers.setQuota(0);
+      await mesh.host(2).layers.write(base);
+      await mesh.advance(500);
+      await push(mesh, 1, image, 'team/app', '1');
+      expect(holdersOf(mesh, image)).toEqual([1, 2]);
+    });
+  });
+
+  it('is refused in time when the layer can not be brought here', async () => {
+    await onMesh({ hosts: 2 }, async (mesh) => {
+      await mesh.host(2).layers.write(base);
+      await mesh.advance(500);
+      mesh.pieces.cut(mesh.host(1).id, mesh.host(2).id);
+      const bare = namedBy(MANIFEST_TYPE, { config: descriptorOf(base), layers: [] }, { config: base, layers: [] });
+      const refused = mesh.settle(pushing(mesh.host(1), bare, 'team/app', '1'));
+      await expect(refused).rejects.toMatchObject({ code: 'not-replicated' });
+    });
+  });
+
+  it('learns at once that the layer need not be sent, however long copies of it take', async () => {
+    await onMesh({ hosts: 3, lineBytesPerS: MiB / 2 }, async (mesh) => {
+      await mesh.host(2).layers.write(base);
+      await mesh.advance(500);
+      const holders = () => mesh.hosts.filter(({ layers }) => layers.stat(sha256(base))?.isComplete).length;
+      expect(await mesh.settle(mesh.host(1).services.registry.blobSize('team/app', sha256(base)))).toBe(base.length);
+      expect(holders()).toBe(1);
+      await mesh.until('copies of it', () => holders() === 3);
+    });
+  });
+});
+
+/** An index of layers, and of a config of its own: BuildKit before 0.21. */
+describe('a build cache', () => {
+  const manifests = [
+    ...image.layers.map((bytes) => descriptorOf(bytes, 'application/vnd.oci.image.layer.v1.tar+gzip')),
+    descriptorOf(image.config, 'application/vnd.buildkit.cacheconfig.v0'),
+  ];
+  const cache = namedBy('application/vnd.oci.image.index.v1+json', { manifests }, image);
+
+  it('is pushed and pulled like an image', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await push(mesh, 1, cache, 'team/app', 'cache');
+      mesh.kill(1);
+      for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', 'cache'));
+    });
+  });
+
+  it('comes from another registry like an image', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      putUpstream(mesh, cache, 'library/thing', 'cache');
+      await mesh.settle(pulling(mesh.host(1), 'registry.test/library/thing', 'cache'));
+    });
+  });
+});
+
+/** Layers of Windows images, which clients may send or leave where they are. */
+describe('a layer that can be fetched from elsewhere', () => {
+  const foreign = {
+    ...descriptorOf(base, 'application/vnd.docker.image.rootfs.foreign.diff.tar.gzip'),
+    urls: ['https://example.test/base'],
+  };
+  const layers = [foreign, ...image.layers.slice(1).map((bytes) => descriptorOf(bytes))];
+  const windows: TestImage = namedBy(MANIFEST_TYPE, { config: descriptorOf(image.config), layers }, image);
+
+  it('stays with its image when it was pushed', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await push(mesh, 1, windows, 'team/app', '1');
+      await mesh.advance(70_000);
+      const hosts = mesh.hosts.map(({ id }) => id);
+      const { operationId = '' } = await mesh.run(1, { kind: 'image.gc', hosts, graceMs: 0 });
+      expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'succeeded' });
+      expect(holdersOf(mesh, windows)).toEqual([1, 2, 3]);
+    });
+  });
+
+  it('need not be there', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await push(mesh, 1, { ...windows, layers: windows.layers.slice(1) }, 'team/app', '1');
+      expect(mesh.host(1).layers.stat(foreign.digest)).toBeUndefined();
+    });
+  });
+});
+
+it('a namespace over its quota takes another tag for what it has, and nothing new', async () => {
+  await onMesh({ hosts: 3 }, async (mesh) => {
+    await push(mesh, 1, image, 'team/app', '1');
+    await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: MiB });
+    await mesh.advance(500);
+    const { registry } = mesh.host(1).services;
+    await registry.admitUpload('team/app', 0);
+    await push(mesh, 1, image, 'team/app', '2');
+    await expect(registry.admitUpload('team/app', 1)).rejects.toMatchObject({ code: 'quota-exceeded' });
+    const refused = mesh.settle(pushing(mesh.host(1), testImage('other', 1_000), 'team/app', '3'));
+    await expect(refused).rejects.toMatchObject({ code: 'quota-exceeded' });
+  });
+});

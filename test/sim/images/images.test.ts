@@ -1,0 +1,583 @@
+import { describe, expect, it } from 'vitest';
+import type { Digest } from '../../../protocol/digest.ts';
+import type { TagRecord } from '../../../protocol/schemas/image.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
+import {
+  blobsOf,
+  holdersOf,
+  MANIFEST_TYPE,
+  pulling,
+  push,
+  pushing,
+  pushingBlob,
+  putUpstream,
+  sha256,
+  type TestImage,
+  testImage,
+} from './image-scenario.ts';
+
+const image = testImage('one', 3 * MiB, 5 * MiB);
+
+describe('a pushed image', () => {
+  it.each(seeds(3))('can be pulled from every other host once the one that took it is lost (seed %i)', async (seed) => {
+    await onMesh({ hosts: 5, seed }, async (mesh) => {
+      await push(mesh, 1, image, 'team/app', '1');
+      mesh.kill(1);
+      for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', '1'));
+    });
+  });
+
+  it.each(seeds(6))('survives its host also when two others have just died (seed %i)', async (seed) => {
+    await onMesh({ hosts: 5, seed }, async (mesh) => {
+      const fresh = testImage(`fresh ${seed}`, MiB);
+      mesh.kill(4);
+      mesh.kill(5);
+      await mesh.advance(15_000);
+      await push(mesh, 1, fresh, 'team/app', '1');
+      mesh.kill(1);
+      await mesh.advance(15_000);
+      for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', '1'));
+    });
+  });
+
+  it('comes at the pace that people set, also when it is on its way already', async () => {
+    await onMesh({ hosts: 6, lineBytesPerS: 2 * MiB }, async (mesh) => {
+      await push(mesh, 1, image, 'team/app', '1');
+      const layer = sha256(image.layers[1] ?? new Uint8Array());
+      const has = ({ layers }: (typeof mesh.hosts)[number]) => layers.stat(layer)?.isComplete === true;
+      await mesh.until('three copies of the larger layer', () => mesh.hosts.filter(has).length >= 3);
+      const taker = mesh.hosts.find((host) => !has(host)) ?? mesh.host(6);
+      const pull = pulling(taker, 'team/app', '1');
+      await mesh.advance(100);
+      await mesh.run(2, { kind: 'images.set', downloadBytesPerS: MiB / 4 });
+      await mesh.advance(10_000);
+      expect(has(taker)).toBe(false);
+      await mesh.until('the rest of the layer', () => has(taker));
+      await mesh.settle(pull);
+    });
+  });
+
+  it('is on three hosts before long, and on three again when one of them is lost for good', async () => {
+    await onMesh({ hosts: 6 }, async (mesh) => {
+      await push(mesh, 1, image, 'team/app', '1');
+      const pinned = (digest: (typeof image)['digest']) =>
+        mesh.running.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned);
+      const areKept = () => blobsOf(image).every((digest) => pinned(digest).length === 3);
+      await mesh.until('three pinned copies of each blob', areKept);
+      const [lost] = pinned(image.digest);
+      mesh.kill(lost?.number ?? 0);
+      await mesh.until('three copies of each blob on the others', areKept, 180_000);
+    });
+  });
+
+  it.each(seeds(3))(
+    'has three copies also when one host has little room, which still pulls (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 5, seed }, async (mesh) => {
+        const small = mesh.host(5);
+        small.layers.setQuota(3 * MiB);
+        const images = Array.from({ length: 8 }, (_, index) => testImage(`app ${index}`, MiB));
+        for (const [index, pushed] of images.entries()) await push(mesh, 1, pushed, 'team/app', `${index}`);
+        const keepers = (digest: Digest, hosts = mesh.hosts) =>
+          hosts.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned).length;
+        const blobs = images.flatMap(blobsOf);
+        await mesh.until('three copies of each', () => blobs.every((digest) => keepers(digest) === 3), 120_000);
+        const other = testImage('other', MiB / 4);
+        putUpstream(mesh, other, 'library/other', '1');
+        await mesh.settle(pulling(small, 'registry.test/library/other', '1'));
+
+        const { id: hostId } = mesh.host(2);
+        const { operationId = '' } = await mesh.run(1, { kind: 'host.drain', hostId, moves: [] });
+        expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'succeeded' });
+        const staying = mesh.hosts.filter((host) => host.id !== hostId);
+        expect(blobs.filter((digest) => keepers(digest, staying) < 3)).toEqual([]);
+      });
+    },
+  );
+
+  it.each(seeds(3))('that was taken stays on two hosts, however full they are (seed %i)', async (seed) => {
+    await onMesh({ hosts: 4, seed }, async (mesh) => {
+      for (const { layers } of mesh.hosts) layers.setQuota(8 * MiB);
+      const taken: TestImage[] = [];
+      const pushAll = async (name: string, count: number) => {
+        for (let number = 0; number < count; number++) {
+          const next = testImage(`${name} ${number}`, MiB / 2);
+          const isTaken = await push(mesh, 1, next, 'team/app', `${name}-${number}`).then(
+            () => true,
+            () => false,
+          );
+          if (isTaken) taken.push(next);
+        }
+      };
+      await pushAll('first', 10);
+      mesh.host(2).layers.setQuota(64 * MiB);
+      await pushAll('then', 20);
+      await mesh.advance(30_000);
+      const copies = (digest: Digest) => mesh.hosts.filter(({ layers }) => layers.stat(digest)?.isPinned).length;
+      expect(taken.length).toBeGreaterThan(3);
+      expect(taken.flatMap(blobsOf).filter((digest) => copies(digest) < 2)).toEqual([]);
+    });
+  });
+
+  it('that nobody else has room for is refused with the reason', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      for (const number of [2, 3]) mesh.host(number).layers.setQuota(MiB);
+      const refused = mesh.settle(pushing(mesh.host(1), image, 'team/app', '1'));
+      await expect(refused).rejects.toMatchObject({
+        code: 'not-stored',
+        message: expect.stringContaining('SHOAL_IMAGES_QUOTA'),
+      });
+    });
+  });
+
+  it('that two hosts push under one tag in a partition is one image after the heal, the other in the history', async () => {
+    await onMesh({ hosts: 4 }, async (mesh) => {
+      const other = testImage('other', MiB);
+      mesh.partition([1, 2], [3, 4]);
+      await mesh.advance(15_000);
+      await push(mesh, 1, image, 'team/app', '1');
+      await push(mesh, 3, other, 'team/app', '1');
+      mesh.heal();
+      const tags = () => mesh.hosts.map(({ platform }) => platform.images.image('team/app', '1')?.digest);
+      await mesh.until('one view', () => new Set(tags()).size === 1 && tags()[0] !== undefined);
+      expect(tags()[0]).toBe(other.digest);
+      const history = () => mesh.host(1).platform.images.image('team/app', '1')?.history;
+      await mesh.until('the loser in the history', () => history()?.[0]?.digest === image.digest);
+      for (const host of mesh.hosts) {
+        await mesh.settle(pulling(host, 'team/app', other.digest));
+        await mesh.settle(pulling(host, 'team/app', image.digest));
+      }
+    });
+  });
+
+  it('replaces another under its tag, which remembers it', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      const other = testImage('other', MiB);
+      await push(mesh, 1, image, 'team/app', '1');
+      await push(mesh, 2, other, 'team/app', '1');
+      await mesh.advance(500);
+      const detail = mesh.host(3).platform.images.image('team/app', '1');
+      expect(detail?.digest).toBe(other.digest);
+      expect(detail?.history).toMatchObject([{ digest: image.digest } satisfies Partial<TagRecord>]);
+    });
+  });
+
+  it('whose manifest names a blob that is not there is refused, and nothing is written', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      const put = { repository: 'team/app', tag: '1', digest: image.digest, mediaType: '', bytes: image.manifest };
+      const refused = mesh.settle(mesh.host(1).services.registry.putManifest(put));
+      await expect(refused).rejects.toMatchObject({ code: 'blob-unknown' });
+      expect(mesh.host(1).platform.images.repositories()).toEqual([]);
+    });
+  });
+
+  it('counts for its namespace from its first layer on, and no more once its tag is deleted', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: 9 * MiB });
+      await mesh.advance(500);
+      const refused = expect.objectContaining({ code: 'quota-exceeded' });
+      const [small, large] = [testImage('small', 4 * MiB), testImage('large', 4 * MiB, 6 * MiB)];
+      await expect(mesh.settle(pushing(mesh.host(1), large, 'team/large', '1'))).rejects.toEqual(refused);
+      await mesh.advance(11 * 60_000);
+      await push(mesh, 1, image, 'team/app', '1');
+      await expect(mesh.settle(pushing(mesh.host(1), small, 'team/app', '2'))).rejects.toEqual(refused);
+      await mesh.run(1, { kind: 'image.untag', repository: 'team/app', tag: '1' });
+      await mesh.advance(500);
+      await push(mesh, 1, small, 'team/app', '2');
+    });
+  });
+
+  it('over the quota of its namespace is refused', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: 4 * MiB });
+      await mesh.advance(500);
+      const refused = mesh.settle(pushing(mesh.host(2), image, 'team/app', '1'));
+      await expect(refused).rejects.toMatchObject({ code: 'quota-exceeded' });
+    });
+  });
+});
+
+/** Puts an image into the other registry; its layer, and the number of the host that will fetch it for all. */
+function offered(mesh: MemoryMesh, large: ReturnType<typeof testImage>) {
+  putUpstream(mesh, large, 'library/thing', '1');
+  const layer = large.layers[0] ?? new Uint8Array();
+  return { layer, tracker: mesh.stewardOf(`blobs/${sha256(layer)}`) };
+}
+
+describe('an image of another registry', () => {
+  const name = 'registry.test/library/thing';
+
+  it.each(seeds(3))('leaves it once, however many hosts ask at once (seed %i)', async (seed) => {
+    await onMesh({ hosts: 12, seed, latencyMs: 1 }, async (mesh) => {
+      putUpstream(mesh, image, 'library/thing', '1');
+      await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, name, '1'))));
+      const sizes = [image.config, ...image.layers].reduce((sum, bytes) => sum + bytes.length, 0);
+      expect(mesh.upstream.sentBytes).toBe(sizes);
+      const blobs = mesh.upstream.requests.filter(({ kind }) => kind === 'blob');
+      expect(blobs).toHaveLength(3);
+      expect(mesh.upstream.requests.filter(({ kind }) => kind !== 'blob')).toHaveLength(2);
+    });
+  });
+
+  it('fails with the reason when that registry is down, and comes when it is back', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      putUpstream(mesh, image, 'library/thing', '1');
+      mesh.upstream.setDown('https://registry.test', true);
+      const failed = mesh.settle(pulling(mesh.host(1), name, '1'));
+      await expect(failed).rejects.toMatchObject({ code: 'upstream-unavailable' });
+      mesh.upstream.setDown('https://registry.test', false);
+      await mesh.advance(2_000);
+      await mesh.settle(pulling(mesh.host(1), name, '1'));
+    });
+  });
+
+  it.each(seeds(3))(
+    'fails when that registry sends other bytes, and comes once it does not (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 4, seed, latencyMs: 1 }, async (mesh) => {
+        putUpstream(mesh, image, 'library/thing', '1');
+        const [layer = new Uint8Array()] = image.layers;
+        mesh.upstream.forgeBlob(sha256(layer));
+        const failed = mesh.settle(Promise.allSettled(mesh.hosts.map((host) => pulling(host, name, '1'))));
+        for (const { status } of await failed) expect(status).toBe('rejected');
+        await mesh.advance(65_000);
+        expect(mesh.upstream.requests.filter(({ name }) => name.endsWith(sha256(layer)))).toHaveLength(1);
+        putUpstream(mesh, image, 'library/thing', '1');
+        for (const host of mesh.hosts) await mesh.settle(pulling(host, name, '1'));
+      });
+    },
+  );
+
+  it.each(seeds(4))(
+    'of which a layer is missing there fails, and nobody goes on asking for it (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 3, seed }, async (mesh) => {
+        mesh.upstream.addManifest('https://registry.test', 'library/thing', '1', image.manifest, MANIFEST_TYPE);
+        const failed = await mesh.settle(Promise.allSettled(mesh.hosts.map((host) => pulling(host, name, '1'))));
+        expect(failed.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
+        await mesh.advance(5_000);
+        const before = mesh.upstream.requests.length;
+        await mesh.advance(60_000);
+        expect(mesh.upstream.requests).toHaveLength(before);
+      });
+    },
+  );
+
+  it.each(seeds(4))(
+    'comes to all but the host whose disk is full, whatever that is in charge of (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 5, seed, latencyMs: 1 }, async (mesh) => {
+        putUpstream(mesh, image, 'library/thing', '1');
+        const [layer = new Uint8Array()] = image.layers;
+        const keys = [`repositories/${name}`, `blobs/${sha256(layer)}`];
+        const full = new Set(keys.map((key) => mesh.stewardOf(key)));
+        for (const number of full) mesh.host(number).layers.setQuota(0);
+        const pulls = mesh.hosts.map((host) =>
+          pulling(host, name, '1').then(
+            () => 'pulled',
+            (error) => error.code,
+          ),
+        );
+        const ended = await mesh.settle(Promise.all(pulls));
+        expect(ended).toEqual(mesh.hosts.map(({ number }) => (full.has(number) ? 'not-stored' : 'pulled')));
+        const blobs = mesh.upstream.requests.filter(({ kind }) => kind === 'blob');
+        expect(blobs).toHaveLength(3);
+      });
+    },
+  );
+
+  it('is named by its own repository only, and its tags are listed as that registry has them', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      for (const tag of ['1', '2']) putUpstream(mesh, image, 'library/thing', tag);
+      await mesh.settle(pulling(mesh.host(1), name, '1'));
+      const { registry } = mesh.host(1).services;
+      const [layer = new Uint8Array()] = image.layers;
+      expect(await registry.isNamed(name, sha256(layer))).toBe(true);
+      expect(await registry.isNamed('team/app', sha256(layer))).toBe(false);
+      const { signal } = new AbortController();
+      const list = await mesh.settle(registry.upstreamList(name, 'tags/list', '', signal));
+      expect(JSON.parse(new TextDecoder().decode(list.bytes))).toMatchObject({ tags: ['1', '2'] });
+    });
+  });
+
+  it('comes while sixteen large layers of another one are on their way', async () => {
+    await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
+      const large = testImage('large', ...Array.from({ length: 16 }, () => 2 * MiB));
+      putUpstream(mesh, large, 'library/large', '1');
+      putUpstream(mesh, testImage('small', 1_000), 'library/thing', '1');
+      pulling(mesh.host(1), 'registry.test/library/large', '1').catch(() => undefined);
+      const asked = () => mesh.upstream.requests.filter(({ kind }) => kind === 'blob').length;
+      await mesh.until('all of them to be asked for', () => asked() > 16);
+      await mesh.settle(pulling(mesh.host(1), name, '1'));
+      const isHere = (bytes: Uint8Array) => mesh.host(1).layers.stat(sha256(bytes))?.isComplete;
+      expect(large.layers.some(isHere)).toBe(false);
+    });
+  });
+
+  it('comes without a halt when its layers are small and the lines slow', async () => {
+    await onMesh({ hosts: 6, latencyMs: 1, lineBytesPerS: MiB / 4 }, async (mesh) => {
+      const small = testImage('b', ...Array.from({ length: 30 }, () => 200_000));
+      putUpstream(mesh, small, 'library/thing', '1');
+      const startMs = mesh.clock.nowMs();
+      await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, name, '1'))));
+      // The lines alone take 23 s.
+      expect(mesh.clock.nowMs() - startMs).toBeLessThan(45_000);
+    });
+  });
+
+  it('is still to be had from the mesh when that registry is gone', async () => {
+    await onMesh({ hosts: 4 }, async (mesh) => {
+      putUpstream(mesh, image, 'library/thing', '1');
+      await mesh.settle(pulling(mesh.host(1), name, '1'));
+      mesh.upstream.setDown('https://registry.test', true);
+      await mesh.advance(10_000);
+      for (const host of mesh.hosts) await mesh.settle(pulling(host, name, '1'));
+    });
+  });
+
+  it('is what that registry says, whatever an engine has by its name', async () => {
+    await onMesh({ hosts: 2, registry: [`${name}:1`] }, async (mesh) => {
+      await mesh.settle(mesh.host(2).engine.pull(`${name}:1`, () => {}, new AbortController().signal));
+      await mesh.advance(10_000);
+      putUpstream(mesh, image, 'library/thing', '1');
+      const resolving = () =>
+        mesh.settle(mesh.host(1).platform.images.resolve(`${name}:1`, new AbortController().signal));
+      expect(await resolving()).toEqual({ repository: name, digest: image.digest });
+      await mesh.advance(60_000);
+      mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
+      await expect(resolving()).rejects.toMatchObject({ code: 'upstream-denied' });
+    });
+  });
+
+  it('comes with the login that the mesh keeps, which its catalog does not show', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      putUpstream(mesh, image, 'library/thing', '1');
+      mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
+      const denied = mesh.settle(pulling(mesh.host(1), name, '1'));
+      await expect(denied).rejects.toMatchObject({ code: 'upstream-denied' });
+      const sealedPassword = mesh.host(1).platform.images.seal('secret-7', 'registry.test');
+      await mesh.run(1, { kind: 'upstream.put', host: 'registry.test', username: 'bot', sealedPassword });
+      await mesh.advance(500);
+      await mesh.settle(pulling(mesh.host(2), name, '1'));
+      expect(mesh.host(3).platform.images.upstreams()).toMatchObject([{ username: 'bot', hasLogin: true }]);
+      expect(JSON.stringify(mesh.host(3).platform.images.upstreams())).not.toContain('secret');
+    });
+  });
+
+  it.each(seeds(4))('comes to all although the host that fetches it dies half-way (seed %i)', async (seed) => {
+    const large = testImage('large', 24 * MiB);
+    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+      const { layer, tracker } = offered(mesh, large);
+      const others = mesh.hosts.filter(({ number }) => number !== tracker);
+      const pulls = Promise.all(others.map((host) => pulling(host, name, '1')));
+      pulls.catch(() => undefined);
+      await mesh.until('a third of it', () => mesh.upstream.sentBytes > layer.length / 3);
+      mesh.kill(tracker);
+      await mesh.settle(pulls);
+      expect(mesh.upstream.sentBytes).toBeLessThan(1.7 * layer.length);
+    });
+  });
+
+  it.each([4_100, 4_600, 5_500, 6_600])(
+    'is not fetched twice when the host that fetches it is back after %i ms, just as its heir has begun',
+    async (awayMs) => {
+      const large = testImage('large', 24 * MiB);
+      await onMesh({ hosts: 5, latencyMs: 1, lineBytesPerS: 5 * MiB }, async (mesh) => {
+        const { layer, tracker } = offered(mesh, large);
+        for (const host of mesh.hosts) pulling(host, name, '1').catch(() => undefined);
+        await mesh.until('half of it', () => mesh.upstream.sentBytes > layer.length / 2);
+        mesh.kill(tracker);
+        await mesh.advance(awayMs);
+        await mesh.restart(tracker);
+        await mesh.settle(pulling(mesh.host(tracker), name, '1'));
+        expect(mesh.upstream.sentBytes).toBeLessThan(1.05 * layer.length);
+      });
+    },
+  );
+
+  it.each(seeds(6))('goes on to all when the host that fetches it is evicted (seed %i)', async (seed) => {
+    const large = testImage('large', 24 * MiB);
+    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+      const { layer, tracker } = offered(mesh, large);
+      const others = mesh.hosts.filter(({ number }) => number !== tracker);
+      const pulls = Promise.all(others.map((host) => pulling(host, name, '1')));
+      pulling(mesh.host(tracker), name, '1').catch(() => undefined);
+      await mesh.until('half of it', () => mesh.upstream.sentBytes > layer.length / 2);
+      const sinceMs = mesh.clock.monotonicMs();
+      await mesh.run(others[0]?.number ?? 0, { kind: 'member.evict', hostId: mesh.host(tracker).id, reason: 'a test' });
+      await mesh.settle(pulls);
+      expect(mesh.clock.monotonicMs() - sinceMs).toBeLessThan(12_000);
+    });
+  });
+});
+
+describe('a layer that an image of the mesh shares with one of another registry', () => {
+  it('is a copy like any other once the first is deleted', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      const [base, built] = [testImage('base', MiB), testImage('base', MiB, 2 * MiB)];
+      const layer = sha256(base.layers[0] ?? new Uint8Array());
+      const isPinnedOn = () => mesh.hosts.filter(({ layers }) => layers.stat(layer)?.isPinned).length;
+      putUpstream(mesh, base, 'library/base', '1');
+      await mesh.settle(pulling(mesh.host(1), 'registry.test/library/base', '1'));
+      await push(mesh, 1, built, 'team/app', '1');
+      await mesh.until('three pinned copies', () => isPinnedOn() === 3);
+      await mesh.run(1, { kind: 'image.delete', repository: 'team/app', digest: built.digest });
+      await mesh.until('no pinned copy', () => isPinnedOn() === 0, 120_000);
+      expect(mesh.host(1).layers.stat(layer)?.isComplete).toBe(true);
+    });
+  });
+});
+
+describe('a blob that no manifest names', () => {
+  it.each(seeds(3))('is nowhere once it was deleted, right after it was pushed (seed %i)', async (seed) => {
+    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+      const { registry } = mesh.host(1).services;
+      const [layer = new Uint8Array()] = image.layers;
+      const digest = sha256(layer);
+      await mesh.settle(pushingBlob(mesh.host(1), 'team/app', layer));
+      await mesh.settle(registry.deleteBlob('team/app', digest));
+      for (const host of mesh.hosts) {
+        const wanted = host.services.registry.wantBlob('team/app', digest, new AbortController().signal);
+        expect(await mesh.settle(wanted)).toBeUndefined();
+      }
+      await expect(mesh.settle(registry.deleteBlob('team/app', digest))).rejects.toMatchObject({ code: 'not-found' });
+      await mesh.advance(20_000);
+      expect(mesh.hosts.filter(({ layers }) => layers.stat(digest) !== undefined)).toEqual([]);
+    });
+  });
+});
+
+it('a blob can be deleted right after the manifest that named it; it goes later, for a push may count on it', async () => {
+  await onMesh({ hosts: 3 }, async (mesh) => {
+    const { registry } = mesh.host(1).services;
+    const [layer = new Uint8Array()] = image.layers;
+    await push(mesh, 1, image, 'team/app', '1');
+    await mesh.settle(registry.deleteManifest('team/app', image.digest));
+    await mesh.advance(500);
+    await mesh.settle(registry.deleteBlob('team/app', sha256(layer)));
+  });
+});
+
+it.each([
+  ['mends it from the other hosts', 3, { state: 'succeeded' }],
+  ['says what is lost when no other host has it', 1, { state: 'failed', problem: { code: 'blob-unknown' } }],
+])('a look at all blobs finds one that a disk spoiled, and %s', async (_what, hosts, ended) => {
+  await onMesh({ hosts }, async (mesh) => {
+    await push(mesh, 1, image, 'team/app', '1');
+    await mesh.advance(5_000);
+    const [layer = new Uint8Array()] = image.layers;
+    const { layers, id } = mesh.host(1);
+    layers.damage(sha256(layer), 1_000);
+    const { operationId = '' } = await mesh.run(1, { kind: 'image.verify', hosts: [id] });
+    expect(await mesh.finished(1, operationId)).toMatchObject(ended);
+    if (hosts > 1) await mesh.until('a sound copy', () => layers.stat(sha256(layer))?.isPinned === true);
+  });
+});
+
+it('agents that restart go on with their parts of a preheat', async () => {
+  const reference = `127.0.0.1:5000/team/app@${image.digest}`;
+  await onMesh({ hosts: 3, registry: [reference] }, async (mesh) => {
+    await push(mesh, 1, image, 'team/app', '1');
+    const hosts = mesh.hosts.map(({ id }) => id);
+    const wanted = { repository: 'team/app', digest: image.digest, image: 'team/app:1', hosts };
+    const { operationId = '' } = await mesh.run(1, { kind: 'image.preheat', ...wanted });
+    await mesh.until('the pull to begin', () => (mesh.host(3).engine.calls.get('pull') ?? 0) > 0);
+    for (const { number } of mesh.hosts) mesh.kill(number);
+    for (const { number } of mesh.hosts) await mesh.restart(number);
+    const startedMs = mesh.clock.monotonicMs();
+    expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'succeeded' });
+    expect(mesh.clock.monotonicMs() - startedMs).toBeLessThan(15_000);
+  });
+});
+
+describe('garbage', () => {
+  const layer = image.layers[0] ?? new Uint8Array();
+  const holders = (mesh: MemoryMesh) => mesh.hosts.filter(({ layers }) => layers.stat(sha256(layer)) !== undefined);
+
+  it('is what an interrupted push left, on all hosts', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await mesh.settle(pushingBlob(mesh.host(1), 'team/app', layer));
+      await mesh.advance(9 * 60_000);
+      expect(holders(mesh)).toHaveLength(3);
+      await mesh.advance(12 * 60_000);
+      expect(mesh.hosts.flatMap(({ layers }) => layers.list())).toEqual([]);
+      await push(mesh, 1, image, 'team/app', '1');
+    });
+  });
+
+  it.each([
+    { name: 'sent', first: 1 },
+    { name: 'need not send again', first: 2 },
+  ])('is no layer that clients $name while they go on with their push for half an hour', async ({ first }) => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await mesh.settle(pushingBlob(mesh.host(first), 'team/app', layer));
+      const { registry } = mesh.host(1).services;
+      expect(await mesh.settle(registry.blobSize('team/app', sha256(layer)))).toBe(layer.length);
+      for (let minutes = 0; minutes < 30; minutes++) {
+        await mesh.settle(registry.admitUpload('team/app', minutes));
+        await mesh.advance(60_000);
+      }
+      expect(holders(mesh)).toHaveLength(3);
+    });
+  });
+
+  it('goes, and what a tag or a version of an app needs stays', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      const [kept, used, left] = [testImage('kept', MiB), testImage('used', MiB), testImage('left', MiB)];
+      await push(mesh, 1, kept, 'team/app', 'kept');
+      await push(mesh, 1, used, 'team/app', 'used');
+      await push(mesh, 1, left, 'team/app', 'left');
+      const resolvedImage = `team/app@${used.digest}`;
+      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web' });
+      const spec = { image: 'team/app:used', memoryBytes: 64 * MiB };
+      await mesh.run(1, { kind: 'version.create', group: 'team', app: 'web', spec, resolvedImage });
+      await mesh.run(1, { kind: 'image.untag', repository: 'team/app', tag: 'used' });
+      await mesh.run(2, { kind: 'image.untag', repository: 'team/app', tag: 'left' });
+      await mesh.advance(70_000);
+      const hosts = mesh.hosts.map(({ id }) => id);
+      const { operationId = '' } = await mesh.run(3, { kind: 'image.gc', hosts, graceMs: 0 });
+      expect(await mesh.finished(3, operationId)).toMatchObject({ state: 'succeeded' });
+      await mesh.advance(20_000);
+      expect(holdersOf(mesh, kept)).toHaveLength(3);
+      expect(holdersOf(mesh, used)).toHaveLength(3);
+      expect(mesh.hosts.flatMap(({ layers }) => layers.list().map(({ digest }) => digest))).not.toContain(left.digest);
+      for (const layer of left.layers) expect(mesh.hosts.some(({ layers }) => layers.stat(sha256(layer)))).toBe(false);
+    });
+  });
+
+  it('is what retention leaves: the newest tags and those that match stay', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      for (const tag of ['v1', 'a', 'b', 'c']) {
+        await push(mesh, 1, testImage(tag, MiB), 'team/app', tag);
+        await mesh.advance(1_000);
+      }
+      const retention = { keepLast: 2, keepTags: ['v*'] };
+      await mesh.run(1, { kind: 'repository.put', repository: 'team/app', retention });
+      const hosts = mesh.hosts.map(({ id }) => id);
+      const { operationId = '' } = await mesh.run(1, { kind: 'image.gc', hosts });
+      await mesh.finished(1, operationId);
+      await mesh.advance(1_000);
+      const tags = mesh
+        .host(2)
+        .platform.images.images('team/app')
+        .flatMap(({ tags }) => tags);
+      expect(tags.sort()).toEqual(['b', 'c', 'v1']);
+    });
+  });
+
+  it('that retention makes is gone from all hosts after one collection without grace, and they say so', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await push(mesh, 1, testImage('old', 4 * MiB), 'team/app', 'old');
+      await mesh.advance(90_000);
+      await push(mesh, 1, testImage('new', MiB), 'team/app', 'new');
+      await mesh.run(1, { kind: 'repository.put', repository: 'team/app', retention: { keepLast: 1, keepTags: [] } });
+      await mesh.advance(15_000);
+      const hosts = mesh.hosts.map(({ id }) => id);
+      const { operationId = '' } = await mesh.run(1, { kind: 'image.gc', hosts, graceMs: 0 });
+      await mesh.finished(1, operationId);
+      const usage = mesh.host(1).platform.images.usage();
+      expect(usage.map(({ usedBytes }) => usedBytes / MiB)).toEqual([1, 1, 1]);
+    });
+  });
+});

@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { MiB, onMesh } from '../framework/agent-scenario.ts';
+import {
+  blobsOf,
+  descriptorOf,
+  keepersOf,
+  MANIFEST_TYPE,
+  namedBy,
+  pulling,
+  push,
+  pushingBlob,
+  putUpstream,
+  sha256,
+  type TestImage,
+  testImage,
+} from './image-scenario.ts';
+
+/** What takes longer than anything stays that nobody needs. */
+const LARGE_BYTES = 80 * MiB;
+const SLOW = { hosts: 3, lineBytesPerS: MiB / 8 } as const;
+
+const minutes = (count: number): number => count * 60_000;
+
+const isSafe = (mesh: MemoryMesh, image: TestImage): boolean =>
+  blobsOf(image).every((digest) => keepersOf(mesh, digest) >= 2);
+
+/** The end of what takes many minutes. */
+async function ended(mesh: MemoryMesh, task: Promise<unknown>): Promise<void> {
+  let isOver = false;
+  const over = () => {
+    isOver = true;
+  };
+  task.then(over, over);
+  await mesh.until('its end', () => isOver, minutes(40));
+  await task;
+}
+
+const putManifest = (mesh: MemoryMesh, { manifest: bytes, digest, mediaType }: TestImage) =>
+  mesh.host(1).services.registry.putManifest({ repository: 'team/app', tag: '1', digest, mediaType, bytes });
+
+describe('a push over slow cables', () => {
+  it('is whole when its last layer is copied for longer than garbage stays', async () => {
+    await onMesh(SLOW, async (mesh) => {
+      const image = testImage('slow', MiB / 4, LARGE_BYTES);
+      for (const bytes of [image.config, ...image.layers])
+        await ended(mesh, pushingBlob(mesh.host(1), 'team/app', bytes));
+      await ended(mesh, putManifest(mesh, image));
+      expect(isSafe(mesh, image)).toBe(true);
+    });
+  });
+
+  it('is whole when the layers under it, of an image of another registry, are copied for that long', async () => {
+    await onMesh(SLOW, async (mesh) => {
+      const base = testImage('base', MiB / 4, LARGE_BYTES);
+      putUpstream(mesh, base, 'library/base', '1');
+      await ended(mesh, pulling(mesh.host(1), 'registry.test/library/base', '1'));
+      const own = testImage('own', MiB / 4);
+      const layers = [...base.layers, ...own.layers];
+      const content = { config: descriptorOf(own.config), layers: layers.map((bytes) => descriptorOf(bytes)) };
+      const built = namedBy(MANIFEST_TYPE, content, { config: own.config, layers });
+      for (const bytes of [own.config, ...own.layers]) await ended(mesh, pushingBlob(mesh.host(1), 'team/app', bytes));
+      await ended(mesh, putManifest(mesh, built));
+      expect(isSafe(mesh, built)).toBe(true);
+    });
+  });
+});
+
+it('a push goes on over a restart of the agent, and keeps what it has sent', async () => {
+  await onMesh({ hosts: 3 }, async (mesh) => {
+    const image = testImage('one', MiB);
+    const [layer = new Uint8Array()] = image.layers;
+    await mesh.settle(pushingBlob(mesh.host(1), 'team/app', layer));
+    mesh.kill(1);
+    await mesh.restart(1);
+    for (let minute = 0; minute < 25; minute++) {
+      await mesh.advance(minutes(1));
+      await mesh.settle(mesh.host(1).services.registry.admitUpload('team/app', 1));
+    }
+    expect(mesh.host(1).layers.stat(sha256(layer))).toBeDefined();
+    await push(mesh, 1, image, 'team/app', '1');
+  });
+});
+
+it('a layer stays for a push that need not send it, also when the image that had it is deleted', async () => {
+  await onMesh({ hosts: 3 }, async (mesh) => {
+    const image = testImage('one', MiB);
+    const layer = sha256(image.layers[0] ?? new Uint8Array());
+    await push(mesh, 1, image, 'team/app', '1');
+    const { registry } = mesh.host(1).services;
+    expect(await mesh.settle(registry.blobSize('team/app', layer))).toBe(MiB);
+    await mesh.settle(registry.deleteManifest('team/app', image.digest));
+    for (let minute = 0; minute < 25; minute++) {
+      await mesh.advance(minutes(1));
+      await mesh.settle(registry.admitUpload('team/app', 1));
+    }
+    expect(mesh.host(1).layers.stat(layer)).toBeDefined();
+  });
+});
+
+it('an image that lies about the size of a layer keeps nobody from the one that does not', async () => {
+  await onMesh({ hosts: 4 }, async (mesh) => {
+    const image = testImage('good', MiB);
+    const [layer = new Uint8Array()] = image.layers;
+    const config = Buffer.from('{"os":"linux"}');
+    const false_ = { ...descriptorOf(layer), size: layer.length + 1 };
+    const liar = namedBy(
+      MANIFEST_TYPE,
+      { config: descriptorOf(config), layers: [false_] },
+      { config, layers: [layer] },
+    );
+    putUpstream(mesh, image, 'library/good', '1');
+    putUpstream(mesh, liar, 'library/liar', '1');
+    await expect(ended(mesh, pulling(mesh.host(2), 'registry.test/library/liar', '1'))).rejects.toThrow();
+    for (const host of mesh.hosts) await ended(mesh, pulling(host, 'registry.test/library/good', '1'));
+    await push(mesh, 1, image, 'team/app', '1');
+  });
+});

@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest';
+import { Efforts } from '../../../agent/apps/controller/efforts.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { RESERVATION_MS } from '../../../agent/placement/core/ledger.ts';
+import type { Deployment } from '../../../protocol/schemas/model.ts';
+
+const deployment = (operationId: string): Deployment => ({ cluster: 'default', version: 1, replicas: 1, operationId });
+
+describe('Efforts', () => {
+  it('waits about twice as long after each attempt in vain, up to a minute or so', async () => {
+    const clock = new VirtualClock();
+    const efforts = new Efforts(clock);
+    for (const about of [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]) {
+      const waitMs = efforts.failed();
+      expect(waitMs / about).toBeGreaterThanOrEqual(0.75);
+      expect(waitMs / about).toBeLessThanOrEqual(1.25);
+      expect(efforts.waitMs()).toBe(waitMs);
+      await clock.advance(waitMs);
+      expect(efforts.waitMs()).toBe(0);
+    }
+  });
+
+  it('is not confused by a clock that is set back', () => {
+    const clock = new VirtualClock();
+    const efforts = new Efforts(clock);
+    efforts.failed();
+    clock.nowMs = () => 0;
+    expect(efforts.waitMs()).toBeLessThanOrEqual(1_250);
+  });
+
+  it('begins anew once the goal was reached', () => {
+    const efforts = new Efforts(new VirtualClock());
+    efforts.failed();
+    expect(efforts.waitMs()).toBeGreaterThan(0);
+    efforts.reached();
+    expect(efforts.waitMs()).toBe(0);
+  });
+
+  it('knows what people were told last', () => {
+    const efforts = new Efforts(new VirtualClock());
+    const heard = ['no memory', 'no memory', 'no port', 'no memory'].map((text) => efforts.isNews(text));
+    expect(heard).toEqual([true, false, true, true]);
+  });
+
+  it('lets an operation contend until all that others held is decided, with growing pauses, and the next one as long', async () => {
+    const clock = new VirtualClock();
+    const efforts = new Efforts(clock);
+    for (const operation of [deployment('op_1'), deployment('op_2')]) {
+      const startMs = clock.monotonicMs();
+      let tries = 0;
+      for (; efforts.mayContend(operation); tries++) await clock.advance(efforts.contentionMs(operation) + 1);
+      expect(clock.monotonicMs() - startMs).toBeGreaterThan(RESERVATION_MS);
+      expect(tries).toBeLessThan(100);
+    }
+    expect(efforts.contentionMs(deployment('op_1'))).toBe(0);
+  });
+});

@@ -1,0 +1,31 @@
+import { describe, expect, it } from 'vitest';
+import { advance, type Sight, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import type { Rollout } from '../../../protocol/schemas/rollout.ts';
+
+const TOO_LONG_MS = 3_600_000;
+
+/** Shows what a rollout does about replicas that do not work for an hour, by what they have done before. */
+describe('replicas of a batch that do not work in time', () => {
+  const begun = startRollout({ from: { version: 1, replicas: 4 }, replicas: 4, policy: { batch: 2 }, nowMs: 0 });
+  const sight: Sight = {
+    replicas: 4,
+    proven: 1,
+    away: 0,
+    batchMs: TOO_LONG_MS,
+    stillMs: TOO_LONG_MS,
+    nowMs: TOO_LONG_MS,
+  };
+
+  it.each<{ name: string; rollout: Rollout; expected: 'fail' | 'stay' }>([
+    { name: 'end it when they never worked', rollout: { ...begun, proven: 1 }, expected: 'fail' },
+    { name: 'are waited for when they worked and lost their host', rollout: { ...begun, proven: 2 }, expected: 'stay' },
+    {
+      name: 'are waited for when it goes back already',
+      rollout: { ...begun, proven: 1, reverting: problemOf('timeout', 'too late') },
+      expected: 'stay',
+    },
+  ])('$name', ({ rollout, expected }) => {
+    expect(advance(rollout, sight, 'op_1').kind).toBe(expected);
+  });
+});

@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { CommandService } from '../../../agent/catalog/command-service.ts';
+import { encodeJson } from '../../../agent/catalog/record-body.ts';
+import { type CommandRequest, decodeRequest } from '../../../agent/catalog/request.ts';
+import { Steward } from '../../../agent/catalog/steward.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { CatalogMember } from '../../framework/member.ts';
+
+const described = (description: string, group = 'team'): Command => ({ kind: 'group.put', group, description });
+
+function stewardOn({ catalog, clock }: CatalogMember): Steward {
+  return new Steward({ catalog, clock, isReady: () => true, replicator: { commit: (all) => catalog.commit(all) } });
+}
+
+/** A member that asks others, who hear of each other only by what it tells them. */
+function world() {
+  const clock = new VirtualClock();
+  const [asker, first, second] = ['asker', 'first', 'second'].map((name) => new CatalogMember(name, clock)) as [
+    CatalogMember,
+    CatalogMember,
+    CatalogMember,
+  ];
+  const state = { steward: first, isAnswerLost: false };
+  const sent: CommandRequest[] = [];
+  const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { answersRemotely: true });
+  const call = async (_to: string, _method: string, body: Uint8Array): Promise<Uint8Array> => {
+    const request = decodeRequest(body);
+    sent.push(request);
+    const outcome = await deliver(request);
+    if (!state.isAnswerLost) return encodeJson(outcome);
+    state.isAnswerLost = false;
+    throw new ShoalError('timeout', 'No answer.');
+  };
+  const alive = [asker.hostId, first.hostId];
+  const service = new CommandService({
+    transport: { hostId: asker.hostId, call, handle: () => {} },
+    view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
+    ...{ catalog: asker.catalog, steward: stewardOn(asker), clock },
+  });
+  const run = (command: Command) =>
+    service.run(command, { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal });
+  const answers = () => asker.catalog.list(prefixes.slots).length;
+  return { asker, first, second, clock, state, sent, alive, deliver, run, answers };
+}
+
+describe('requests without an Idempotency-Key', () => {
+  it('leave one answer in the catalog, however many follow each other and whoever decides them', async () => {
+    const { run, answers, state, asker, first, second } = world();
+    for (let count = 0; count < 20; count++) {
+      state.steward = count % 2 === 0 ? first : second;
+      await run(described('ours', `team-${count}`));
+    }
+    expect(answers()).toBe(1);
+    expect(asker.catalog.list(prefixes.history)).toEqual([]);
+  });
+
+  it('are each decided, also when they say the same', async () => {
+    const { run } = world();
+    await run(described('ours'));
+    expect(await run(described('ours'))).toMatchObject({ replayed: false, isNew: false });
+  });
+
+  it('have an answer each while they are under way together', async () => {
+    const { run, answers } = world();
+    for (const round of ['a', 'b']) await Promise.all([1, 2, 3].map((n) => run(described(round, `team-${n}`))));
+    expect(answers()).toBe(3);
+  });
+
+  it.each(['again', 'through another member'])(
+    'are not done twice when one is sent %s and a copy comes late',
+    async (how) => {
+      const { run, state, sent, alive, deliver, clock, first, second } = world();
+      if (how !== 'again') alive.push(second.hostId);
+      state.isAnswerLost = true;
+      const retried = run(described('earlier'));
+      await clock.advance(1_000);
+      expect(await retried).toMatchObject({ replayed: true });
+      await run(described('later'));
+      for (const copy of sent.slice(0, 2)) expect((await deliver(copy)).result.replayed).toBe(true);
+      expect(first.catalog.get(keys.group('team'))?.value).toMatchObject({ description: 'later' });
+    },
+  );
+
+  it('do not rest on an answer that a steward whose clock is ahead may have forgotten', async () => {
+    const { run, sent, clock } = world();
+    await run(described('earlier'));
+    await clock.advance(limits.retryMs - limits.clockAheadMs);
+    await run(described('later'));
+    expect(sent[1]?.known.filter(({ key }) => key.startsWith(prefixes.slots))).toEqual([]);
+  });
+});

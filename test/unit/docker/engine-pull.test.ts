@@ -1,0 +1,96 @@
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer, type ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
+
+const { signal } = new AbortController();
+const MINUTE_MS = 60_000;
+
+/** Takes a pull and tells nothing of it until the test does. */
+const silentEngine = createServer();
+const nextPull = () => once(silentEngine, 'request') as Promise<[unknown, ServerResponse]>;
+let directory: string;
+let engine: DockerEngine;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'shoal-pull-'));
+  silentEngine.listen(join(directory, 'engine.sock'));
+  await once(silentEngine, 'listening');
+  engine = new DockerEngine(join(directory, 'engine.sock'));
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+});
+afterEach(async () => {
+  vi.useRealTimers();
+  silentEngine.closeAllConnections();
+  silentEngine.close();
+  await rm(directory, { recursive: true });
+});
+
+describe('a pull of which the engine tells nothing', () => {
+  it('goes on while the image arrives at the host, be it a large piece in some minutes', async () => {
+    let arrivedBytes = 0;
+    const pull = engine.pull(
+      'app:1',
+      () => {},
+      signal,
+      () => arrivedBytes,
+    );
+    const [, answer] = await nextPull();
+    answer.flushHeaders();
+    for (let minute = 0; minute < 5; minute++) {
+      arrivedBytes += 1;
+      vi.advanceTimersByTime(4 * MINUTE_MS);
+    }
+    answer.end('{"status":"Pull complete"}\n');
+    await expect(pull).resolves.toBeUndefined();
+  });
+
+  it.each([
+    { what: 'when nothing is on its way', minutes: 1, arrivedBytes: undefined },
+    { what: 'while some of it is on its way', minutes: 5, arrivedBytes: 7 },
+  ])('ends after $minutes min in which nothing arrives either $what', async ({ minutes, arrivedBytes }) => {
+    let hasEnded = false;
+    const pull = engine
+      .pull(
+        'app:1',
+        () => {},
+        signal,
+        () => arrivedBytes,
+      )
+      .finally(() => {
+        hasEnded = true;
+      });
+    const ended = expect(pull).rejects.toMatchObject({ code: 'timeout' });
+    await nextPull();
+    vi.advanceTimersByTime(minutes * MINUTE_MS - 1);
+    await new Promise(setImmediate);
+    expect(hasEnded).toBe(false);
+    vi.advanceTimersByTime(1);
+    await ended;
+  });
+});
+
+describe('a pull of a layer that does not have its digest', () => {
+  const spoiled = JSON.stringify({ error: 'filesystem layer verification failed for digest sha256:ab' });
+
+  it.each([
+    ['done once more', '{"status":"Pull complete"}', undefined],
+    ['given up when that does not help', spoiled, { code: 'image-not-found' }],
+  ])('is %s', async (_what, second, failure) => {
+    const pull = engine
+      .pull('app:1', () => {}, signal)
+      .then(
+        () => undefined,
+        (error: unknown) => error,
+      );
+    for (const end of [spoiled, second]) {
+      const [, answer] = await nextPull();
+      answer.end(`${end}\n`);
+    }
+    if (failure === undefined) expect(await pull).toBeUndefined();
+    else expect(await pull).toMatchObject(failure);
+  });
+});

@@ -1,0 +1,166 @@
+import { describe, expect, it } from 'vitest';
+import { MeshView } from '../../../agent/hosts/mesh-view.ts';
+import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import type { ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
+import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+
+const [one, two] = [hostIdOf('one'), hostIdOf('two')];
+
+async function world() {
+  const member = new CatalogMember('one');
+  const status = new Map<HostId, { readonly status: Liveness; readonly sinceMs: number }>();
+  const view = new MeshView({
+    catalog: member.catalog,
+    clock: member.clock,
+    liveness: {
+      status: (hostId) => ({ status: 'alive', sinceMs: 0, ...status.get(hostId), incarnation: 1 }),
+      isIsolated: () => false,
+    },
+  });
+  const admit = (hostId: HostId, name: string) =>
+    member.put(keys.member(hostId), { hostId, name, addresses: ['/x'], joinedAt: 'now', joinedWith: 'init' });
+  await admit(one, 'h1');
+  await admit(two, 'h2');
+  const setStatus = (hostId: HostId, to: Liveness) => {
+    status.set(hostId, { status: to, sinceMs: member.clock.nowMs() });
+    view.livenessChanged(hostId);
+  };
+  return { member, view, admit, setStatus };
+}
+
+const recordOf = (hostId: HostId, name: string, apps: readonly string[] = [], engine = 'ready') =>
+  ({
+    hostId,
+    name,
+    addresses: [],
+    labels: { zone: 'a' },
+    engine: { state: engine },
+    containers: apps.map((app) => ({ id: `ct_${app}`, group: 'team', app }) as unknown as ContainerState),
+  }) as unknown as HostRecord;
+
+describe('MeshView', () => {
+  it('makes a list once, until something changes', async () => {
+    const { view } = await world();
+    for (const read of [() => view.memberIds(), () => view.aliveIds(), () => view.hosts(), () => view.containers()]) {
+      expect(read()).toBe(read());
+    }
+  });
+
+  it.each([
+    { name: 'an eviction', change: (w: World) => w.member.put(keys.eviction(two), { any: 1 }), expected: ['h1 alive'] },
+    {
+      name: 'an admission',
+      change: (w: World) => w.admit(hostIdOf('three'), 'h3'),
+      expected: ['h1 alive', 'h2 alive', 'h3 alive'],
+    },
+    {
+      name: 'a death',
+      change: async (w: World) => w.setStatus(two, 'dead'),
+      expected: ['h1 alive', 'h2 dead'],
+    },
+    {
+      name: 'a host record',
+      change: async (w: World) => w.view.setRecord(recordOf(two, 'renamed'), 1),
+      expected: ['h1 alive', 'renamed alive zone=a'],
+    },
+    {
+      name: "operators' labels",
+      change: (w: World) => w.member.put(keys.host(one), { hostId: one, labels: { disk: 'ssd' }, cordoned: true }),
+      expected: ['h1 alive cordoned disk=ssd', 'h2 alive'],
+    },
+  ])('shows $name at once', async ({ change, expected }) => {
+    const w = await world();
+    w.view.hosts();
+    await change(w);
+    const shown = w.view.hosts().map(({ name, status, cordoned, labels }) => {
+      const marks = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+      return [name, status, ...(cordoned ? ['cordoned'] : []), ...marks].join(' ');
+    });
+    expect(shown).toEqual(expected);
+  });
+
+  it('counts suspects among those to ask, and dead ones not', async () => {
+    const { view, setStatus } = await world();
+    setStatus(two, 'suspect');
+    expect(view.aliveIds()).toEqual([one, two].sort());
+    setStatus(two, 'dead');
+    expect(view.aliveIds()).toEqual([one]);
+    expect(view.surroundings()).toMatchObject({ majority: false });
+  });
+
+  it('shows containers with their hosts, and finds those of an app', async () => {
+    const { view, setStatus } = await world();
+    view.setRecord(recordOf(one, 'h1', ['web']), 1);
+    view.setRecord(recordOf(two, 'h2', ['web', 'db']), 1);
+    view.containers();
+    setStatus(two, 'dead');
+    expect(view.containers().map((c) => `${c.app}@${c.hostName} ${c.hostStatus}`)).toEqual([
+      'web@h1 alive',
+      'web@h2 dead',
+      'db@h2 dead',
+    ]);
+    expect(view.containersOf('team', 'web').map(({ hostId }) => hostId)).toEqual([one, two]);
+    expect(view.containersOf('other', 'web')).toEqual([]);
+  });
+
+  it('takes a host for lost to its apps while its engine has been away for a minute, not for less', async () => {
+    const { view, member, setStatus } = await world();
+    const standing = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
+    view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 1);
+    await member.clock.advance(59_999);
+    expect(standing()).toEqual(['alive 0']);
+    view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 1);
+    await member.clock.advance(5_001);
+    expect(standing()).toEqual(['dead 5000']);
+    expect(view.aliveIds()).toContain(two);
+    setStatus(two, 'left');
+    expect(standing()).toEqual(['left 0']);
+    setStatus(two, 'alive');
+    view.setRecord(recordOf(two, 'h2', ['web']), 1);
+    expect(standing()).toEqual(['alive 0']);
+  });
+
+  it('takes a host that is back for lost until it says what runs there', async () => {
+    const { view, member, setStatus } = await world();
+    const standing = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
+    view.setRecord(recordOf(two, 'h2', ['web']), 1);
+    setStatus(two, 'dead');
+    await member.clock.advance(3_000);
+    setStatus(two, 'alive');
+    // Somebody else had it from before.
+    view.setRecord(recordOf(two, 'h2', ['web']), 1);
+    expect(standing()).toEqual(['dead 3000']);
+    // It doesn't know yet itself.
+    view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 2);
+    expect(standing()).toEqual(['dead 3000']);
+    expect(view.containers()).toMatchObject([{ hostStatus: 'alive' }]);
+    view.setRecord(recordOf(two, 'h2', ['web']), 2);
+    expect(standing()).toEqual(['alive 0']);
+  });
+
+  it('forgets an evicted host with everything on it', async () => {
+    const { view, member } = await world();
+    view.setRecord(recordOf(two, 'h2', ['web']), 1);
+    await member.put(keys.eviction(two), {});
+    view.forget(two);
+    expect(view.containers()).toEqual([]);
+    expect(view.containersOf('team', 'web')).toEqual([]);
+    expect(view.host(two)).toBeUndefined();
+    expect(view.isMember(two)).toBe(false);
+  });
+
+  it('says how long it has not heard what runs on some host', async () => {
+    const { view, member, setStatus } = await world();
+    view.setRecord(recordOf(one, 'h1'), 1);
+    await member.clock.advance(7_000);
+    expect(view.surroundings().unseenMs).toBe(7_000);
+    setStatus(two, 'left');
+    expect(view.surroundings().unseenMs).toBeUndefined();
+    setStatus(two, 'dead');
+    view.setRecord(recordOf(two, 'h2'), 1);
+    expect(view.surroundings().unseenMs).toBeUndefined();
+  });
+});
+
+type World = Awaited<ReturnType<typeof world>>;

@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { hasText } from '../../../agent/logs/has-text.ts';
+
+it.each([
+  ['\u001b[31mred 130\u001b[0m plain', '130 plain', true],
+  ['\u001b[31mred\u001b[0m', '31m', false],
+  ['red 130 plain', '130  plain', false],
+])('a filter looks through colours: %j has %j', (line, text, isFound) => {
+  expect(hasText(line, text)).toBe(isFound);
+});

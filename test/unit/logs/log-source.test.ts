@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { LogSource, type LogSourceParts } from '../../../agent/logs/log-source.ts';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+
+it('guests leave half of the log streams of a host to others', () => {
+  const parts = { transport: { handleStream: () => {} }, clock: { nowMs: () => 0 }, find: () => ({}) };
+  const source = new LogSource(parts as unknown as LogSourceParts);
+  const ending = new AbortController();
+  const read = (isGuest: boolean) => () =>
+    source.read({ containerId: 'ct_1' as ContainerId, follow: true, isGuest }, ending.signal);
+  for (let n = 0; n < limits.logStreams / 2; n++) read(true)();
+  expect(read(true)).toThrow(expect.objectContaining({ code: 'rate-limited' }));
+  for (let n = 0; n < limits.logStreams / 2; n++) read(false)();
+  expect(read(false)).toThrow(expect.objectContaining({ code: 'rate-limited' }));
+});

@@ -1,0 +1,66 @@
+import { getEventListeners } from 'node:events';
+import { queryObjects } from 'node:v8';
+import { expect, it } from 'vitest';
+import { MergedLogs, type Piece } from '../../../agent/logs/merged-logs.ts';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import type { LogLine } from '../../../protocol/schemas/logs.ts';
+
+/** Shows that reading logs holds no more the longer it goes on. */
+
+const line: LogLine = {
+  ...{ type: 'line', containerId: 'ct_1' as ContainerId, container: 'shop-web-0', hostName: 'h1', replica: 0 },
+  ...{ at: '2030-01-01T00:00:00.5Z', stream: 'stdout', text: 'hello' },
+};
+
+async function* endless(isLive: boolean): AsyncGenerator<Piece> {
+  for (;;) yield { entries: [line], isLive };
+}
+
+const logOf = (next: () => Promise<IteratorResult<Piece>>): AsyncIterable<Piece> => ({
+  [Symbol.asyncIterator]: () => ({ next }),
+});
+
+it('a long history leaves no listeners behind', async () => {
+  const { signal } = new AbortController();
+  const merged = new MergedLogs(signal);
+  merged.add(endless(false), false);
+  const entries = merged.entries(false);
+  for (let read = 0; read < 100; read++) await entries.next();
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+});
+
+it('nothing piles up at a silent container while another one talks', async () => {
+  const merged = new MergedLogs(new AbortController().signal);
+  const silence = Promise.withResolvers<IteratorResult<Piece>>();
+  for (const log of [logOf(() => silence.promise), endless(true)]) merged.add(log, true);
+  const entries = merged.entries(true);
+  const before = queryObjects(Promise, { format: 'count' });
+  for (let read = 0; read < 5_000; read++) await entries.next();
+  expect(queryObjects(Promise, { format: 'count' }) - before).toBeLessThan(1_000);
+  silence.resolve({ done: true, value: undefined });
+});
+
+it.each([false, true])('a log that breaks ends the reading with its error (live: %s)', async (isLive) => {
+  const merged = new MergedLogs(new AbortController().signal);
+  const broken = logOf(() => Promise.reject(new Error('broken')));
+  merged.add(broken, isLive);
+  await expect(merged.entries(true).next()).rejects.toThrow('broken');
+});
+
+it("what comes while another container's lines are being sent is not lost", async () => {
+  const merged = new MergedLogs(new AbortController().signal);
+  const late = Promise.withResolvers<void>();
+  async function* once(text: string, when?: Promise<void>): AsyncGenerator<Piece> {
+    await when;
+    yield { entries: [{ ...line, text }], isLive: true };
+    yield { entries: [], isLive: true };
+  }
+  for (const log of [once('late', late.promise), once('early')]) merged.add(log, true);
+  const read = [];
+  for await (const entries of merged.entries(false)) {
+    read.push(...entries);
+    late.resolve();
+    await new Promise(setImmediate);
+  }
+  expect(read).toMatchObject([{ text: 'early' }, { text: 'late' }]);
+});

@@ -1,0 +1,75 @@
+import type { Connection, Stream } from '@libp2p/interface';
+import { beforeEach, expect, it } from 'vitest';
+import { Link } from '../../../../agent/mesh/libp2p/link.ts';
+
+const IDLE_MS = 30_000;
+const LONG_MS = 16_000;
+const message = Uint8Array.of(1, 2, 3);
+
+let nowMs: number;
+let sent: number;
+let link: Link;
+
+/** A link whose stream takes everything and says nothing. */
+beforeEach(async () => {
+  nowMs = 0;
+  sent = 0;
+  const stream: Partial<Stream> = {
+    status: 'open',
+    writableNeedsDrain: false,
+    writeBufferLength: 0,
+    addEventListener: () => {},
+    send: () => {
+      sent += 1;
+      return true;
+    },
+  };
+  link = new Link({
+    openStream: async () => ({ stream: stream as Stream, connection: {} as Connection }),
+    joinFrame: (messages) => new Uint8Array(messages.length),
+    mayDial: () => true,
+    nowMs: () => nowMs,
+    onDropped: () => {},
+    onSentBytes: () => {},
+    onBroken: () => {},
+  });
+  link.open();
+  await expect.poll(() => link.isOpen).toBe(true);
+  sent = 0;
+});
+
+it('is broken when nothing comes back for a message', () => {
+  link.push(message);
+  link.flush();
+  nowMs += LONG_MS;
+  expect(link.tick(true, IDLE_MS)).toBe('broken');
+});
+
+it('expects nothing back for an answer', () => {
+  link.push(message, 'as-answer');
+  link.flush();
+  nowMs += LONG_MS;
+  expect(link.tick(true, IDLE_MS)).toBe('fine');
+});
+
+it.each([
+  { what: 'a message', isAsking: true, frames: 1 },
+  { what: 'an answer', isAsking: false, frames: 0 },
+])('shows $frames signs of life for $what, once it has said nothing for seconds', ({ isAsking, frames }) => {
+  link.received(isAsking);
+  link.tick(true, IDLE_MS);
+  expect(sent).toBe(0);
+  nowMs += 3_000;
+  link.tick(true, IDLE_MS);
+  link.tick(true, IDLE_MS);
+  expect(sent).toBe(frames);
+});
+
+it('shows no sign of life beside something else that it said', () => {
+  link.received(true);
+  link.push(message, 'as-answer');
+  link.flush();
+  nowMs += 6_000;
+  link.tick(true, IDLE_MS);
+  expect(sent).toBe(1);
+});

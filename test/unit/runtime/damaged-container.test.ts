@@ -1,0 +1,60 @@
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
+
+const { signal } = new AbortController();
+const line = (Id: string) => ({
+  ...{ Id, Names: [`/${Id}`], Image: 'app:1', Labels: { a: 'b' }, State: 'running', Created: 1_700_000_000 },
+  Status: 'Up 3 hours (healthy)',
+  Ports: [{ IP: '0.0.0.0', PrivatePort: 80, PublicPort: 8_080, Type: 'tcp' }],
+  NetworkSettings: { Networks: { bridge: { IPAddress: '172.17.0.2' } } },
+});
+const inspected = {
+  ...{ Id: 'whole', Name: '/whole', Created: '2026-01-01T00:00:00Z', HostConfig: { Memory: 1_024 } },
+  State: {
+    Status: 'running',
+    ExitCode: 0,
+    Error: '',
+    OOMKilled: false,
+    StartedAt: '2026-01-01T00:00:00Z',
+    FinishedAt: '',
+  },
+  Config: { Image: 'app:1', Labels: {} },
+};
+
+/** An engine with a container of which it can tell nothing more than its list says. */
+const engineServer = createServer(({ url }, answer) => {
+  const json = (status: number, body: unknown) => answer.writeHead(status).end(JSON.stringify(body));
+  if (url?.startsWith('/containers/json')) json(200, [line('whole'), line('damaged')]);
+  else if (url?.startsWith('/containers/whole/')) json(200, inspected);
+  else json(500, { message: 'readlink /var/lib/docker/overlay2/l: invalid argument' });
+});
+let directory: string;
+let engine: DockerEngine;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'shoal-engine-'));
+  engineServer.listen(join(directory, 'engine.sock'));
+  await once(engineServer, 'listening');
+  engine = new DockerEngine(join(directory, 'engine.sock'));
+});
+afterEach(async () => {
+  engineServer.closeAllConnections();
+  engineServer.close();
+  await rm(directory, { recursive: true });
+});
+
+describe('a list of the engine', () => {
+  it('has all containers, also one that the engine can not look into', async () => {
+    const [damaged, whole] = await engine.list(signal);
+    expect(whole).toMatchObject({ engineId: 'whole', memoryBytes: 1_024 });
+    expect(damaged).toMatchObject({
+      ...{ engineId: 'damaged', name: 'damaged', state: 'running', health: 'healthy', labels: { a: 'b' } },
+      ...{ memoryBytes: 0, address: '172.17.0.2', ports: [{ container: 80, host: 8_080, protocol: 'tcp' }] },
+    });
+  });
+});

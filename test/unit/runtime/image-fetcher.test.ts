@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
+import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { ImageFetcher } from '../../../agent/runtime/image-fetcher.ts';
+
+it('an image that nobody wants any more once an auction has looked for it is not pulled', async () => {
+  const clock = new VirtualClock();
+  const engine = new MemoryEngine({ clock, registry: ['app:1'], pullMs: 1_000 });
+  const fetcher = new ImageFetcher(engine, clock);
+  const looked = fetcher.has('app:1');
+  const cancel = new AbortController();
+  const ensured = fetcher.ensure({ image: 'app:1' }, () => {}, cancel.signal).catch((error: unknown) => error);
+  const reason = new Error('the container is not wanted any more');
+  cancel.abort(reason);
+  await looked;
+  await clock.advance(5_000);
+  expect(await ensured).toBe(reason);
+  expect(await fetcher.has('app:1')).toBe(false);
+});
