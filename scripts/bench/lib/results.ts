@@ -3,7 +3,7 @@ import { cpus, totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
-const folder = process.env.BENCH_RESULTS ?? resolve(import.meta.dirname, '../../../results');
+const folder = process.env.BENCH_RESULTS ?? resolve(import.meta.dirname, '../../../.cache/bench-results');
 /** Set by `scripts/bench/run --quick`: for a look while developing, not for results to keep. */
 export const isQuick = process.env.BENCH_QUICK === '1';
 
@@ -45,7 +45,7 @@ const SETTINGS = [
   'SHOAL_CLUSTER_ENGINE',
 ];
 
-/** Writes `results/<name>.json` with the command that reproduces it. */
+/** Writes `<name>.json` to the results folder, together with the machine and the command that reproduces it. */
 export function writeResults(name: string, results: object): void {
   const machine = { cpus: cpus().length, model: cpus()[0]?.model, memoryBytes: totalmem(), node: process.version };
   const settings = SETTINGS.flatMap((key) => (process.env[key] === undefined ? [] : [`${key}='${process.env[key]}'`]));
