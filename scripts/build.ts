@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { build } from 'esbuild';
 import { build as buildPage } from 'vite';
 
 // Bundles the console into console/dist, and the client, the agent and the agent's image thread into dist/. Code splitting keeps them apart: the client's chunk
@@ -24,44 +24,8 @@ function commit(): string {
 
 /** Not bundled: a native addon, which scripts/package.ts installs beside dist/. */
 const EXTERNAL = ['classic-level'];
-
-/**
- * Parts of dockerode that are loaded with it and never used here: engines behind SSH, sessions of BuildKit, decoding of its
- * progress. They bring ssh2, gRPC and three copies of protobufjs: 2 MB of code, and 8 MB of an agent's memory at rest.
- */
-const UNUSED = /\/node_modules\/(dockerode\/lib\/(session|buildkit)|docker-modem\/lib\/ssh)\.js$/;
-
-const withoutUnused: Plugin = {
-  name: 'without-unused',
-  setup({ onLoad, onEnd }) {
-    let leftOut = 0;
-    onLoad({ filter: UNUSED }, ({ path }) => {
-      leftOut++;
-      const words = `${path.split('/node_modules/').at(-1)} is not part of the bundle`;
-      return { contents: `module.exports = () => { throw new Error(${JSON.stringify(words)}); };`, loader: 'js' };
-    });
-    onEnd(({ errors }) => {
-      if (errors.length === 0 && leftOut !== 3) throw new Error(`left out ${leftOut} parts of dockerode instead of 3`);
-    });
-  },
-};
-
-/**
- * `import` of node:http reads all that it exports, and with it loads the client behind `fetch` and `WebSocket`: a fifth of the time
- * that `shoal ps` took. Asked for as a CommonJS module it loads that when it is used.
- */
-const lazyHttp: Plugin = {
-  name: 'lazy-http',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
-      kind === 'import-statement' ? { path: 'node:http', namespace: 'lazy-http' } : undefined,
-    );
-    onLoad({ filter: /./, namespace: 'lazy-http' }, () => ({
-      contents: "module.exports = process.getBuiltinModule('node:http');",
-      loader: 'js',
-    }));
-  },
-};
+/** Native addons that ssh2, a dependency of dockerode, tries to load and can do without. They are neither bundled nor installed. */
+const OPTIONAL_ADDONS = ['cpu-features', '*.node'];
 
 async function bundle(): Promise<void> {
   // Files have finer times: by this millisecond the folder that the console was just put into could count as newer.
@@ -87,8 +51,7 @@ async function bundle(): Promise<void> {
       minifyWhitespace: true,
       lineLimit: 200,
       legalComments: 'none',
-      external: EXTERNAL,
-      plugins: [withoutUnused, lazyHttp],
+      external: [...EXTERNAL, ...OPTIONAL_ADDONS],
       // CommonJS packages inside the bundle ask for `require` and `__dirname`.
       banner: {
         js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);const __filename=import.meta.filename,__dirname=import.meta.dirname;",

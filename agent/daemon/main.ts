@@ -4,7 +4,6 @@ import { nextStep } from '../cli/failure.ts';
 import { readText } from '../cli/local-file.ts';
 import { type AgentConfig, readConfig } from './config.ts';
 import { dataFiles, isInitialised } from './data-dir.ts';
-import { keepMemorySmall } from './small-memory.ts';
 
 /** More than any join token. */
 const TOKEN_MAX_BYTES = 64 * 1024;
@@ -77,7 +76,6 @@ async function perform(verb: string, config: AgentConfig, tokenFile: string | un
 async function runUntilStopped(config: AgentConfig): Promise<number> {
   const { startAgent } = await import('./start.ts');
   const agent = await startAgent(config);
-  keepMemorySmall();
   await new Promise<void>((resolve) => {
     process.once('SIGTERM', resolve);
     process.once('SIGINT', resolve);

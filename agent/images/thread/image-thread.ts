@@ -1,6 +1,5 @@
 import { getPriority, setPriority } from 'node:os';
 import { workerData } from 'node:worker_threads';
-import { keepMemorySmall } from '../../daemon/small-memory.ts';
 import type { Log } from '../../lib/log.ts';
 import { systemClock } from '../../lib/system-clock.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
@@ -133,4 +132,3 @@ setPriority(Math.max(getPriority(), NICENESS));
 const data = workerData as ImageThreadData;
 const log = sendLog(data.ports.log, data.settings.logLevel);
 serve(data.ports.control, new ImageThread(data, log), threadMethods, log);
-keepMemorySmall();

@@ -4,7 +4,6 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../protocol/limits.ts';
-import { batched, frugal, silence, withoutProtocols } from './economy.ts';
 import { droppingLateFrames } from './late-frames.ts';
 
 const MiB = 1024 * 1024;
@@ -36,14 +35,13 @@ export async function createNode(
   listen: readonly string[],
   gater: ConnectionGater,
 ): Promise<Libp2p> {
-  const node = await createLibp2p({
+  return createLibp2p({
     privateKey,
-    logger: silence,
     start: false,
     addresses: { listen: [...listen] },
     transports: [tcp({ dialOpts })],
-    connectionEncrypters: [batched(noise())],
-    streamMuxers: [droppingLateFrames(frugal(muxing))],
+    connectionEncrypters: [noise()],
+    streamMuxers: [droppingLateFrames(muxing)],
     connectionGater: gater,
     connectionMonitor: { enabled: false },
     connectionManager: {
@@ -62,6 +60,4 @@ export async function createNode(
       maxIncomingPendingConnections: 200,
     },
   });
-  withoutProtocols(node.peerStore);
-  return node;
 }

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Libp2p } from 'libp2p';
@@ -168,6 +169,9 @@ class Libp2pTransport implements Transport {
   async call(to: HostId, method: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const { random, nowMs } = this.#options.clock;
     const request = { method, body, id: ulid(nowMs(), random) };
+    // Process pending input first. If the peer has just closed the connection, writing to a reused stream would fail with EPIPE, and the
+    // call could not be retried: it would be unknown whether the peer had read the request.
+    await setImmediate();
     return makeCall(this.#callStreams(to), request, options);
   }
 

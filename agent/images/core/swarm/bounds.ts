@@ -51,11 +51,6 @@ export const bounds = {
   uploadMs: 30_000,
   /** A piece that was declined is not offered to the same peer again for this long. */
   declinedMs: 10_000,
-  /**
-   * A piece that came from a relay is held back for so many times as long as a piece takes, while more than `endPieces` of all blobs are
-   * missing here. Shorter costs offers that are declined; fewer pieces make the end late.
-   */
-  relay: { pieceTimes: 3, endPieces: 16 },
 
   // Downloads
   /**

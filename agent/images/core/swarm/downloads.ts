@@ -8,7 +8,6 @@ import { ban, forgive, isBannedMaker, isIgnored, strike } from './faults.ts';
 import type { PieceProof } from './messages.ts';
 import { dropIfDone, removeNeighbour, sayBye, sayHello } from './neighbours.ts';
 import { tell, tellOthers } from './news.ts';
-import { holdBack } from './relay.ts';
 
 /** What to do with an offer. */
 export type Verdict = 'take' | 'decline' | 'full';
@@ -60,7 +59,6 @@ export function onFetched(turn: Turn, blob: Blob, piece: number, from: HostId, e
     if (neighbour !== undefined) neighbour.isDoubted = false;
     for (const times of [blob.fetchTimes, state.fetchTimes]) times.add(state.nowMs - fetch.startedAtMs);
     forgive(blob, from);
-    holdBack(state, blob, fetch);
     gain(turn, blob, piece, fetch.sha256, fetch);
     return;
   }

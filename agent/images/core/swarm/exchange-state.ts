@@ -81,9 +81,6 @@ export interface Blob {
   readonly spread: Uint16Array;
   /** How often each piece was sent from here or is being sent. */
   readonly sent: Uint16Array;
-  /** Pieces that are here and not offered yet (`relay.ts`), and until when. */
-  readonly heldBack: PieceSet;
-  releases: { readonly piece: number; readonly atMs: number }[];
   /** Hellos without an answer, and when they were sent. */
   readonly asked: Map<HostId, number>;
   fetches: Fetch[];
@@ -150,8 +147,6 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
     neighbours: new Map(),
     spread: new Uint16Array(count),
     sent: new Uint16Array(count),
-    heldBack: new PieceSet(count),
-    releases: [],
     asked: new Map(),
     fetches: [],
     fetchTimes: new LastTimes(),

@@ -10,7 +10,6 @@ import { type Blob, type ExchangeState, newBlob, type Turn } from './exchange-st
 import { strike } from './faults.ts';
 import { hasStopped, isUseful, meet, removeNeighbour, sayBye, sayHello } from './neighbours.ts';
 import { flushAlong, flushDue } from './news.ts';
-import { releaseDue } from './relay.ts';
 import { expireUploads, fillSlots } from './uploads.ts';
 
 export { isWelcome } from './exchange-messages.ts';
@@ -137,7 +136,6 @@ function onTick(turn: Turn): void {
   expireUploads(turn);
   for (const blob of [...state.blobs.values()]) {
     expireNotes(turn, blob);
-    releaseDue(state, blob);
     if (!blob.isComplete) onTickOfWanted(turn, blob);
     else forgetIdle(turn, blob);
     flushDue(turn, blob);

@@ -1,7 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { bounds, EXCHANGE_TICK_MS } from './bounds.ts';
 import type { Blob, Neighbour, News, Turn } from './exchange-state.ts';
-import { isRelayed } from './relay.ts';
 
 /**
  * Tells neighbours what changed of a piece here. Who offered it holds a slot until it knows, so it is told at once. That a piece
@@ -39,14 +38,11 @@ function waitMs(
 /** Sends what has waited long enough. Once a tick. */
 export function flushDue(turn: Turn, blob: Blob): void {
   if (blob.neighbours.size === 0) return;
-  const hasRelays = isRelayed(turn.state, blob);
   const newsWaitMs = waitMs(turn, blob, bounds.newsWait);
   const idleNewsWaitMs = waitMs(turn, blob, bounds.idleNewsWait);
   for (const neighbour of blob.neighbours.values()) {
     neighbour.told = 0;
-    // A relay offers a piece whatever it hears, and the others hold it back.
-    const isChoosing = !hasRelays || neighbour.have.isFull;
-    const isAwaited = isChoosing && [...neighbour.news].some(([piece, news]) => decides(neighbour, piece, news));
+    const isAwaited = [...neighbour.news].some(([piece, news]) => decides(neighbour, piece, news));
     if (turn.state.nowMs - neighbour.toldAtMs >= (isAwaited ? newsWaitMs : idleNewsWaitMs))
       flush(turn, blob, neighbour);
   }

@@ -98,7 +98,7 @@ function candidatesOf({ state, rng }: Turn, blob: Blob): Candidate<Neighbour>[] 
     const offered = toIt.filter(({ digest }) => digest === blob.digest).map(({ piece }) => piece);
     // An offered piece is not offered again: for as long as it is chosen it counts as being got.
     const fresh = offered.filter((piece) => getting.add(piece));
-    const choice = choosePiece(blob, [have, getting, declined, blob.heldBack], rng);
+    const choice = choosePiece(blob, [have, getting, declined], rng);
     for (const piece of fresh) getting.delete(piece);
     if (choice !== undefined)
       candidates.push({ peer: neighbour, choice, uploads: toIt.length, pieces: have.size + getting.size });

@@ -8,9 +8,8 @@ import type { HostId } from '../../../protocol/ids.ts';
 
 const digest = `sha256:${'a'.repeat(64)}` as Digest;
 const hostId = (number: number) => `host-${number}` as HostId;
-const [maker, relay] = [hostId(1), hostId(2)];
+const [maker, other] = [hostId(1), hostId(2)];
 const PIECE_MS = 300;
-const HELD_MS = bounds.relay.pieceTimes * PIECE_MS;
 
 /** A host that wants a blob, with neighbours that have nothing yet. */
 function newcomer({ pieces = 100, neighbours = 7 } = {}) {
@@ -31,32 +30,20 @@ function newcomer({ pieces = 100, neighbours = 7 } = {}) {
     pass(tookMs);
     return step({ type: 'fetched', digest, piece, from, end: 'ok' });
   };
-  return { pass, get };
+  return { get };
 }
 
 const offeredIn = (effects: readonly ExchangeEffect[]): number[] => [
   ...new Set(effects.flatMap((effect) => (effect.type === 'offer' ? effect.piece : []))),
 ];
 
-describe('a piece that has come', () => {
-  it('from a relay is offered when the relay has had its time, for it may be slow or dead', () => {
-    const { get, pass } = newcomer();
-    expect(offeredIn(get(5, relay))).toEqual([]);
-    expect(offeredIn(pass(HELD_MS - EXCHANGE_TICK_MS))).toEqual([]);
-    expect(offeredIn(pass(EXCHANGE_TICK_MS))).toEqual([5]);
-  });
-
-  it('from a relay is offered as soon as the end is near', () => {
-    const { get, pass } = newcomer({ pieces: bounds.relay.endPieces + 2 });
-    expect(offeredIn([...get(5, relay), ...get(6, relay)])).toEqual([]);
-    expect(offeredIn(pass(EXCHANGE_TICK_MS))).toContain(5);
-  });
-
+describe('a received piece', () => {
   it.each([
     { name: 'from its maker', from: maker },
-    { name: 'in a crowd, where the relay has other neighbours', from: relay, neighbours: bounds.neighboursWanted },
-    { name: 'of a small blob', from: relay, pieces: bounds.relay.endPieces },
-    { name: 'within a tick', from: relay, tookMs: 0 },
+    { name: 'from another neighbour', from: other },
+    { name: 'in a large swarm', from: other, neighbours: bounds.neighboursWanted },
+    { name: 'of a small blob', from: other, pieces: 16 },
+    { name: 'within a tick', from: other, tookMs: 0 },
   ])('$name is offered at once', ({ from, tookMs, name: _, ...swarm }) => {
     expect(offeredIn(newcomer(swarm).get(5, from, tookMs))).toEqual([5]);
   });

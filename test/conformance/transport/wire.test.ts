@@ -10,7 +10,7 @@ import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { createNode } from '../../../agent/mesh/libp2p/node.ts';
 import { eventually } from './world.ts';
 
-const PROTOCOL = '/economy/1';
+const PROTOCOL = '/wire-test/1';
 const FRAME_BYTES = 1_000;
 
 /** The first byte alone, and the rest when the event loop has had a turn to read that. */
@@ -22,7 +22,7 @@ async function split(chunk: Buffer, to: Socket): Promise<void> {
 }
 
 /** Two nodes with a wire between them that counts what passes. */
-describe('what a stream costs on the wire', () => {
+describe('a stream over TCP', () => {
   const nodes: Libp2p[] = [];
   let wire: Server;
   let returnedBytes = 0;
@@ -76,19 +76,13 @@ describe('what a stream costs on the wire', () => {
     }
   }
 
-  it('is nothing back while little of the window is used', async () => {
-    const before = returnedBytes;
-    await send(20);
-    expect(returnedBytes).toBe(before);
-  });
-
   it('is read whole when a packet is cut within its length', async () => {
     isSplitting = true;
     await send(3);
     expect(receivedBytes).toBe(4 * FRAME_BYTES);
   });
 
-  it('is an update once half of the window is used, so that much more than a window goes through', async () => {
+  it('receives window updates, so it can carry much more than one window', async () => {
     const before = returnedBytes;
     const wanted = receivedBytes + 4 * 1024 * 1024;
     for (let sent = 0; sent < 4; sent++) {
