@@ -3,6 +3,7 @@ import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { Labels } from '../../protocol/schemas/common.ts';
+import { parseBytes } from '../../protocol/units.ts';
 
 /** An IP address or host name, and a TCP port. */
 interface ListenAddress {
@@ -166,10 +167,8 @@ function readListen(env: Environment, variable: string, fallback: string): Liste
 function readSize(env: Environment, variable: string): number | undefined {
   const value = env[variable];
   if (value === undefined) return undefined;
-  const match = /^(\d+(?:\.\d+)?)([kmgt]?)(i?b)?$/i.exec(value);
-  const power = ['', 'k', 'm', 'g', 't'].indexOf((match?.[2] ?? '').toLowerCase());
-  const bytes = Math.round(Number(match?.[1]) * 1024 ** power);
-  if (!Number.isSafeInteger(bytes)) throw wrong(variable, value, 'a size such as 512m or 4g');
+  const bytes = parseBytes(value);
+  if (bytes === undefined || !Number.isSafeInteger(bytes)) throw wrong(variable, value, 'a size such as 512m or 4g');
   return bytes;
 }
 

@@ -7,7 +7,7 @@ import type { EventStream } from '../http/event-stream.ts';
 import { momentOf } from '../http/moment.ts';
 import type { Page } from '../http/pages.ts';
 import type { Routes } from '../http/route-context.ts';
-import { answers, eventStream, pageOf, pageQuery, query } from '../http/schemas.ts';
+import { answers, eventStream, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
 
 const time = (description: string) =>
   Type.String({
@@ -75,7 +75,7 @@ export const eventRoutes: Routes = (app, { platform, streams }) => {
         tags,
         querystring: query({ ...filters, after: Type.Optional(EventIdSchema) }),
         headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
-        response: answers({ 200: eventStream }),
+        response: answers({ 200: eventStream({ event: ref(Event) }) }),
       },
     },
     (request, reply) => {

@@ -1,3 +1,5 @@
+import Type from 'typebox';
+import { Mesh } from '../../protocol/schemas/requests.ts';
 import type { Topic } from '../daemon/platform.ts';
 import type { EventStream } from './event-stream.ts';
 import type { RouteContext, Routes } from './route-context.ts';
@@ -14,6 +16,9 @@ const ALL: ReadonlySet<Topic> = new Set<Topic>([
   'images',
 ]);
 
+const { protocolVersion: _unused, ...meshProperties } = Mesh.properties;
+const Changes = Type.Object({ topics: Type.Array(Type.String()), ...meshProperties });
+
 export const changeRoutes: Routes = (app, context) => {
   app.get(
     '/v1/changes',
@@ -24,7 +29,7 @@ export const changeRoutes: Routes = (app, context) => {
           'Server-sent events named `changes`: `topics`, what may look different now, and this member with how many ' +
           'members it sees. All topics at first, then at most 20 events a second. Readers read again what they show.',
         tags: ['mesh'],
-        response: answers({ 200: eventStream }),
+        response: answers({ 200: eventStream({ changes: Changes }) }),
       },
     },
     (_request, reply) => context.streams.answer(reply, (stream) => follow(context, stream)),

@@ -179,8 +179,8 @@ export function answers(byStatus: Readonly<Record<number, object>>): Record<stri
   return { ...Object.fromEntries(described), default: problem };
 }
 
-/** Documents an answer that is a stream of server-sent events. */
-export const eventStream = {
-  description: 'Server-sent events',
-  content: { 'text/event-stream': { schema: Type.String() } },
-};
+/** Documents a stream of server-sent events, given the schema of the JSON data for each event name. */
+export function eventStream(dataByEvent: Readonly<Record<string, TSchema>>) {
+  const events = Object.entries(dataByEvent).map(([event, data]) => Type.Object({ event: Type.Literal(event), data }));
+  return { description: 'Server-sent events', content: { 'text/event-stream': { schema: Type.Union(events) } } };
+}

@@ -86,7 +86,7 @@ export const operationRoutes: Routes = (app, context) => {
           'Server-sent events: `operation` with the whole operation now and at each change, and `end` when it has finished.',
         tags,
         params,
-        response: answers({ 200: eventStream }),
+        response: answers({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
       },
     },
     (request, reply) => {

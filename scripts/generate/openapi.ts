@@ -1,7 +1,9 @@
 import { openApiText } from '../../agent/daemon/openapi-text.ts';
 import type { Generated } from '../generate.ts';
+import { apiRoutes } from './api-routes.ts';
 
-/** The OpenAPI document, from the routes of the API. */
-export const openApi = async (): Promise<readonly Generated[]> => [
-  { path: 'protocol/openapi.json', text: await openApiText() },
-];
+/** Generates the OpenAPI document from the API's routes, and the clients' route table from that document. */
+export async function openApi(root: string): Promise<readonly Generated[]> {
+  const text = await openApiText();
+  return [{ path: 'protocol/openapi.json', text }, await apiRoutes(root, text)];
+}

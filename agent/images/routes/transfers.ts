@@ -1,8 +1,9 @@
+import Type from 'typebox';
 import { Transfer } from '../../../protocol/schemas/image.ts';
 import type { EventStream } from '../../http/event-stream.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, eventStream, pageOf, pageQuery, query } from '../../http/schemas.ts';
+import { answers, eventStream, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
 import { TransferFeed } from './transfer-feed.ts';
 
 /** Transfers in one event, so that one fits well into what a stream may have unsent. */
@@ -36,7 +37,9 @@ export const transferRoutes: Routes = (app, { platform, streams }) => {
           'Server-sent events: `transfers` with the transfers of that moment (the first 200 of `total`) now, and when ' +
           'they have changed, at most once a second. Hosts are asked once a second for all who watch, and not when nobody does.',
         tags,
-        response: answers({ 200: eventStream }),
+        response: answers({
+          200: eventStream({ transfers: Type.Object({ items: Type.Array(ref(Transfer)), total: Type.Integer() }) }),
+        }),
       },
     },
     (_request, reply) => streams.answer(reply, (stream) => follow(feed, stream)),

@@ -3,13 +3,14 @@ import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { LogEntry, logQuery } from '../../../protocol/schemas/logs.ts';
+import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schemas/logs.ts';
+import { parseDuration } from '../../../protocol/units.ts';
 import type { Platform } from '../../daemon/platform.ts';
 import { noSuch } from '../../http/command.ts';
 import { eventText, HEARTBEAT_MS } from '../../http/event-stream.ts';
-import { durationMsOf, momentOf } from '../../http/moment.ts';
+import { momentOf } from '../../http/moment.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, containerParams, query, ref } from '../../http/schemas.ts';
+import { answers, containerParams, eventStream, query, ref } from '../../http/schemas.ts';
 
 const tags = ['logs'];
 const description =
@@ -20,7 +21,7 @@ const response = answers({
     description: 'The log',
     content: {
       'application/x-ndjson': { schema: ref(LogEntry) },
-      'text/event-stream': { schema: Type.String() },
+      ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
     },
   },
 });
@@ -109,7 +110,7 @@ async function sendPrevious({ platform, streams }: RouteContext, reply: FastifyR
 
 function wishOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { request }: FastifyReply): LogWish {
   const nowMs = Date.now();
-  const agoMs = durationMsOf(since ?? '');
+  const agoMs = parseDuration(since ?? '');
   return {
     ...rest,
     ...(request.actor?.role === 'guest' ? { isGuest: true } : {}),

@@ -1,0 +1,608 @@
+// Generated from the API routes by scripts/generate.ts. Do not edit.
+import type { Static } from 'typebox';
+
+interface Schemas {
+  App: Static<typeof import('../schemas/model.ts').App>;
+  AppChange: Static<typeof import('../schemas/requests.ts').AppChange>;
+  BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
+  CapacityAnswer: Static<typeof import('../schemas/capacity.ts').CapacityAnswer>;
+  Cluster: Static<typeof import('../schemas/model.ts').Cluster>;
+  ClusterChange: Static<typeof import('../schemas/requests.ts').ClusterChange>;
+  CollectRequest: Static<typeof import('../schemas/requests.ts').CollectRequest>;
+  Container: Static<typeof import('../schemas/host.ts').Container>;
+  CreatedCredential: Static<typeof import('../schemas/requests.ts').CreatedCredential>;
+  CreatedToken: Static<typeof import('../schemas/requests.ts').CreatedToken>;
+  Credential: Static<typeof import('../schemas/requests.ts').Credential>;
+  CredentialRequest: Static<typeof import('../schemas/requests.ts').CredentialRequest>;
+  Decision: Static<typeof import('../schemas/operation.ts').Decision>;
+  DeployRequest: Static<typeof import('../schemas/requests.ts').DeployRequest>;
+  Deployment: Static<typeof import('../schemas/model.ts').Deployment>;
+  DeploymentPlan: Static<typeof import('../schemas/plan.ts').DeploymentPlan>;
+  DrainRequest: Static<typeof import('../schemas/requests.ts').DrainRequest>;
+  Event: Static<typeof import('../schemas/model.ts').Event>;
+  EvictRequest: Static<typeof import('../schemas/requests.ts').EvictRequest>;
+  Group: Static<typeof import('../schemas/model.ts').Group>;
+  GroupChange: Static<typeof import('../schemas/requests.ts').GroupChange>;
+  Host: Static<typeof import('../schemas/host.ts').Host>;
+  HostChange: Static<typeof import('../schemas/requests.ts').HostChange>;
+  HostImageUsage: Static<typeof import('../schemas/image.ts').HostImageUsage>;
+  Image: Static<typeof import('../schemas/image.ts').Image>;
+  ImageDetail: Static<typeof import('../schemas/image.ts').ImageDetail>;
+  ImageSettings: Static<typeof import('../schemas/image.ts').ImageSettings>;
+  ImageSettingsChange: Static<typeof import('../schemas/requests.ts').ImageSettingsChange>;
+  KillRequest: Static<typeof import('../schemas/requests.ts').KillRequest>;
+  LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
+  LogForward: Static<typeof import('../schemas/log-forward.ts').LogForward>;
+  LogForwardChange: Static<typeof import('../schemas/requests.ts').LogForwardChange>;
+  LogLine: Static<typeof import('../schemas/logs.ts').LogLine>;
+  LogMissing: Static<typeof import('../schemas/logs.ts').LogMissing>;
+  Me: Static<typeof import('../schemas/requests.ts').Me>;
+  Member: Static<typeof import('../schemas/host.ts').Member>;
+  Mesh: Static<typeof import('../schemas/requests.ts').Mesh>;
+  Move: Static<typeof import('../schemas/operation.ts').Move>;
+  Namespace: Static<typeof import('../schemas/image.ts').Namespace>;
+  NamespaceChange: Static<typeof import('../schemas/requests.ts').NamespaceChange>;
+  NoRequest: Static<typeof import('../schemas/requests.ts').NoRequest>;
+  Operation: Static<typeof import('../schemas/operation.ts').Operation>;
+  PreheatRequest: Static<typeof import('../schemas/requests.ts').PreheatRequest>;
+  RebalanceRequest: Static<typeof import('../schemas/requests.ts').RebalanceRequest>;
+  Recording: Static<typeof import('../schemas/recording.ts').Recording>;
+  Repository: Static<typeof import('../schemas/image.ts').Repository>;
+  RepositoryChange: Static<typeof import('../schemas/requests.ts').RepositoryChange>;
+  RollbackRequest: Static<typeof import('../schemas/requests.ts').RollbackRequest>;
+  RolloutRequest: Static<typeof import('../schemas/requests.ts').RolloutRequest>;
+  ScaleRequest: Static<typeof import('../schemas/requests.ts').ScaleRequest>;
+  ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
+  ShellSession: Static<typeof import('../schemas/shell.ts').ShellSession>;
+  ShellSettings: Static<typeof import('../schemas/recording.ts').ShellSettings>;
+  ShellSettingsChange: Static<typeof import('../schemas/requests.ts').ShellSettingsChange>;
+  ShellTicket: Static<typeof import('../schemas/shell.ts').ShellTicket>;
+  Token: Static<typeof import('../schemas/requests.ts').Token>;
+  TokenRequest: Static<typeof import('../schemas/requests.ts').TokenRequest>;
+  Transfer: Static<typeof import('../schemas/image.ts').Transfer>;
+  Upstream: Static<typeof import('../schemas/image.ts').Upstream>;
+  UpstreamChange: Static<typeof import('../schemas/requests.ts').UpstreamChange>;
+  Usage: Static<typeof import('../schemas/usage.ts').Usage>;
+  UsageHistory: Static<typeof import('../schemas/usage.ts').UsageHistory>;
+  VerifyRequest: Static<typeof import('../schemas/requests.ts').VerifyRequest>;
+  Version: Static<typeof import('../schemas/version.ts').Version>;
+  VersionDiff: Static<typeof import('../schemas/version-diff.ts').VersionDiff>;
+  VersionRequest: Static<typeof import('../schemas/requests.ts').VersionRequest>;
+}
+
+export interface RouteTypes {
+  actOnRollout: {
+    request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
+    response: Schemas['Operation'];
+  };
+  attachShell: {
+    request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
+  };
+  cancelDrain: {
+    request: { params: { host: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
+  cancelOperation: {
+    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
+  changeHost: {
+    request: { params: { host: string | number }; query?: never; body?: Schemas['HostChange'] };
+    response: Schemas['Host'];
+  };
+  changeImageSettings: {
+    request: { params?: never; query?: never; body?: Schemas['ImageSettingsChange'] };
+    response: Schemas['ImageSettings'];
+  };
+  changeRepository: {
+    request: { params: { repository: string | number }; query?: never; body?: Schemas['RepositoryChange'] };
+    response: Schemas['Repository'];
+  };
+  changeShellSettings: {
+    request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
+    response: Schemas['ShellSettings'];
+  };
+  closeShell: {
+    request: { params: { container: string | number; session: string | number }; query?: never; body?: never };
+    response: Schemas['ShellSession'];
+  };
+  collectImages: {
+    request: { params?: never; query?: never; body?: Schemas['CollectRequest'] };
+    response: Schemas['Operation'];
+  };
+  createCredential: {
+    request: { params?: never; query?: never; body: Schemas['CredentialRequest'] };
+    response: Schemas['CreatedCredential'];
+  };
+  createShellTicket: {
+    request: { params: { container: string | number; session: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['ShellTicket'];
+  };
+  createToken: {
+    request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
+    response: Schemas['CreatedToken'];
+  };
+  createVersion: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['VersionRequest'] };
+    response: Schemas['Version'];
+  };
+  deleteApp: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
+  deleteCluster: {
+    request: { params: { cluster: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteGroup: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteImage: {
+    request: { params: { repository: string | number; reference: string | number }; query?: { force?: boolean }; body?: never };
+    response: undefined;
+  };
+  deleteLogForward: {
+    request: { params: { forward: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteRecording: {
+    request: { params: { recording: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteRepository: {
+    request: { params: { repository: string | number }; query?: { force?: boolean }; body?: never };
+    response: undefined;
+  };
+  deleteUpstream: {
+    request: { params: { host: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deploy: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['DeployRequest'] };
+    response: Schemas['Operation'];
+  };
+  diffVersions: {
+    request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
+    response: Schemas['VersionDiff'];
+  };
+  drainHost: {
+    request: { params: { host: string | number }; query?: never; body?: Schemas['DrainRequest'] };
+    response: Schemas['Operation'];
+  };
+  evictMember: {
+    request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
+    response: undefined;
+  };
+  getApp: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    response: Schemas['App'];
+  };
+  getCapacity: {
+    request: { params?: never; query?: { memoryBytes?: number; cpuMilli?: number; cluster?: string; app?: string }; body?: never };
+    response: Schemas['CapacityAnswer'];
+  };
+  getCluster: {
+    request: { params: { cluster: string | number }; query?: never; body?: never };
+    response: Schemas['Cluster'];
+  };
+  getContainer: {
+    request: { params: { container: string | number }; query?: never; body?: never };
+    response: Schemas['Container'];
+  };
+  getContainerMetrics: {
+    request: { params: { container: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m' }; body?: never };
+    response: Schemas['UsageHistory'];
+  };
+  getFile: {
+    request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
+  };
+  getGroup: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['Group'];
+  };
+  getHost: {
+    request: { params: { host: string | number }; query?: never; body?: never };
+    response: Schemas['Host'];
+  };
+  getHostMetrics: {
+    request: { params: { host: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m' }; body?: never };
+    response: Schemas['UsageHistory'];
+  };
+  getImage: {
+    request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
+    response: Schemas['ImageDetail'];
+  };
+  getImageSettings: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['ImageSettings'];
+  };
+  getLogForward: {
+    request: { params: { forward: string | number }; query?: never; body?: never };
+    response: Schemas['LogForward'];
+  };
+  getMe: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['Me'];
+  };
+  getMesh: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['Mesh'];
+  };
+  getMetrics: {
+    request: { params?: never; query?: never; body?: never };
+  };
+  getOpenApi: {
+    request: { params?: never; query?: never; body?: never };
+    response: unknown;
+  };
+  getOperation: {
+    request: { params: { operation: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
+  getRepository: {
+    request: { params: { repository: string | number }; query?: never; body?: never };
+    response: Schemas['Repository'];
+  };
+  getShellSettings: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['ShellSettings'];
+  };
+  getUsage: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['Usage'];
+  };
+  getVersion: {
+    request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
+    response: Schemas['Version'];
+  };
+  isLive: {
+    request: { params?: never; query?: never; body?: never };
+    response: { status: 'ok' };
+  };
+  isReady: {
+    request: { params?: never; query?: never; body?: never };
+    response: { status: 'ok' };
+  };
+  killContainer: {
+    request: { params: { container: string | number }; query?: never; body?: Schemas['KillRequest'] };
+    response: Schemas['Container'];
+  };
+  listApps: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    response: { items: Array<Schemas['App']>; nextCursor?: string };
+    item: Schemas['App'];
+  };
+  listClusters: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Cluster']>; nextCursor?: string };
+    item: Schemas['Cluster'];
+  };
+  listContainers: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; host?: string; since?: string }; body?: never };
+    response: { items: Array<Schemas['Container']>; nextCursor?: string; revision?: string; removed?: Array<string>; stale?: boolean };
+    item: Schemas['Container'];
+  };
+  listCredentials: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Credential']>; nextCursor?: string };
+    item: Schemas['Credential'];
+  };
+  listDecisions: {
+    request: { params: { operation: string | number }; query?: never; body?: never };
+    response: { items: Array<Schemas['Decision']>; nextCursor?: string };
+    item: Schemas['Decision'];
+  };
+  listDeployments: {
+    request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Deployment']>; nextCursor?: string };
+    item: Schemas['Deployment'];
+  };
+  listEvents: {
+    request: { params?: never; query?: { kind?: string; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
+    response: { items: Array<Schemas['Event']>; nextCursor?: string };
+    item: Schemas['Event'];
+  };
+  listGroups: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Group']>; nextCursor?: string };
+    item: Schemas['Group'];
+  };
+  listHosts: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; since?: string }; body?: never };
+    response: { items: Array<Schemas['Host']>; nextCursor?: string; revision?: string; removed?: Array<string>; stale?: boolean };
+    item: Schemas['Host'];
+  };
+  listImageLocations: {
+    request: { params: { repository: string | number; reference: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['BlobLocation']>; nextCursor?: string };
+    item: Schemas['BlobLocation'];
+  };
+  listImageUsage: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['HostImageUsage']>; nextCursor?: string };
+    item: Schemas['HostImageUsage'];
+  };
+  listImages: {
+    request: { params: { repository: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Image']>; nextCursor?: string };
+    item: Schemas['Image'];
+  };
+  listLogForwards: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['LogForward']>; nextCursor?: string };
+    item: Schemas['LogForward'];
+  };
+  listMembers: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Member']>; nextCursor?: string };
+    item: Schemas['Member'];
+  };
+  listNamespaces: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Namespace']>; nextCursor?: string };
+    item: Schemas['Namespace'];
+  };
+  listOperations: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' }; body?: never };
+    response: { items: Array<Schemas['Operation']>; nextCursor?: string };
+    item: Schemas['Operation'];
+  };
+  listRecordings: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; group?: string; app?: string; container?: string; host?: string }; body?: never };
+    response: { items: Array<Schemas['Recording']>; nextCursor?: string; missing: Array<{ hostId: string; hostName: string; code: string }> };
+    item: Schemas['Recording'];
+  };
+  listRepositories: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string }; body?: never };
+    response: { items: Array<Schemas['Repository']>; nextCursor?: string };
+    item: Schemas['Repository'];
+  };
+  listShells: {
+    request: { params: { container: string | number }; query?: never; body?: never };
+    response: { items: Array<Schemas['ShellSession']>; nextCursor?: string };
+    item: Schemas['ShellSession'];
+  };
+  listTokens: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Token']>; nextCursor?: string };
+    item: Schemas['Token'];
+  };
+  listTransfers: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Transfer']>; nextCursor?: string };
+    item: Schemas['Transfer'];
+  };
+  listUpstreams: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Upstream']>; nextCursor?: string };
+    item: Schemas['Upstream'];
+  };
+  listVersions: {
+    request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Version']>; nextCursor?: string };
+    item: Schemas['Version'];
+  };
+  openShell: {
+    request: { params: { container: string | number }; query?: never; body?: Schemas['ShellRequest'] };
+    response: Schemas['ShellTicket'];
+  };
+  planDeployment: {
+    request: { params: { group: string | number; app: string | number }; query?: { withGroup?: boolean }; body?: Schemas['DeployRequest'] };
+    response: Schemas['DeploymentPlan'];
+  };
+  planRebalance: {
+    request: { params?: never; query?: { maxMoves?: number }; body?: never };
+    response: { moves: Array<Schemas['Move']> };
+  };
+  preheatImage: {
+    request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
+    response: Schemas['Operation'];
+  };
+  putApp: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
+    response: Schemas['App'];
+  };
+  putCluster: {
+    request: { params: { cluster: string | number }; query?: never; body: Schemas['ClusterChange'] };
+    response: Schemas['Cluster'];
+  };
+  putGroup: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['GroupChange'] };
+    response: Schemas['Group'];
+  };
+  putLogForward: {
+    request: { params: { forward: string | number }; query?: never; body?: Schemas['LogForwardChange'] };
+    response: Schemas['LogForward'];
+  };
+  putNamespace: {
+    request: { params: { namespace: string | number }; query?: never; body: Schemas['NamespaceChange'] };
+    response: Schemas['Namespace'];
+  };
+  putUpstream: {
+    request: { params: { host: string | number }; query?: never; body?: Schemas['UpstreamChange'] };
+    response: Schemas['Upstream'];
+  };
+  readAppLogs: {
+    request: { params: { group: string | number; app: string | number }; query?: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string; replica?: number }; body?: never };
+    event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
+    line: Schemas['LogEntry'];
+  };
+  readContainerLogs: {
+    request: { params: { container: string | number }; query?: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string }; body?: never };
+    event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
+    line: Schemas['LogEntry'];
+  };
+  readRecording: {
+    request: { params: { recording: string | number }; query?: never; body?: never };
+  };
+  rebalance: {
+    request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
+    response: Schemas['Operation'];
+  };
+  removeContainer: {
+    request: { params: { container: string | number }; query?: never; body?: never };
+    response: Schemas['Container'];
+  };
+  removeHost: {
+    request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
+    response: { hostId: string };
+  };
+  restartContainer: {
+    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Container'];
+  };
+  revokeCredential: {
+    request: { params: { credential: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  revokeToken: {
+    request: { params: { token: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  rollBack: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RollbackRequest'] };
+    response: Schemas['Operation'];
+  };
+  scale: {
+    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
+    response: Schemas['Operation'];
+  };
+  startContainer: {
+    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Container'];
+  };
+  stopContainer: {
+    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Container'];
+  };
+  undeploy: {
+    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
+  verifyImages: {
+    request: { params?: never; query?: never; body?: Schemas['VerifyRequest'] };
+    response: Schemas['Operation'];
+  };
+  watchChanges: {
+    request: { params?: never; query?: never; body?: never };
+    event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; evicted: boolean } };
+  };
+  watchEvents: {
+    request: { params?: never; query?: { kind?: string; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
+    event: { event: 'event'; data: Schemas['Event'] };
+  };
+  watchOperation: {
+    request: { params: { operation: string | number }; query?: never; body?: never };
+    event: { event: 'operation'; data: Schemas['Operation'] } | { event: 'end'; data: {  } };
+  };
+  watchTransfers: {
+    request: { params?: never; query?: never; body?: never };
+    event: { event: 'transfers'; data: { items: Array<Schemas['Transfer']>; total: number } };
+  };
+}
+
+export const routes = {
+  actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
+  attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
+  cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
+  cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
+  changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
+  changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
+  changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
+  changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
+  closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
+  collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
+  createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
+  createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
+  createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
+  createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
+  deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
+  deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
+  deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
+  deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
+  deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
+  deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
+  deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
+  deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
+  deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
+  diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
+  drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
+  evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
+  getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
+  getCapacity: { method: 'GET', path: '/v1/capacity' },
+  getCluster: { method: 'GET', path: '/v1/clusters/{cluster}' },
+  getContainer: { method: 'GET', path: '/v1/containers/{container}' },
+  getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
+  getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
+  getGroup: { method: 'GET', path: '/v1/groups/{group}' },
+  getHost: { method: 'GET', path: '/v1/hosts/{host}' },
+  getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
+  getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
+  getImageSettings: { method: 'GET', path: '/v1/image-settings' },
+  getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
+  getMe: { method: 'GET', path: '/v1/me' },
+  getMesh: { method: 'GET', path: '/v1' },
+  getMetrics: { method: 'GET', path: '/metrics' },
+  getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
+  getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
+  getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
+  getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
+  getUsage: { method: 'GET', path: '/v1/usage' },
+  getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
+  isLive: { method: 'GET', path: '/livez' },
+  isReady: { method: 'GET', path: '/readyz' },
+  killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
+  listApps: { method: 'GET', path: '/v1/apps' },
+  listClusters: { method: 'GET', path: '/v1/clusters' },
+  listContainers: { method: 'GET', path: '/v1/containers' },
+  listCredentials: { method: 'GET', path: '/v1/credentials' },
+  listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
+  listDeployments: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments' },
+  listEvents: { method: 'GET', path: '/v1/events' },
+  listGroups: { method: 'GET', path: '/v1/groups' },
+  listHosts: { method: 'GET', path: '/v1/hosts' },
+  listImageLocations: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/locations' },
+  listImageUsage: { method: 'GET', path: '/v1/image-usage' },
+  listImages: { method: 'GET', path: '/v1/repositories/{repository}/images' },
+  listLogForwards: { method: 'GET', path: '/v1/log-forwards' },
+  listMembers: { method: 'GET', path: '/v1/members' },
+  listNamespaces: { method: 'GET', path: '/v1/namespaces' },
+  listOperations: { method: 'GET', path: '/v1/operations' },
+  listRecordings: { method: 'GET', path: '/v1/recordings' },
+  listRepositories: { method: 'GET', path: '/v1/repositories' },
+  listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
+  listTokens: { method: 'GET', path: '/v1/tokens' },
+  listTransfers: { method: 'GET', path: '/v1/transfers' },
+  listUpstreams: { method: 'GET', path: '/v1/upstreams' },
+  listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
+  openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
+  planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
+  planRebalance: { method: 'GET', path: '/v1/rebalance' },
+  preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
+  putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
+  putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
+  putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
+  putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
+  putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
+  putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
+  readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },
+  readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
+  readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
+  rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
+  removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
+  removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
+  revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
+  revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
+  rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
+  scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
+  startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
+  stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
+  undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
+  verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
+  watchChanges: { method: 'GET', path: '/v1/changes' },
+  watchEvents: { method: 'GET', path: '/v1/events/stream' },
+  watchOperation: { method: 'GET', path: '/v1/operations/{operation}/events' },
+  watchTransfers: { method: 'GET', path: '/v1/transfers/events' },
+} as const;
