@@ -269,7 +269,13 @@ export class ShoalPlatform implements Platform {
 
   host(idOrName: string): Host | undefined {
     const host = this.#parts.view.hosts().find(({ hostId, name }) => hostId === idOrName || name === idOrName);
-    return host && { ...hostItem(host, this.hostId), images: host.record?.images ?? [] };
+    return (
+      host && {
+        ...hostItem(host, this.hostId),
+        images: host.record?.images ?? [],
+        ...(host.record?.inventory && { inventory: host.record.inventory }),
+      }
+    );
   }
 
   containers(filter: { group?: string; app?: string; host?: string } = {}): readonly Container[] {

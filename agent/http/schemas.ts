@@ -4,6 +4,7 @@ import { limits } from '../../protocol/limits.ts';
 import { CapacityAnswer } from '../../protocol/schemas/capacity.ts';
 import { Problem } from '../../protocol/schemas/common.ts';
 import { Container, Host, Member } from '../../protocol/schemas/host.ts';
+import { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import {
   BlobLocation,
   Descriptor,
@@ -54,6 +55,7 @@ export const namedSchemas: readonly object[] = [
   Version,
   VersionDiff,
   Cluster,
+  HostInventory,
   Host,
   Member,
   Container,

@@ -14,6 +14,7 @@ import { HealthChecker } from './health-checker.ts';
 import type { HostDuties, PowerManner } from './host-calls.ts';
 import { ImageFetcher } from './image-fetcher.ts';
 import { sortInventory } from './inventory.ts';
+import { InventoryPoller } from './inventory-poller.ts';
 import { identityOf, labelKeys } from './labels.ts';
 import { LastContainers } from './last-containers.ts';
 import type { MachineFacts } from './machine.ts';
@@ -38,6 +39,7 @@ export class HostAgent implements HostDuties {
   readonly #roster: Roster;
   readonly #observer: Observer;
   readonly #oldImages: OldImages | undefined;
+  readonly #inventoryPoller: InventoryPoller;
   readonly #feed: RecordFeed;
   readonly #wanted: WantedStates;
   readonly #last: LastContainers;
@@ -57,6 +59,7 @@ export class HostAgent implements HostDuties {
     this.#last = new LastContainers(store, clock, (write) => this.#save(write));
     this.#feed = new RecordFeed(clock, () => this.record());
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
+    this.#inventoryPoller = new InventoryPoller({ machine, clock, log, onChange: () => this.changed() });
     const images = new ImageFetcher(engine, clock, options.images);
     this.#bidder = new Bidder({
       clock,
@@ -122,6 +125,7 @@ export class HostAgent implements HostDuties {
   async start(): Promise<void> {
     const { machine, capacity = {} } = this.#options;
     this.#oldImages?.start();
+    this.#inventoryPoller.start();
     const [facts, former] = await Promise.all([machine.facts(), this.#last.load(), this.#wanted.load()]);
     this.#facts = facts;
     this.#former = former;
@@ -140,6 +144,7 @@ export class HostAgent implements HostDuties {
   /** Lets go of everything; the containers run on. */
   stop(): void {
     this.#oldImages?.stop();
+    this.#inventoryPoller.stop();
     this.#observer.stop();
     this.#executor.stop();
     this.#checker.stop();
@@ -220,6 +225,7 @@ export class HostAgent implements HostDuties {
       images: this.#images,
       blobs: this.#options.images?.blobs(),
       tasks: this.#options.images?.tasks() ?? [],
+      inventory: this.#inventoryPoller.inventory,
     });
     return this.#engine === 'unknown' ? { ...record, containers: [...this.#former] } : record;
   }

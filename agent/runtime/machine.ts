@@ -1,3 +1,4 @@
+import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 
 /** What the machine is, as measured at start. */
@@ -18,6 +19,8 @@ export interface MachineFacts {
 /** The machine below the engine. */
 export interface Machine {
   facts(): Promise<MachineFacts>;
+  /** Reads one section of the inventory. This runs other programs, so it can be slow or hang. */
+  readInventory(section: keyof HostInventory): Promise<HostInventory>;
   /** Ports that some process listens on (tcp) or is bound to (udp), on any address. */
   takenPorts(): Promise<ReadonlySet<PortKey>>;
   /** How many tasks run or wait for a processor this moment. */
@@ -28,6 +31,7 @@ export interface Machine {
 export class MemoryMachine implements Machine {
   readonly taken = new Set<PortKey>();
   busyTasks = 1;
+  inventory: HostInventory = {};
   readonly #facts: MachineFacts;
 
   constructor(facts: Partial<MachineFacts> = {}) {
@@ -45,6 +49,10 @@ export class MemoryMachine implements Machine {
 
   async facts(): Promise<MachineFacts> {
     return this.#facts;
+  }
+
+  async readInventory(section: keyof HostInventory): Promise<HostInventory> {
+    return section in this.inventory ? { [section]: this.inventory[section] } : {};
   }
 
   async takenPorts(): Promise<ReadonlySet<PortKey>> {

@@ -1,5 +1,6 @@
 import { limits } from '../../protocol/limits.ts';
 import type { Capacity, HostBlobs, HostRecord, HostTask, UnmanagedContainer } from '../../protocol/schemas/host.ts';
+import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
@@ -32,6 +33,7 @@ export interface RecordParts {
   readonly images: readonly string[];
   readonly blobs: HostBlobs | undefined;
   readonly tasks: readonly HostTask[];
+  readonly inventory: HostInventory | undefined;
 }
 
 /** The host's record, everything in it sorted, so that equal facts give equal records. */
@@ -57,6 +59,7 @@ export function buildRecord(parts: RecordParts): HostRecord {
     images: [...parts.images].sort().slice(0, IMAGES_MAX),
     ...(parts.blobs === undefined ? {} : { blobs: parts.blobs }),
     ...(parts.tasks.length === 0 ? {} : { tasks: [...parts.tasks] }),
+    ...(parts.inventory === undefined ? {} : { inventory: parts.inventory }),
   };
 }
 
@@ -64,7 +67,8 @@ export function buildRecord(parts: RecordParts): HostRecord {
 function encodeRecord(record: HostRecord): string {
   const whole = canonicalJson(record);
   if (whole.length <= limits.hostRecordBytes) return whole;
-  return canonicalJson({ ...record, images: [], unmanaged: [] });
+  const { inventory: _inventory, ...rest } = record;
+  return canonicalJson({ ...rest, images: [], unmanaged: [] });
 }
 
 export type RecordListener = (record: HostRecord, json: string) => void;

@@ -14,7 +14,11 @@ const tables: readonly { readonly file: string; readonly protocol: Protocol }[] 
 ];
 
 /** The Linux machine that this process runs on. */
-export const createMachine = (): Machine => ({ facts, takenPorts, runnable });
+export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, runnable });
+
+/** Loads `systeminformation` on first use, so that it does not delay the agent's start. */
+const readInventory: Machine['readInventory'] = async (section) =>
+  (await import('./system-inventory.ts')).readSystemInventory(section);
 
 /** Read, and no command asked: each would hold up the starting agent. */
 async function facts(): Promise<MachineFacts> {

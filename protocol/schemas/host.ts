@@ -10,6 +10,7 @@ import {
   OperationIdSchema,
   Timestamp,
 } from './common.ts';
+import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
 
 /** Where a container is in its life on its host. */
@@ -179,6 +180,7 @@ export const HostRecord = Type.Object(
     images: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 200 }),
     tasks: Type.Optional(Type.Array(HostTask, { maxItems: limits.tasksPerHost })),
     blobs: Type.Optional(HostBlobs),
+    inventory: Type.Optional(HostInventory),
   },
   { $id: 'HostRecord' },
 );
@@ -217,6 +219,7 @@ export const Host = Type.Object(
     capacity: Capacity,
     containers: Type.Integer({ minimum: 0 }),
     unmanaged: Type.Array(UnmanagedContainer),
+    inventory: Type.Optional(HostInventory),
     images: Type.Optional(
       Type.Array(Type.String(), {
         description: 'references and digests of the images on its engine, at most 200; in the answer for one host only',

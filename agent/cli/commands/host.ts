@@ -6,6 +6,7 @@ import { parsePair } from '../parse/values.ts';
 import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../view/format.ts';
+import { inventoryLines } from '../view/host-inventory.ts';
 import { fieldLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
@@ -97,6 +98,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
     ],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
+  if (host.inventory !== undefined) session.lines([...inventoryLines(host.inventory, session.paint), '']);
   containerTable(session, containers, 'no containers');
   const { images = [] } = host;
   if (images.length > 0) session.lines(['', session.paint('dim', 'IMAGES ON ITS ENGINE'), ...images]);

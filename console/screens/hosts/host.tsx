@@ -19,6 +19,7 @@ import { MetricsLater } from '../metrics/metrics-later.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { HostActions } from './host-actions.tsx';
 import { CpuMeter, MemoryMeter } from './hosts.tsx';
+import { InventoryPanel } from './inventory-panel.tsx';
 import { LabelsPanel } from './labels-panel.tsx';
 
 /** One host: what it carries, what is left, what is wanted of it. */
@@ -49,6 +50,7 @@ function HostView({ host }: { readonly host: Host }) {
           <CapacityOfHost host={host} />
           <AboutHost host={host} />
           <LabelsPanel host={host} />
+          {host.inventory !== undefined && <InventoryPanel inventory={host.inventory} />}
         </div>
         <Panel title={t('container.many')} isFlush>
           <ReadingView of={containers}>
