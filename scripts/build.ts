@@ -23,7 +23,7 @@ function commit(): string {
 }
 
 /** Not bundled: a native addon, which scripts/package.ts installs beside dist/. */
-const EXTERNAL = ['classic-level'];
+const EXTERNAL = ['level'];
 /** Native addons that ssh2, a dependency of dockerode, tries to load and can do without. They are neither bundled nor installed. */
 const OPTIONAL_ADDONS = ['cpu-features', '*.node'];
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 
 const ROOT = dirname(import.meta.dirname);
 /** Packages that the bundle loads when it runs, see EXTERNAL in build.ts; what they depend on comes along. */
-const ADDONS = ['classic-level'];
+const ADDONS = ['level'];
 const FILES = ['bin/shoal', 'install.sh', 'scripts/install.d', 'LICENSE', 'package.json'];
 
 /** The packages and all that they depend on. Flat: npm puts each of them at the top level, and a copy elsewhere is refused. */

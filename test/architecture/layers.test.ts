@@ -35,7 +35,7 @@ const layers: readonly { readonly folder: string; readonly may: readonly string[
 const homes: readonly { readonly library: RegExp; readonly folders: readonly string[] }[] = [
   { library: /^(@libp2p\/|libp2p$|@multiformats\/)/, folders: ['agent/adapters/libp2p'] },
   { library: /^dockerode$/, folders: ['agent/adapters/dockerode'] },
-  { library: /^classic-level$/, folders: ['agent/adapters/level'] },
+  { library: /^level$/, folders: ['agent/adapters/level'] },
   { library: /^(fastify$|@fastify\/)/, folders: ['agent/api', 'protocol', 'scripts'] },
   { library: /^commander$/, folders: ['agent/cli', 'scripts'] },
   { library: /^diff$/, folders: ['agent/cli'] },

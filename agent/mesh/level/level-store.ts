@@ -1,4 +1,4 @@
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { Store, StoreOp } from '../store.ts';
 import { freeBytes, giveUpSpareRoom, keepSpareRoom, OPENING_BYTES } from './spare-room.ts';
@@ -9,13 +9,13 @@ const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
 /** The Store port on LevelDB: one directory, one process, every batch synced before it is acknowledged. */
 export class LevelStore implements Store {
   readonly #directory: string;
-  readonly #level: ClassicLevel<string, Uint8Array>;
+  readonly #level: Level<string, Uint8Array>;
   /** The last write: they go one after the other. */
   #last: Promise<unknown> = Promise.resolve();
   #mustReopen = false;
   #isClosed = false;
 
-  private constructor(directory: string, level: ClassicLevel<string, Uint8Array>) {
+  private constructor(directory: string, level: Level<string, Uint8Array>) {
     this.#directory = directory;
     this.#level = level;
   }
@@ -26,7 +26,7 @@ export class LevelStore implements Store {
    * @throws ShoalError conflict when another process has it open, internal when it can't be read
    */
   static async open(directory: string): Promise<LevelStore> {
-    const level = new ClassicLevel<string, Uint8Array>(directory, {
+    const level = new Level<string, Uint8Array>(directory, {
       ...{ keyEncoding: 'utf8', valueEncoding: 'view' },
       ...MEMORY,
     });
