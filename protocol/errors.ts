@@ -1,3 +1,5 @@
+import { formatMessage, type Message, type MessageOrText, toMessage, verbatim } from './messages/message.ts';
+
 /**
  * Every operating error has a code in this table. `status` is the HTTP status of its problem document,
  * `exit` the exit code of the command line client, `retryable` whether the same request may succeed later.
@@ -66,23 +68,36 @@ export const exitCodes = {
   interrupted: 130,
 } as const;
 
-/** One field at fault: a JSON pointer into the request and what is wrong there. */
-export interface FieldFault {
-  pointer: string;
-  detail: string;
+/** A validation error in one field of a request. */
+export interface FieldError {
+  /** A JSON pointer into the request. */
+  readonly pointer: string;
+  readonly detail: MessageOrText;
 }
 
-/** An operating error: a code of the table, one sentence for people, and the fields at fault. */
+/** An operational error. `message` is the English text of `codedMessage`. */
 export class ShoalError extends Error {
   readonly code: ErrorCode;
-  readonly faults: readonly FieldFault[];
+  readonly codedMessage: Message;
+  readonly fieldErrors: readonly FieldError[];
 
-  constructor(code: ErrorCode, detail: string, options: { faults?: readonly FieldFault[]; cause?: unknown } = {}) {
-    super(detail, options.cause === undefined ? undefined : { cause: options.cause });
+  constructor(
+    code: ErrorCode,
+    message: MessageOrText,
+    options: { fieldErrors?: readonly FieldError[]; cause?: unknown } = {},
+  ) {
+    super(formatMessage(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'ShoalError';
     this.code = code;
-    this.faults = options.faults ?? [];
+    this.codedMessage = toMessage(message);
+    this.fieldErrors = options.fieldErrors ?? [];
   }
+}
+
+/** Returns the message of a caught error: the coded message of a ShoalError, or the verbatim text of anything else. */
+export function messageOfError(error: unknown): Message {
+  if (error instanceof ShoalError) return error.codedMessage;
+  return verbatim(error instanceof Error ? error.message : String(error));
 }
 
 export const isErrorCode = (code: string): code is ErrorCode => Object.hasOwn(errors, code);

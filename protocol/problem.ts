@@ -1,12 +1,13 @@
-import { type ErrorCode, errors, type FieldFault, isErrorCode, ShoalError } from './errors.ts';
+import { type ErrorCode, errors, type FieldError, isErrorCode, ShoalError } from './errors.ts';
+import { type MessageOrText, msg, toDetail } from './messages/message.ts';
 import type { Problem } from './schemas/common.ts';
 
 /** Builds an RFC 9457 problem document; `instance` is the id of the request or operation it belongs to. */
 export function problemOf(
   code: string,
-  detail: string,
+  message: MessageOrText,
   instance?: string,
-  faults: readonly FieldFault[] = [],
+  fieldErrors: readonly FieldError[] = [],
 ): Problem {
   const known: ErrorCode = isErrorCode(code) ? code : 'internal';
   const { title, status, retryable } = errors[known];
@@ -14,16 +15,18 @@ export function problemOf(
     type: `urn:shoal:error:${known}`,
     title,
     status,
-    detail,
+    ...toDetail(message),
     code: known,
     retryable,
     ...(instance === undefined ? {} : { instance }),
-    ...(faults.length === 0 ? {} : { errors: faults.map((fault) => ({ ...fault })) }),
+    ...(fieldErrors.length === 0
+      ? {}
+      : { errors: fieldErrors.map(({ pointer, detail }) => ({ pointer, ...toDetail(detail) })) }),
   };
 }
 
 /** The problem of a thrown error; what is not a ShoalError says nothing about its inside. */
 export function problemOfError(error: unknown, instance?: string): Problem {
-  if (error instanceof ShoalError) return problemOf(error.code, error.message, instance, error.faults);
-  return problemOf('internal', 'The agent met an error that it did not expect; its log has the details.', instance);
+  if (error instanceof ShoalError) return problemOf(error.code, error.codedMessage, instance, error.fieldErrors);
+  return problemOf('internal', msg('common.unexpected-error'), instance);
 }

@@ -72,8 +72,8 @@ function needsOf(
     return requirementOf(app, { cluster }, version, selector);
   }
   if (asked.memoryBytes === undefined) {
-    const faults = [{ pointer: '/memoryBytes', detail: 'missing: give memoryBytes or an app' }];
-    throw new ShoalError('invalid-request', 'Say how large a replica is: memoryBytes, or an app.', { faults });
+    const fieldErrors = [{ pointer: '/memoryBytes', detail: 'missing: give memoryBytes or an app' }];
+    throw new ShoalError('invalid-request', 'Say how large a replica is: memoryBytes, or an app.', { fieldErrors });
   }
   const { memoryBytes, cpuMilli = 0 } = asked;
   const nameless = { group: '', app: '', appUid: '', image: '', ports: [] };
@@ -81,4 +81,4 @@ function needsOf(
 }
 
 const notFound = (what: string, pointer: string): ShoalError =>
-  new ShoalError('not-found', `There is no ${what}.`, { faults: [{ pointer, detail: 'not found' }] });
+  new ShoalError('not-found', `There is no ${what}.`, { fieldErrors: [{ pointer, detail: 'not found' }] });

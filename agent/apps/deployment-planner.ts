@@ -107,7 +107,7 @@ export class DeploymentPlanner {
       hash: (content) => createHash('sha256').update(content).digest('hex'),
     };
     const verdict = decide(command, view, context);
-    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.detail, { faults: verdict.faults });
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     return verdict;
   }
 

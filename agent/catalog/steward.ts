@@ -90,7 +90,7 @@ export class Steward {
   async #decideAndStore(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome> {
     const { catalog, replicator } = this.#parts;
     const verdict = this.#decide(request);
-    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.detail, { faults: verdict.faults });
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     const before = catalog.get(verdict.primaryKey);
     if (request.ifMatch !== undefined && before?.revision !== request.ifMatch) {
       throw new ShoalError('precondition-failed', 'It was changed meanwhile; read it again and repeat the change.');

@@ -124,10 +124,10 @@ const AFTER_LOOK: Partial<Record<string, string>> = {
 };
 
 /** The list in which people see what is there: of what the problem points at, else of the last kind that the path names. */
-function lookAround({ code, errors: faults = [] }: Problem, path: string): string | undefined {
+function lookAround({ code, errors: fieldErrors = [] }: Problem, path: string): string | undefined {
   const what = AFTER_LOOK[code];
   // '/cluster' points at one of 'clusters'; '/v1/groups/shop/apps/web' has a kind in every second place.
-  const pointed = faults.map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
+  const pointed = fieldErrors.map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
   const named = path.split(/[/?]/).filter((_, at) => at % 2 === 0);
   // The name of another registry is its host.
   const kind = [...(named.includes('upstreams') ? [] : pointed), ...named.reverse()].find((word) =>

@@ -96,7 +96,7 @@ const present = <K extends string>(key: K, value: number | undefined): { readonl
 
 const wrong = (variable: string, value: string, expected: string): ShoalError =>
   new ShoalError('invalid-request', `${variable}=${value}: expected ${expected}`, {
-    faults: [{ pointer: variable, detail: `expected ${expected}` }],
+    fieldErrors: [{ pointer: variable, detail: `expected ${expected}` }],
   });
 
 /** Host names may have dots and capitals; ours are labels of a DNS name. */

@@ -205,7 +205,7 @@ export class ShoalPlatform implements Platform {
     const known = [...numbers].sort((a, b) => a - b).join(', ');
     const detail = `"${group}/${app}" has no replica ${unknown.join(', ')} in cluster "${cluster}". There are: ${known}.`;
     throw new ShoalError('invalid-request', detail, {
-      faults: [{ pointer: '/canary/replicas', detail: 'no such replica' }],
+      fieldErrors: [{ pointer: '/canary/replicas', detail: 'no such replica' }],
     });
   }
 

@@ -1,4 +1,5 @@
 import { type HostId, newId } from '../../protocol/ids.ts';
+import { type MessageOrText, toDetail } from '../../protocol/messages/message.ts';
 import type { Event } from '../../protocol/schemas/model.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -12,7 +13,9 @@ const MAX_PER_APP_AND_MINUTE = 60;
 const MESSAGE_LENGTH_MAX = 2_048;
 
 /** What happened; the recorder adds id, time and source. */
-export type Happening = Omit<Event, 'id' | 'at' | 'source'>;
+export type Happening = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
+  readonly message: MessageOrText;
+};
 
 export interface EventRecorderParts {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
@@ -46,9 +49,11 @@ export class EventRecorder {
     const { clock, hostId } = this.#parts;
     const nowMs = clock.nowMs();
     this.#lastIdMs = Math.max(nowMs, this.#lastIdMs + 1);
+    const { detail, codedDetail } = toDetail(happening.message, MESSAGE_LENGTH_MAX);
     this.#queue.push({
       ...happening,
-      message: happening.message.slice(0, MESSAGE_LENGTH_MAX),
+      message: detail,
+      ...(codedDetail === undefined ? {} : { codedMessage: codedDetail }),
       id: newId('event', this.#lastIdMs, () => clock.random()),
       at: new Date(nowMs).toISOString(),
       source: hostId,

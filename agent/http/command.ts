@@ -69,7 +69,7 @@ function idempotencyKeyOf(request: FastifyRequest): string | undefined {
   if (request.method !== 'POST' || key === undefined) return undefined;
   if (typeof key === 'string' && /^[\x21-\x7e]{1,128}$/.test(key)) return key;
   throw new ShoalError('invalid-request', 'Idempotency-Key must be 1 to 128 visible ASCII characters.', {
-    faults: [{ pointer: '/idempotency-key', detail: 'header is not valid' }],
+    fieldErrors: [{ pointer: '/idempotency-key', detail: 'header is not valid' }],
   });
 }
 
@@ -80,6 +80,6 @@ function ifMatchOf(request: FastifyRequest): string | undefined {
   const tag = /^"([\x21\x23-\x7e]{1,128})"$/.exec(header)?.[1];
   if (tag !== undefined) return tag;
   throw new ShoalError('invalid-request', 'If-Match must be one quoted ETag as this API gave it.', {
-    faults: [{ pointer: '/if-match', detail: 'header is not valid' }],
+    fieldErrors: [{ pointer: '/if-match', detail: 'header is not valid' }],
   });
 }

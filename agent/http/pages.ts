@@ -45,6 +45,6 @@ function decodeCursor(cursor: string): string {
   const key = Buffer.from(cursor, 'base64url').toString();
   if (encodeCursor(key) === cursor) return key;
   throw new ShoalError('invalid-request', 'The cursor is not one that this API gave.', {
-    faults: [{ pointer: '/cursor', detail: 'not a cursor' }],
+    fieldErrors: [{ pointer: '/cursor', detail: 'not a cursor' }],
   });
 }

@@ -1,9 +1,10 @@
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import { DIGEST_PATTERN } from '../../protocol/digest.ts';
-import { type FieldFault, ShoalError } from '../../protocol/errors.ts';
+import { type FieldError, ShoalError } from '../../protocol/errors.ts';
 import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../protocol/image-reference.ts';
 import { pointerPart } from '../../protocol/json-pointer.ts';
 import { limits } from '../../protocol/limits.ts';
+import { formatMessage } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import { NAME_PATTERN } from '../../protocol/schemas/common.ts';
 import type { Log } from '../lib/log.ts';
@@ -61,19 +62,21 @@ const places = { body: 'body', params: 'path', querystring: 'query', headers: 'h
 
 function validationError(error: FastifyError): ShoalError {
   const place = places[error.validationContext as keyof typeof places] ?? 'request';
-  const faults = faultsOf(error.validation ?? []);
-  const named = faults.map(({ pointer, detail }) => `${pointer === '' ? 'it' : pointer} ${detail}`).join('; ');
-  return new ShoalError('invalid-request', `The ${place} is not valid: ${named}.`, { faults });
+  const fieldErrors = faultsOf(error.validation ?? []);
+  const named = fieldErrors
+    .map(({ pointer, detail }) => `${pointer === '' ? 'it' : pointer} ${formatMessage(detail)}`)
+    .join('; ');
+  return new ShoalError('invalid-request', `The ${place} is not valid: ${named}.`, { fieldErrors });
 }
 
 /**
  * Ajv's findings as pointers. The constants of a union come as one error each; people want them in one sentence. Of a union
  * with null, what is wrong with the value says more than that it is not null.
  */
-function faultsOf(found: ValidationErrors): FieldFault[] {
+function faultsOf(found: ValidationErrors): FieldError[] {
   const constants = found.filter(({ keyword }) => keyword === 'const');
   const unions = new Set(found.filter(({ keyword }) => keyword === 'anyOf').map(({ instancePath }) => instancePath));
-  const faults = found
+  const fieldErrors = found
     .filter((error) => !(isOfUnion(error) && unions.has(error.instancePath)))
     .map((error) => ({ pointer: clip(pointerOf(error)), detail: detailOf(error) }));
   for (const pointer of unions) {
@@ -83,9 +86,9 @@ function faultsOf(found: ValidationErrors): FieldFault[] {
     if (allowed.length === 0 && found.some((error) => !isOfUnion(error) && error.instancePath.startsWith(pointer)))
       continue;
     const detail = allowed.length === 0 ? 'has none of the allowed forms' : `must be one of ${allowed.join(', ')}`;
-    faults.push({ pointer: clip(pointer), detail });
+    fieldErrors.push({ pointer: clip(pointer), detail });
   }
-  return faults;
+  return fieldErrors;
 }
 
 const isOfUnion = ({ keyword, params }: ValidationErrors[number]): boolean =>

@@ -20,6 +20,7 @@ import {
 } from '../../protocol/schemas/image.ts';
 import { LogForward, LogForwardState } from '../../protocol/schemas/log-forward.ts';
 import { LogEntry, LogLine, LogMissing } from '../../protocol/schemas/logs.ts';
+import { CodedMessage } from '../../protocol/schemas/message.ts';
 import { App, Cluster, Deployment, Event, Group } from '../../protocol/schemas/model.ts';
 import {
   AppOperation,
@@ -42,6 +43,7 @@ import { VersionDiff } from '../../protocol/schemas/version-diff.ts';
 
 /** Schemas that the OpenAPI document names; each occurrence elsewhere becomes a reference to it. */
 export const namedSchemas: readonly object[] = [
+  CodedMessage,
   Problem,
   Group,
   CapacityAnswer,

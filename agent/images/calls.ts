@@ -5,6 +5,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { Bytes, HostIdSchema } from '../../protocol/schemas/common.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
+import { codedDetail } from '../../protocol/schemas/message.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Transport } from '../mesh/transport.ts';
@@ -18,7 +19,11 @@ const HOLDERS_MAX = limits.members;
 export const PASSED_OVER_MAX = 8;
 
 const size = Bytes;
-const Failure = Type.Object({ code: Type.String({ maxLength: 64 }), detail: Type.String({ maxLength: 2_048 }) });
+const Failure = Type.Object({
+  code: Type.String({ maxLength: 64 }),
+  detail: Type.String({ maxLength: 2_048 }),
+  codedDetail,
+});
 const bits = Type.String({ pattern: '^[A-Za-z0-9+/=]*$', maxLength: limits.pieces });
 /** A tag or a digest; what it may be is checked where it is used. */
 const Reference = Type.String({ minLength: 1, maxLength: 160 });

@@ -8,7 +8,7 @@ export function readManifest(bytes: Uint8Array, mediaType: string, digest: Diges
     value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   } catch {
     const detail = 'is no JSON in UTF-8';
-    return { ok: false, detail: `The manifest can't be taken. It ${detail}.`, faults: [{ pointer: '', detail }] };
+    return { ok: false, detail: `The manifest can't be taken. It ${detail}.`, fieldErrors: [{ pointer: '', detail }] };
   }
   return readManifestFacts(value, { digest, sizeBytes: bytes.length, mediaType });
 }

@@ -118,10 +118,10 @@ export class MeshRegistry implements RegistryBackend {
     if (put.digest !== undefined && put.digest !== digest) {
       const fault = { pointer: '/digest', detail: `is ${digest}` };
       const detail = 'The manifest does not have the digest it was sent under; manifests are named by sha256 here.';
-      throw new ShoalError('invalid-request', detail, { faults: [fault] });
+      throw new ShoalError('invalid-request', detail, { fieldErrors: [fault] });
     }
     const read = readManifest(bytes, mediaType, digest);
-    if (!read.ok) throw new ShoalError('invalid-request', read.detail, { faults: read.faults });
+    if (!read.ok) throw new ShoalError('invalid-request', read.detail, { fieldErrors: read.fieldErrors });
     const { blobs, replication } = this.#parts;
     const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
     // Such layers are the lowest of an image.
@@ -310,11 +310,11 @@ export class MeshRegistry implements RegistryBackend {
     const lost = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
     const missing = [...lost.map(({ digest }) => digest), ...(await replication.secure(blobs))];
     if (missing.length === 0) return;
-    const faults = missing.map((digest) => ({ pointer: digest, detail: 'is not there' }));
+    const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: 'is not there' }));
     throw new ShoalError(
       'blob-unknown',
       `The manifest names what is not there: ${missing.join(', ')}. Push it first.`,
-      { faults },
+      { fieldErrors },
     );
   }
 

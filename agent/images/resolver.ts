@@ -32,7 +32,9 @@ export class ImageResolver {
     const parsed = parseImageReference(image);
     if (parsed === undefined) {
       const fault = { pointer: '/spec/image', detail: 'expected [REGISTRY/]NAME[:TAG][@DIGEST]' };
-      throw new ShoalError('invalid-request', `"${image.slice(0, 200)}" is no image reference.`, { faults: [fault] });
+      throw new ShoalError('invalid-request', `"${image.slice(0, 200)}" is no image reference.`, {
+        fieldErrors: [fault],
+      });
     }
     const name = this.#withoutOwnHost(parsed.name);
     const tag = parsed.tag ?? DEFAULT_TAG;
@@ -100,5 +102,5 @@ const isUnknown = (error: unknown, repository: string): error is ShoalError =>
 
 const notFound = (image: string, why: string): ShoalError =>
   new ShoalError('image-not-found', `The image ${image} was not found. ${why}`, {
-    faults: [{ pointer: '/spec/image', detail: 'no such image' }],
+    fieldErrors: [{ pointer: '/spec/image', detail: 'no such image' }],
   });

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { shoal } from '../../protocol/generated/wire.js';
 import type { ReservationId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { parseMessage } from '../../protocol/messages/message.ts';
 import {
   Bytes,
   Constraint,
@@ -46,6 +47,8 @@ const Requirement = Type.Object({
   spread: Type.Optional(Type.Array(Spread, { maxItems: limits.spreads })),
 });
 
+const WireRefusal = Type.Object({ ...Refusal.properties, codedDetail: Type.Optional(Type.String()) });
+
 const Offer = Type.Object({
   hostId: HostIdSchema,
   hostName: Name,
@@ -62,7 +65,7 @@ const Offer = Type.Object({
   spreadValues: Type.Optional(Type.Array(Type.String({ maxLength: 1_024 }), { maxItems: limits.spreads })),
   containers: count,
   recentFailures: count,
-  limitedBy: Type.Optional(Refusal),
+  limitedBy: Type.Optional(WireRefusal),
 });
 
 const Assignment = Type.Object({
@@ -95,7 +98,7 @@ const Claims = Type.Object({
 });
 
 const readOffer = shape(Offer);
-const readRefusal = shape(Refusal);
+const readRefusal = shape(WireRefusal);
 const readAward = shape(AwardHead);
 const readClaims = shape(Claims);
 const readSpec = shape(ResolvedSpec);
@@ -133,17 +136,32 @@ export const askCodec: BodyCodec<Ask> = {
 
 export const releaseCodec: BodyCodec<Release> = sameShape(wire.Release, Type.Object({ reservationId }));
 
-const offerBody = ({ spreadValues, ...offer }: OfferOf) => ({ ...offer, spreadValues: [...(spreadValues ?? [])] });
+const refusalBody = ({ codedDetail, ...refusal }: Refusal) =>
+  codedDetail === undefined ? refusal : { ...refusal, codedDetail: JSON.stringify(codedDetail) };
+
+/** Parses the coded message of a refusal. An invalid one is dropped, which leaves the English text. */
+function parseRefusal({ codedDetail: json, ...refusal }: Type.Static<typeof WireRefusal>): Refusal {
+  const codedDetail = parseMessage(json);
+  return codedDetail === undefined ? refusal : { ...refusal, codedDetail };
+}
+
+const offerBody = ({ spreadValues, limitedBy, ...offer }: OfferOf) => ({
+  ...offer,
+  spreadValues: [...(spreadValues ?? [])],
+  ...(limitedBy === undefined ? {} : { limitedBy: refusalBody(limitedBy) }),
+});
 
 export const bidCodec: BodyCodec<Bid> = {
-  encode: (bid) => wire.Bid.encode(bid.ok ? { offer: offerBody(bid.offer) } : { refusal: bid.refusal }).finish(),
+  encode: (bid) =>
+    wire.Bid.encode(bid.ok ? { offer: offerBody(bid.offer) } : { refusal: refusalBody(bid.refusal) }).finish(),
   decode(body) {
     const bid = parse(wire.Bid, body);
     if (bid.answer === 'offer') {
-      const { spreadValues = [], ...offer } = required(readOffer(bid.offer));
+      const { spreadValues = [], limitedBy, ...fields } = required(readOffer(bid.offer));
+      const offer = limitedBy === undefined ? fields : { ...fields, limitedBy: parseRefusal(limitedBy) };
       return { ok: true, offer: spreadValues.length === 0 ? offer : { ...offer, spreadValues } };
     }
-    return { ok: false, refusal: required(readRefusal(bid.refusal)) };
+    return { ok: false, refusal: parseRefusal(required(readRefusal(bid.refusal))) };
   },
 };
 

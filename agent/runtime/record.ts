@@ -68,7 +68,10 @@ function encodeRecord(record: HostRecord): string {
   const whole = canonicalJson(record);
   if (whole.length <= limits.hostRecordBytes) return whole;
   const { inventory: _inventory, ...rest } = record;
-  return canonicalJson({ ...rest, images: [], unmanaged: [] });
+  const containers = record.containers.map(({ reason, ...container }) =>
+    reason === undefined ? container : { ...container, reason: { code: reason.code, detail: reason.detail } },
+  );
+  return canonicalJson({ ...rest, containers, images: [], unmanaged: [] });
 }
 
 export type RecordListener = (record: HostRecord, json: string) => void;

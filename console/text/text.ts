@@ -1,4 +1,5 @@
 import { effect, signal } from '@preact/signals';
+import type { Message } from '../../protocol/messages/template.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import { en } from './en.ts';
 import { fill, type MessageKey, type Messages } from './messages.ts';
@@ -10,11 +11,8 @@ const KEY = 'shoal-language';
 /** English comes with the page; other languages are loaded when they are wanted. */
 const others: Readonly<Record<Exclude<Language, 'en'>, () => Promise<Texts>>> = {
   zh: async () => {
-    const [{ zh, problemTitles, sentences }, { translator }] = await Promise.all([
-      import('./zh/index.ts'),
-      import('./sentences.ts'),
-    ]);
-    return { messages: zh, problemTitles, sentence: translator(sentences) };
+    const { zh, problemTitles, translate } = await import('./zh/index.ts');
+    return { messages: zh, problemTitles, translate };
   },
 };
 
@@ -22,10 +20,11 @@ interface Texts {
   readonly messages: Messages;
   /** By the code of the problem. The API's own are English. */
   readonly problemTitles: Readonly<Record<string, string>>;
-  readonly sentence: (text: string) => string;
+  /** Renders a message of the API. Returns undefined to show the English text that the API sent with it. */
+  readonly translate: (message: unknown) => string | undefined;
 }
 
-const english: Texts = { messages: en, problemTitles: {}, sentence: (text) => text };
+const english: Texts = { messages: en, problemTitles: {}, translate: () => undefined };
 const texts = signal(english);
 
 /** The language of everything that is not a name. */
@@ -41,8 +40,12 @@ export function t(key: MessageKey, values: Readonly<Record<string, string | numb
   return fill(texts.value.messages[key], values);
 }
 
-/** What the API says in English, such as an event or a reason; in another language as far as it is known there. */
-export const sentence = (text: string): string => texts.value.sentence(text);
+/** Returns a text of the API in the user's language, or the API's English text if it has no known code. */
+export const apiText = (text: string, coded: Message | undefined): string => texts.value.translate(coded) ?? text;
+
+/** Returns the `detail` of a problem, refusal, step or reason in the user's language. */
+export const detailText = (source: { readonly detail?: string; readonly codedDetail?: Message } | undefined): string =>
+  apiText(source?.detail ?? '', source?.codedDetail);
 
 /** What has gone wrong, in a few words. */
 export const titleOf = ({ code, title }: Pick<Problem, 'code' | 'title'>): string =>

@@ -1,6 +1,6 @@
 import type { Event } from '../../protocol/schemas/model.ts';
 import { linkTo } from '../store/link.ts';
-import { sentence, t } from '../text/text.ts';
+import { apiText, t } from '../text/text.ts';
 import { Age } from './age.tsx';
 import { Empty } from './panel.tsx';
 
@@ -13,7 +13,7 @@ export function EventList({ events, nothing }: { readonly events: readonly Event
         <li key={event.id}>
           <Age at={event.at} />
           <div>
-            <p class="wrap">{sentence(event.message)}</p>
+            <p class="wrap">{apiText(event.message, event.codedMessage)}</p>
             <p class="row kind">
               <code>{event.kind}</code>
               {event.actor !== undefined && (

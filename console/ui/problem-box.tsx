@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import { nextStep } from '../format/next-step.ts';
-import { sentence, t, titleOf } from '../text/text.ts';
+import { detailText, t, titleOf } from '../text/text.ts';
 import { Icon } from './icon.tsx';
 
 interface ProblemBoxProps {
@@ -16,12 +16,12 @@ export function ProblemBox({ problem, children }: ProblemBoxProps) {
       <Icon name="warning" />
       <div class="grow">
         <strong>{titleOf(problem)}</strong>
-        <p class="lines">{sentence(problem.detail)}</p>
+        <p class="lines">{detailText(problem)}</p>
         {problem.errors !== undefined && (
           <ul>
-            {problem.errors.map(({ pointer, detail }) => (
-              <li key={pointer}>
-                <code>{pointer}</code> {sentence(detail)}
+            {problem.errors.map((error) => (
+              <li key={error.pointer}>
+                <code>{error.pointer}</code> {detailText(error)}
               </li>
             ))}
           </ul>

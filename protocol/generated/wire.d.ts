@@ -524,6 +524,9 @@ export namespace shoal {
             /** Refusal transient. */
             transient: boolean;
 
+            /** Refusal codedDetail. */
+            codedDetail: string;
+
             /**
              * Encodes the specified Refusal message. Does not implicitly {@link shoal.auction.Refusal.verify|verify} messages.
              * @param message Refusal message or plain object to encode
@@ -565,6 +568,9 @@ export namespace shoal {
 
                 /** Refusal transient */
                 transient?: (boolean|null);
+
+                /** Refusal codedDetail */
+                codedDetail?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1435,6 +1441,9 @@ export namespace shoal {
             /** CallError faults. */
             faults: shoal.call.Fault.$Properties[];
 
+            /** CallError codedDetail. */
+            codedDetail: string;
+
             /**
              * Encodes the specified CallError message. Does not implicitly {@link shoal.call.CallError.verify|verify} messages.
              * @param message CallError message or plain object to encode
@@ -1467,6 +1476,9 @@ export namespace shoal {
 
                 /** CallError faults */
                 faults?: (shoal.call.Fault.$Properties[]|null);
+
+                /** CallError codedDetail */
+                codedDetail?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1501,6 +1513,9 @@ export namespace shoal {
             /** Fault detail. */
             detail: string;
 
+            /** Fault codedDetail. */
+            codedDetail: string;
+
             /**
              * Encodes the specified Fault message. Does not implicitly {@link shoal.call.Fault.verify|verify} messages.
              * @param message Fault message or plain object to encode
@@ -1530,6 +1545,9 @@ export namespace shoal {
 
                 /** Fault detail */
                 detail?: (string|null);
+
+                /** Fault codedDetail */
+                codedDetail?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -860,6 +860,7 @@ export const shoal = $root.shoal = (() => {
             Refusal.prototype.detail = "";
             Refusal.prototype.numbers = $util.emptyObject;
             Refusal.prototype.transient = false;
+            Refusal.prototype.codedDetail = "";
 
             Refusal.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -881,6 +882,8 @@ export const shoal = $root.shoal = (() => {
                         writer.uint32(42).fork().uint32(10).string(keys[i]).uint32(17).double(message.numbers[keys[i]]).ldelim();
                 if (message.transient != null && $Object.hasOwnProperty.call(message, "transient") && message.transient !== false)
                     writer.uint32(48).bool(message.transient);
+                if (message.codedDetail != null && $Object.hasOwnProperty.call(message, "codedDetail") && message.codedDetail !== "")
+                    writer.uint32(58).string(message.codedDetail);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -993,6 +996,15 @@ export const shoal = $root.shoal = (() => {
                                 message.transient = value;
                             else
                                 delete message.transient;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.codedDetail = value;
+                            else
+                                delete message.codedDetail;
                             continue;
                         }
                     }
@@ -2340,6 +2352,7 @@ export const shoal = $root.shoal = (() => {
             CallError.prototype.code = "";
             CallError.prototype.detail = "";
             CallError.prototype.faults = $util.emptyArray;
+            CallError.prototype.codedDetail = "";
 
             CallError.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2355,6 +2368,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.faults != null && message.faults.length)
                     for (let i = 0; i < message.faults.length; ++i)
                         $root.shoal.call.Fault.encode(message.faults[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.codedDetail != null && $Object.hasOwnProperty.call(message, "codedDetail") && message.codedDetail !== "")
+                    writer.uint32(34).string(message.codedDetail);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2414,6 +2429,15 @@ export const shoal = $root.shoal = (() => {
                             message.faults.push($root.shoal.call.Fault.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.codedDetail = value;
+                            else
+                                delete message.codedDetail;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2445,6 +2469,7 @@ export const shoal = $root.shoal = (() => {
 
             Fault.prototype.pointer = "";
             Fault.prototype.detail = "";
+            Fault.prototype.codedDetail = "";
 
             Fault.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2457,6 +2482,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(10).string(message.pointer);
                 if (message.detail != null && $Object.hasOwnProperty.call(message, "detail") && message.detail !== "")
                     writer.uint32(18).string(message.detail);
+                if (message.codedDetail != null && $Object.hasOwnProperty.call(message, "codedDetail") && message.codedDetail !== "")
+                    writer.uint32(26).string(message.codedDetail);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2506,6 +2533,15 @@ export const shoal = $root.shoal = (() => {
                                 message.detail = value;
                             else
                                 delete message.detail;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.codedDetail = value;
+                            else
+                                delete message.codedDetail;
                             continue;
                         }
                     }

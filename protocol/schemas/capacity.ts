@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { Bytes, CpuMilli, HostIdSchema, memoryLimit, Name } from './common.ts';
+import { codedDetail } from './message.ts';
 import { RefusalRule } from './operation.ts';
 
 /** How large a replica is: by numbers, or by an app's latest version. */
@@ -35,6 +36,7 @@ export const CapacityAnswer = Type.Object(
         replicas: Type.Integer({ minimum: 0 }),
         rule: RefusalRule,
         detail: Type.String(),
+        codedDetail,
         allocatableBytes: Bytes,
         promisedBytes: Bytes,
         heldBytes: Bytes,

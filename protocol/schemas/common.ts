@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import type { ContainerId, HostId, OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
+import { codedDetail } from './message.ts';
 
 /** A string schema whose static type is a branded id. */
 export const id = <T extends string>(pattern: string, description: string) =>
@@ -70,10 +71,11 @@ export const Problem = Type.Object(
     title: Type.String(),
     status: Type.Integer(),
     detail: Type.String(),
+    codedDetail,
     code: Type.String(),
     retryable: Type.Boolean(),
     instance: Type.Optional(Type.String()),
-    errors: Type.Optional(Type.Array(Type.Object({ pointer: Type.String(), detail: Type.String() }))),
+    errors: Type.Optional(Type.Array(Type.Object({ pointer: Type.String(), detail: Type.String(), codedDetail }))),
   },
   { $id: 'Problem' },
 );

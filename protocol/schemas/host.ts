@@ -12,6 +12,7 @@ import {
 } from './common.ts';
 import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
+import { codedDetail } from './message.ts';
 
 /** Where a container is in its life on its host. */
 export const ContainerPhase = Type.Union([
@@ -83,7 +84,7 @@ export const ContainerState = Type.Object(
     exitCode: Type.Optional(Type.Integer()),
     /** Why it is not running: a code of the error table and one sentence. */
     reason: Type.Optional(
-      Type.Object({ code: Type.String({ maxLength: 64 }), detail: Type.String({ maxLength: 4_096 }) }),
+      Type.Object({ code: Type.String({ maxLength: 64 }), detail: Type.String({ maxLength: 4_096 }), codedDetail }),
     ),
     /** While pulling. */
     pull: Type.Optional(PullProgress),
@@ -132,6 +133,7 @@ export const HostTask = Type.Object({
   peers: Type.Integer({ minimum: 0 }),
   /** Why it failed, or what it found; empty when there is nothing to say. */
   detail: Type.String({ maxLength: 1_024 }),
+  codedDetail,
 });
 export type HostTask = Type.Static<typeof HostTask>;
 

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { HostIdSchema, Name, Timestamp } from './common.ts';
 import { SealedPassword } from './image.ts';
+import { codedDetail } from './message.ts';
 
 /** Where lines go: `syslog+tcp://` and `syslog+tls://` speak RFC 5424, `http://` and `https://` take JSON lines by POST. */
 export const ForwardUrl = Type.String({
@@ -60,6 +61,7 @@ export const LogForwardState = Type.Object(
     waitingBytes: Type.Integer({ minimum: 0 }),
     /** Why the last try failed; empty when it did not. */
     detail: Type.String({ maxLength: 1_024 }),
+    codedDetail,
   },
   { $id: 'LogForwardState' },
 );

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { codedDetail } from './message.ts';
 
 /** One line that a container wrote. */
 export const LogLine = Type.Object(
@@ -34,6 +35,7 @@ export const LogMissing = Type.Object(
     hostName: Name,
     code: Type.String({ maxLength: 64 }),
     detail: Type.String({ maxLength: 1_024 }),
+    codedDetail,
   },
   { $id: 'LogMissing' },
 );

@@ -11,6 +11,7 @@ import {
   OperationIdSchema,
   Timestamp,
 } from './common.ts';
+import { CodedMessage, codedDetail } from './message.ts';
 import { OnOff } from './recording.ts';
 import { Rollout, RolloutPolicy } from './rollout.ts';
 
@@ -154,6 +155,7 @@ export const StuckRecord = Type.Object({
   /** A rule of placement, `volume`, or `no-room` when every host refuses. */
   rule: Type.String({ maxLength: 64 }),
   detail: Type.String({ maxLength: 2_048 }),
+  codedDetail,
   at: Timestamp,
 });
 export type StuckRecord = Type.Static<typeof StuckRecord>;
@@ -201,6 +203,7 @@ export const Event = Type.Object(
     kind: Type.String({ maxLength: 64 }),
     /** One sentence for people. */
     message: Type.String({ maxLength: 2_048 }),
+    codedMessage: Type.Optional(CodedMessage),
     /** Host that saw it. */
     source: Type.String({ maxLength: 128 }),
     actor: Type.Optional(Type.String({ maxLength: 128 })),

@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { Bytes, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Problem, Timestamp } from './common.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
+import { codedDetail } from './message.ts';
 import { RolloutView } from './rollout.ts';
 
 /** A rule that made a host refuse, or the filter leave it out. */
@@ -33,6 +34,7 @@ export const Refusal = Type.Object(
     hostName: Type.String({ maxLength: 63 }),
     rule: RefusalRule,
     detail: Type.String({ maxLength: 1_024 }),
+    codedDetail,
     numbers: Type.Record(Type.String({ maxLength: 64 }), Type.Number(), { maxProperties: 16 }),
     /** Asking again soon may succeed: what is missing is held by other auctions' reservations, or the host did not answer. */
     transient: Type.Boolean(),
@@ -144,6 +146,7 @@ export const AppOperationRecord = Type.Object({
       version: Type.Optional(Type.Integer({ minimum: 1 })),
       code: Type.String({ maxLength: 64 }),
       detail: Type.String({ maxLength: 4_096 }),
+      codedDetail,
     }),
     { maxItems: 32 },
   ),
@@ -156,6 +159,7 @@ export const HostResult = Type.Object({
   ok: Type.Boolean(),
   /** Why it failed, or what it found; empty when there is nothing to say. */
   detail: Type.String({ maxLength: 1_024 }),
+  codedDetail,
   /** Brought, checked or freed. */
   bytes: Bytes,
 });
@@ -203,6 +207,7 @@ const UnmovedContainer = Type.Object({
   /** `lost`: stopped before another worked in its place. `stayed`: where it was. */
   outcome: Type.Union([Type.Literal('lost'), Type.Literal('stayed')]),
   detail: Type.String({ maxLength: 1_024 }),
+  codedDetail,
 });
 
 /**
@@ -275,6 +280,7 @@ export const OperationStep = Type.Object({
   ]),
   phase: Type.Optional(ContainerPhase),
   detail: Type.Optional(Type.String()),
+  codedDetail,
   pull: Type.Optional(PullProgress),
 });
 export type OperationStep = Type.Static<typeof OperationStep>;
@@ -318,6 +324,7 @@ export const ImageOperationStep = Type.Object({
   /** Hosts that it takes from now. */
   peers: Type.Integer({ minimum: 0 }),
   detail: Type.Optional(Type.String()),
+  codedDetail,
 });
 export type ImageOperationStep = Type.Static<typeof ImageOperationStep>;
 
@@ -352,6 +359,7 @@ export const MoveStep = Type.Object({
     Type.Literal('lost'),
   ]),
   detail: Type.Optional(Type.String()),
+  codedDetail,
 });
 export type MoveStep = Type.Static<typeof MoveStep>;
 

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { ContainerIdSchema, HostIdSchema, Name, OperationIdSchema } from './common.ts';
+import { CodedMessage } from './message.ts';
 import { OfferView, Refusal } from './operation.ts';
 import { Rollout } from './rollout.ts';
 
@@ -37,6 +38,7 @@ export const PlannedRollout = Type.Object(
       description: 'replicas in the order of their exchange',
     }),
     why: Type.Array(Type.String(), { description: 'the policy in words' }),
+    codedWhy: Type.Optional(Type.Array(CodedMessage, { description: 'One for each entry of `why`.' })),
   },
   { $id: 'PlannedRollout' },
 );

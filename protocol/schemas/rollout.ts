@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { Problem, Timestamp } from './common.ts';
+import { codedDetail } from './message.ts';
 
 const closed = { additionalProperties: false } as const;
 const replicas = (minimum: number, description: string) =>
@@ -80,6 +81,7 @@ export const Rollout = Type.Object(
       Type.Object({
         by: Type.Union([Type.Literal('operator'), Type.Literal('failure')]),
         detail: Type.String({ maxLength: 4_096 }),
+        codedDetail,
         at: Timestamp,
       }),
     ),

@@ -122,7 +122,7 @@ export class FakePlatform implements Platform {
     const access = may(context.actor, command.kind, {});
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
     const verdict = this.world.ask(command);
-    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.detail, { faults: verdict.faults });
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     if (context.ifMatch !== undefined && this.#revisionOf(verdict.primaryKey) !== context.ifMatch) {
       throw new ShoalError('precondition-failed', 'changed meanwhile');
     }

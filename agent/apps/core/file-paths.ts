@@ -1,4 +1,4 @@
-import type { FieldFault } from '../../../protocol/errors.ts';
+import type { FieldError } from '../../../protocol/errors.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 
 /** The kernel's own: an engine mounts nothing there, or hides what programs need. */
@@ -12,11 +12,11 @@ const utf8 = new TextEncoder();
 export const pathParts = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
 /** What is wrong with where files are to be, beyond the schema: pointers into a command whose field `spec` it is. */
-export function pathFaults({ files = [], volumes = [] }: VersionSpec): FieldFault[] {
+export function pathFaults({ files = [], volumes = [] }: VersionSpec): FieldError[] {
   const targets = volumes.map(({ target }) => `/${pathParts(target).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
-  return files.flatMap(({ path }, index): FieldFault[] => {
+  return files.flatMap(({ path }, index): FieldError[] => {
     const detail = pathFault(path, { paths, targets, isTwice: seen.has(path) });
     seen.add(path);
     return detail === undefined ? [] : [{ pointer: `/spec/files/${index}/path`, detail }];

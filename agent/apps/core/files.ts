@@ -1,4 +1,4 @@
-import type { FieldFault } from '../../../protocol/errors.ts';
+import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
@@ -18,7 +18,7 @@ export interface KeptFiles {
   /** In the order of their paths; undefined when there are none, so that such a spec hashes as it always did. */
   readonly files: StoredFile[] | undefined;
   readonly writes: readonly Write[];
-  readonly faults: readonly FieldFault[];
+  readonly fieldErrors: readonly FieldError[];
 }
 
 /**
@@ -31,14 +31,14 @@ export function keepFiles(
   specs: readonly FileSpec[] | undefined,
   context: ModelContext,
 ): KeptFiles {
-  if (specs === undefined || specs.length === 0) return { files: undefined, writes: [], faults: [] };
+  if (specs === undefined || specs.length === 0) return { files: undefined, writes: [], fieldErrors: [] };
   const files: StoredFile[] = [];
   const writes = new Map<string, Write & { readonly value: FileRecord }>();
-  const faults: FieldFault[] = [];
+  const fieldErrors: FieldError[] = [];
   for (const [index, spec] of specs.entries()) {
     const read = readContent(view, app, spec, context);
     if (!read.ok) {
-      faults.push({ pointer: `/spec/files/${index}${read.field}`, detail: read.detail });
+      fieldErrors.push({ pointer: `/spec/files/${index}${read.field}`, detail: read.detail });
       continue;
     }
     const { sha256, record } = read;
@@ -49,10 +49,10 @@ export function keepFiles(
   const totalBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
   if (totalBytes > limits.versionFileBytes) {
     const detail = `${totalBytes} bytes in all, more than the ${limits.versionFileBytes} that a version may have`;
-    faults.push({ pointer: '/spec/files', detail });
+    fieldErrors.push({ pointer: '/spec/files', detail });
   }
   files.sort((a, b) => compareText(a.path, b.path));
-  return { files, writes: [...writes.values()], faults };
+  return { files, writes: [...writes.values()], fieldErrors };
 }
 
 /** Bytes of all contents of an app once these writes are made. */

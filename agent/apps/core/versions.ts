@@ -1,4 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { App } from '../../../protocol/schemas/model.ts';
 import type { ResolvedSpec, StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -61,12 +62,12 @@ export function nextVersion(
   context: ModelContext,
 ): ChosenVersion | Refused {
   const groupMemoryBytes = readGroup(view, app.group)?.defaultMemoryBytes;
-  const { files, writes: contents, faults: fileFaults } = keepFiles(view, app, spec.files, context);
-  const faults = [...specFaults(spec, groupMemoryBytes), ...fileFaults];
+  const { files, writes: contents, fieldErrors: fileFaults } = keepFiles(view, app, spec.files, context);
+  const fieldErrors = [...specFaults(spec, groupMemoryBytes), ...fileFaults];
   const memoryBytes = spec.memoryBytes ?? groupMemoryBytes;
-  if (faults.length > 0 || memoryBytes === undefined) {
-    const named = faults.map(({ pointer, detail }) => `${pointer}: ${detail}`).join('; ');
-    return refuse('invalid-request', `The spec can't be used. ${named}.`, faults);
+  if (fieldErrors.length > 0 || memoryBytes === undefined) {
+    const named = fieldErrors.map(({ pointer, detail }) => `${pointer}: ${formatMessage(detail)}`).join('; ');
+    return refuse('invalid-request', `The spec can't be used. ${named}.`, fieldErrors);
   }
   const { files: _contents, ...others } = spec;
   const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };

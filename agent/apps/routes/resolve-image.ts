@@ -50,6 +50,6 @@ export async function resolveImage(
 
 /** Whoever resolves an image does not know where the request named it. */
 function refusal(error: ShoalError, pointer: string): ShoalError {
-  const detail = error.faults[0]?.detail ?? 'could not be resolved';
-  return new ShoalError(error.code, error.message, { faults: [{ pointer, detail }], cause: error });
+  const detail = error.fieldErrors[0]?.detail ?? 'could not be resolved';
+  return new ShoalError(error.code, error.message, { fieldErrors: [{ pointer, detail }], cause: error });
 }

@@ -1,6 +1,7 @@
-import type { ErrorCode, FieldFault } from '../../../protocol/errors.ts';
+import type { ErrorCode, FieldError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { formatMessage, type Message, type MessageOrText, toMessage } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
 
@@ -46,19 +47,22 @@ export interface Accepted {
 export interface Refused {
   readonly ok: false;
   readonly code: ErrorCode;
-  /** Cause and next step, one or two sentences for people. */
+  /** The English text of `codedDetail`. */
   readonly detail: string;
+  /** Says why the command was refused and what to do next. */
+  readonly codedDetail: Message;
   /** JSON pointers into the command. */
-  readonly faults: readonly FieldFault[];
+  readonly fieldErrors: readonly FieldError[];
 }
 
 export type Verdict = Accepted | Refused;
 
-export const refuse = (code: ErrorCode, detail: string, faults: readonly FieldFault[] = []): Refused => ({
+export const refuse = (code: ErrorCode, message: MessageOrText, fieldErrors: readonly FieldError[] = []): Refused => ({
   ok: false,
   code,
-  detail,
-  faults,
+  detail: formatMessage(message),
+  codedDetail: toMessage(message),
+  fieldErrors,
 });
 
 /** RFC 3339 UTC of a decision's moment. */

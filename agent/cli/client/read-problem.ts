@@ -1,5 +1,4 @@
 import type { IncomingMessage } from 'node:http';
-import type { FieldFault } from '../../../protocol/errors.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { readBody } from './exchange.ts';
 
@@ -34,7 +33,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
   }
 }
 
-const isFault = (value: unknown): value is FieldFault =>
+const isFault = (value: unknown): value is { pointer: string; detail: string } =>
   typeof value === 'object' &&
   value !== null &&
   'pointer' in value &&

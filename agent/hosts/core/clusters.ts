@@ -13,8 +13,8 @@ const reserved = () => refuse('conflict', 'Cluster "default" is all hosts and ca
 /** Creates a cluster or replaces its selector; a description that is left out stays. */
 export function putCluster(command: CommandOf<'cluster.put'>, view: ModelView, context: ModelContext): Verdict {
   if (command.cluster === 'default') return reserved();
-  const faults = constraintFaults(command.selector, '/selector');
-  if (faults.length > 0) return refuse('invalid-request', "The selector can't be used.", faults);
+  const fieldErrors = constraintFaults(command.selector, '/selector');
+  if (fieldErrors.length > 0) return refuse('invalid-request', "The selector can't be used.", fieldErrors);
   const key = keys.cluster(command.cluster);
   const before = readCluster(view, command.cluster);
   if (before === undefined && view.list(prefixes.clusters).length >= limits.clusters) {

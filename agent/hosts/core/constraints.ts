@@ -1,4 +1,4 @@
-import type { FieldFault } from '../../../protocol/errors.ts';
+import type { FieldError } from '../../../protocol/errors.ts';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 
@@ -18,8 +18,8 @@ export function match(labels: Readonly<Record<string, string>>, constraints: rea
 }
 
 /** Pointers to what is wrong with constraints beyond their schema: a comparison takes one number. */
-export function constraintFaults(constraints: readonly Constraint[], pointer: string): FieldFault[] {
-  return constraints.flatMap(({ op, values }, index): FieldFault[] => {
+export function constraintFaults(constraints: readonly Constraint[], pointer: string): FieldError[] {
+  return constraints.flatMap(({ op, values }, index): FieldError[] => {
     const isComparison = op === '<' || op === '<=' || op === '>' || op === '>=';
     const [value = '', ...more] = values;
     if (!isComparison || (more.length === 0 && value.trim() !== '' && Number.isFinite(Number(value)))) return [];

@@ -17,11 +17,11 @@ const isEvicted = (view: ModelView, hostId: string): boolean =>
 /** The member if it belongs to the mesh, or why it does not. */
 export function activeMember(view: ModelView, hostId: HostId): { ok: true; member: MemberRecord } | Refused {
   const member = view.get<MemberRecord>(keys.member(hostId));
-  const faults = [{ pointer: '/hostId', detail: 'not a member' }];
-  if (member === undefined) return refuse('not-found', `No host ${hostId} has joined this mesh.`, faults);
+  const fieldErrors = [{ pointer: '/hostId', detail: 'not a member' }];
+  if (member === undefined) return refuse('not-found', `No host ${hostId} has joined this mesh.`, fieldErrors);
   if (isEvicted(view, hostId)) {
     const detail = `Host "${member.name}" was evicted, and an eviction sticks. To come back it joins with a new identity.`;
-    return refuse('conflict', detail, faults);
+    return refuse('conflict', detail, fieldErrors);
   }
   return { ok: true, member };
 }

@@ -17,8 +17,8 @@ import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 export function preheat(command: CommandOf<'image.preheat'>, view: ModelView, context: ModelContext): Verdict {
   const { repository, digest, image: reference, hosts } = command;
   if (view.get<ManifestRecord>(keys.manifest(repository, digest)) === undefined) {
-    const faults = [{ pointer: '/image', detail: 'no such image' }];
-    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, faults);
+    const fieldErrors = [{ pointer: '/image', detail: 'no such image' }];
+    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
   }
   return start({ kind: 'preheat', image: { reference, repository, digest }, hosts }, view, context);
 }
@@ -51,7 +51,7 @@ function start(wish: Asked, view: ModelView, context: ModelContext): Verdict {
   const hosts = [...new Set(wish.hosts)].sort(compareText);
   for (const hostId of hosts) {
     const member = activeMember(view, hostId);
-    if (!member.ok) return { ...member, faults: [{ pointer: '/hosts', detail: `${hostId} is no member` }] };
+    if (!member.ok) return { ...member, fieldErrors: [{ pointer: '/hosts', detail: `${hostId} is no member` }] };
   }
   const asked = { ...wish, hosts };
   const running = runningImageOperations(view);

@@ -60,8 +60,8 @@ export function deleteImage(command: CommandOf<'image.delete'>, view: ModelView)
   const { repository, digest } = command;
   const key = keys.manifest(repository, digest);
   if (view.get<ManifestRecord>(key) === undefined) {
-    const faults = [{ pointer: '/digest', detail: 'no such manifest' }];
-    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, faults);
+    const fieldErrors = [{ pointer: '/digest', detail: 'no such manifest' }];
+    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
   }
   const tags = tagsOf(view, repository);
   const need =

@@ -1,6 +1,7 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
-import type { FieldFault } from '../../../protocol/errors.ts';
+import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../protocol/schemas/image.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
 
@@ -19,7 +20,7 @@ export type ReadFacts =
       /** Layers that clients fetch from elsewhere unless somebody pushed them; not among the facts. */
       readonly optionalLayers: readonly Descriptor[];
     }
-  | { readonly ok: false; readonly detail: string; readonly faults: readonly FieldFault[] };
+  | { readonly ok: false; readonly detail: string; readonly fieldErrors: readonly FieldError[] };
 
 const MEDIA_TYPE_LENGTH_MAX = 256;
 /** Annotations are kept for people and for referrers lists; more or longer ones stay in the manifest's bytes alone. */
@@ -43,9 +44,11 @@ type Json = Readonly<Record<string, unknown>>;
 export function readManifestFacts(value: unknown, { digest, sizeBytes, mediaType }: ManifestBytes): ReadFacts {
   const reader = new Reader();
   const facts = reader.manifest(value, mediaType);
-  if (reader.faults.length > 0 || facts === undefined) {
-    const named = reader.faults.map(({ pointer, detail }) => `${pointer || 'It'} ${detail}`).join('; ');
-    return { ok: false, detail: `The manifest can't be taken. ${named}.`, faults: reader.faults };
+  if (reader.fieldErrors.length > 0 || facts === undefined) {
+    const named = reader.fieldErrors
+      .map(({ pointer, detail }) => `${pointer || 'It'} ${formatMessage(detail)}`)
+      .join('; ');
+    return { ok: false, detail: `The manifest can't be taken. ${named}.`, fieldErrors: reader.fieldErrors };
   }
   return { ok: true, facts: { digest, sizeBytes, ...facts }, optionalLayers: reader.optionalLayers };
 }
@@ -69,7 +72,7 @@ const isObject = (value: unknown): value is Json =>
 
 /** Reads field by field, and goes on after a fault so that all are named. */
 class Reader {
-  readonly faults: FieldFault[] = [];
+  readonly fieldErrors: FieldError[] = [];
   readonly optionalLayers: Descriptor[] = [];
 
   manifest(value: unknown, sentType: string | undefined): Omit<ManifestFacts, 'digest' | 'sizeBytes'> | undefined {
@@ -178,7 +181,7 @@ class Reader {
   }
 
   #fault(pointer: string, detail: string): undefined {
-    if (this.faults.length < FAULTS_MAX) this.faults.push({ pointer, detail });
+    if (this.fieldErrors.length < FAULTS_MAX) this.fieldErrors.push({ pointer, detail });
   }
 }
 

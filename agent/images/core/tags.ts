@@ -60,8 +60,8 @@ export function untagImage(command: CommandOf<'image.untag'>, view: ModelView, c
   const key = keys.tag(command.repository, command.tag);
   const digest = view.get<TagRecord>(key)?.digest;
   if (digest === undefined) {
-    const faults = [{ pointer: '/tag', detail: `no tag "${command.tag}"` }];
-    return refuse('not-found', `Repository "${command.repository}" has no tag "${command.tag}".`, faults);
+    const fieldErrors = [{ pointer: '/tag', detail: `no tag "${command.tag}"` }];
+    return refuse('not-found', `Repository "${command.repository}" has no tag "${command.tag}".`, fieldErrors);
   }
   const writes = [{ key, value: undefined }, ...abandon(command, digest, [], view, context)];
   return { ok: true, writes, body: {}, primaryKey: key };

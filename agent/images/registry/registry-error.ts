@@ -1,4 +1,5 @@
 import { type ErrorCode, errors, ShoalError } from '../../../protocol/errors.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Route } from './route.ts';
 
 /**
@@ -113,7 +114,8 @@ export function asRegistryError(thrown: unknown, place: Route['kind']): Registry
   if (!(thrown instanceof ShoalError) || thrown.code === 'internal') return undefined;
   const [status, code] = everywhere[thrown.code] ?? atPlace(thrown.code, byPlace[place]);
   const message = thrown.code === 'upstream-denied' ? `${thrown.message} ${LOGIN_ADVICE}` : thrown.message;
-  return new RegistryError(status, code, message, thrown.faults.length > 0 ? { detail: thrown.faults } : {});
+  const detail = thrown.fieldErrors.map((error) => ({ pointer: error.pointer, detail: formatMessage(error.detail) }));
+  return new RegistryError(status, code, message, detail.length > 0 ? { detail } : {});
 }
 
 function atPlace(code: ErrorCode, codes: PlaceCodes): readonly [number, OciCode] {

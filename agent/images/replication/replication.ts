@@ -225,7 +225,9 @@ export class Replication {
       const actual = located.get(digest)?.sizeBytes;
       if (actual === undefined || actual === sizeBytes) continue;
       const detail = `The manifest says that ${digest} has ${sizeBytes} bytes; it has ${actual}.`;
-      throw new ShoalError('invalid-request', detail, { faults: [{ pointer: digest, detail: `has ${actual} bytes` }] });
+      throw new ShoalError('invalid-request', detail, {
+        fieldErrors: [{ pointer: digest, detail: `has ${actual} bytes` }],
+      });
     }
     const thin = blobs.filter(({ digest }) => (confirmed.get(digest)?.kept ?? 0) < enough);
     return thin.length === 0 ? [] : this.#spreadAll(thin, blobs);

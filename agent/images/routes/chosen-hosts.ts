@@ -21,7 +21,7 @@ export interface HostChoice {
 export function chosenHosts(platform: Platform, { hosts, cluster }: HostChoice): HostId[] {
   if (hosts !== undefined && cluster !== undefined) {
     throw new ShoalError('invalid-request', 'Name hosts or a cluster, not both.', {
-      faults: [{ pointer: '/cluster', detail: 'not together with hosts' }],
+      fieldErrors: [{ pointer: '/cluster', detail: 'not together with hosts' }],
     });
   }
   const found = hosts === undefined ? hostsHere(platform, cluster) : namedHosts(platform, hosts);
@@ -32,14 +32,14 @@ function namedHosts(platform: Platform, names: readonly string[]): Host[] {
   const found = names.map((name, index) => {
     const host = platform.host(name);
     if (host !== undefined) return host;
-    const faults = [{ pointer: `/hosts/${index}`, detail: 'no such host' }];
-    throw new ShoalError('not-found', `There is no host "${name}".`, { faults });
+    const fieldErrors = [{ pointer: `/hosts/${index}`, detail: 'no such host' }];
+    throw new ShoalError('not-found', `There is no host "${name}".`, { fieldErrors });
   });
   const away = found.filter((host) => !isHere(host));
   if (away.length === 0) return found;
   const named = [...new Set(away.map(({ name, status }) => `${name} (${status})`))].join(', ');
   throw new ShoalError('conflict', `Not all of these hosts are there: ${named}. Leave them out.`, {
-    faults: [{ pointer: '/hosts', detail: `not there: ${named}` }],
+    fieldErrors: [{ pointer: '/hosts', detail: `not there: ${named}` }],
   });
 }
 
@@ -50,7 +50,7 @@ function hostsHere(platform: Platform, cluster: string | undefined): Host[] {
   const where = cluster === undefined ? 'No host' : `No host of cluster "${cluster}"`;
   const pointer = cluster === undefined ? '/hosts' : '/cluster';
   throw new ShoalError('conflict', `${where} is there to do it.`, {
-    faults: [{ pointer, detail: 'no host is there' }],
+    fieldErrors: [{ pointer, detail: 'no host is there' }],
   });
 }
 
@@ -58,7 +58,7 @@ function selectorOf(platform: Platform, name: string) {
   const cluster = platform.clusters().find(({ item }) => item.name === name);
   if (cluster !== undefined) return cluster.item.selector;
   throw new ShoalError('not-found', `There is no cluster "${name}".`, {
-    faults: [{ pointer: '/cluster', detail: 'no such cluster' }],
+    fieldErrors: [{ pointer: '/cluster', detail: 'no such cluster' }],
   });
 }
 

@@ -29,7 +29,9 @@ export const imageWorkRoutes: Routes = (app, { platform }) => {
       const found = await resolveImage(platform, image, '/image', request.signal);
       if (found === undefined) {
         const detail = `Only engines of hosts have ${image}; push it to the mesh to bring it elsewhere.`;
-        throw new ShoalError('image-not-found', detail, { faults: [{ pointer: '/image', detail: 'in no registry' }] });
+        throw new ShoalError('image-not-found', detail, {
+          fieldErrors: [{ pointer: '/image', detail: 'in no registry' }],
+        });
       }
       const { repository, digest } = found;
       return runOperation(platform, request, reply, { kind: 'image.preheat', repository, digest, image, hosts });

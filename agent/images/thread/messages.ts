@@ -1,10 +1,11 @@
-import { type ErrorCode, type FieldFault, isErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, type FieldError, isErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type Message, verbatim } from '../../../protocol/messages/message.ts';
 
 /** An error on its way to the other thread: structured clone would keep its message only. */
 export interface SentError {
   readonly code: ErrorCode;
-  readonly message: string;
-  readonly faults: readonly FieldFault[];
+  readonly message: Message;
+  readonly fieldErrors: readonly FieldError[];
 }
 
 /** From the caller to the one that serves. */
@@ -32,10 +33,17 @@ export type Reply =
 export const isShoalError = (error: unknown): error is ShoalError =>
   error instanceof ShoalError && isErrorCode(error.code);
 
-export const pack = ({ code, message, faults }: ShoalError): SentError => ({ code, message, faults });
+export const pack = ({ code, codedMessage, fieldErrors }: ShoalError): SentError => ({
+  code,
+  message: codedMessage,
+  fieldErrors,
+});
 
-export const unpack = ({ code, message, faults }: SentError): ShoalError => new ShoalError(code, message, { faults });
+export const unpack = ({ code, message, fieldErrors }: SentError): ShoalError =>
+  new ShoalError(code, message, { fieldErrors });
 
 /** An error that is handed on, or a signal's reason: one that is no ShoalError gets this code. */
 export const packAs = (code: ErrorCode, error: unknown): SentError =>
-  isShoalError(error) ? pack(error) : { code, message: error instanceof Error ? error.message : code, faults: [] };
+  isShoalError(error)
+    ? pack(error)
+    : { code, message: verbatim(error instanceof Error ? error.message : code), fieldErrors: [] };

@@ -97,7 +97,7 @@ function send({ platform, streams }: RouteContext, reply: FastifyReply, of: Logs
 async function sendPrevious({ platform, streams }: RouteContext, reply: FastifyReply, of: LogsOf, asked: LogsQuery) {
   if (asked.follow === 'true') {
     throw new ShoalError('invalid-request', 'Removed containers write nothing more: leave `follow` out.', {
-      faults: [{ pointer: '/follow', detail: 'does not go with previous' }],
+      fieldErrors: [{ pointer: '/follow', detail: 'does not go with previous' }],
     });
   }
   const gone = new AbortController();

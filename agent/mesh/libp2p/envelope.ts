@@ -1,6 +1,14 @@
 import { type ErrorCode, isErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { shoal } from '../../../protocol/generated/wire.js';
 import { limits } from '../../../protocol/limits.ts';
+import {
+  fromDetail,
+  type Message,
+  type MessageOrText,
+  parseMessage,
+  toDetail,
+} from '../../../protocol/messages/message.ts';
+import { MESSAGE_JSON_MAX } from '../../../protocol/messages/template.ts';
 
 const wire = shoal.call;
 const TEXT_MAX = 4_096;
@@ -9,7 +17,7 @@ const FAULTS_MAX = 64;
 /** Bytes around the body in a call's frame, at most. */
 export const ENVELOPE_BYTES = 1_024;
 /** An error reply: its texts instead of a body. */
-const ERROR_BYTES = (2 * FAULTS_MAX + 1) * (TEXT_MAX * 3 + 8);
+const ERROR_BYTES = (2 * FAULTS_MAX + 1) * (TEXT_MAX * 3 + 8) + (FAULTS_MAX + 1) * (MESSAGE_JSON_MAX * 3 + 8);
 export const CALL_FRAME_BYTES = Math.max(limits.callBodyBytes + ENVELOPE_BYTES, ERROR_BYTES);
 
 /** One call as it arrives. */
@@ -39,11 +47,11 @@ export function decodeRequest(bytes: Uint8Array): CallRequest | undefined {
 /** @param keepAlive whether another request may follow on the same stream */
 export function encodeReply(reply: CallReply, keepAlive = false): Uint8Array {
   if (reply.ok) return wire.CallReply.encode({ ok: reply.body, keepAlive }).finish();
-  const { code, message, faults } = reply.error;
-  const cut = faults
+  const { code, codedMessage, fieldErrors } = reply.error;
+  const cut = fieldErrors
     .slice(0, FAULTS_MAX)
-    .map((fault) => ({ pointer: clip(fault.pointer), detail: clip(fault.detail) }));
-  return wire.CallReply.encode({ error: { code, detail: clip(message), faults: cut }, keepAlive }).finish();
+    .map((fault) => ({ pointer: clip(fault.pointer), ...encodeDetail(fault.detail) }));
+  return wire.CallReply.encode({ error: { code, ...encodeDetail(codedMessage), faults: cut }, keepAlive }).finish();
 }
 
 /** undefined for anything that is not a reply. A code that this version does not know becomes `internal`. */
@@ -52,13 +60,21 @@ export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAliv
   const keepAlive = reply?.keepAlive === true;
   if (reply?.outcome === 'ok') return { ok: true, body: reply.ok ?? new Uint8Array(), keepAlive };
   if (reply?.outcome !== 'error') return undefined;
-  const { code, detail, faults } = reply.error ?? {};
+  const { code, faults, ...detail } = reply.error ?? {};
   const known: ErrorCode = code && isErrorCode(code) ? code : 'internal';
   const parsed = (faults ?? [])
     .slice(0, FAULTS_MAX)
-    .map((fault) => ({ pointer: clip(fault.pointer ?? ''), detail: clip(fault.detail ?? '') }));
-  return { ok: false, error: new ShoalError(known, clip(detail ?? ''), { faults: parsed }), keepAlive };
+    .map((fault) => ({ pointer: clip(fault.pointer ?? ''), detail: decodeDetail(fault) }));
+  return { ok: false, error: new ShoalError(known, decodeDetail(detail), { fieldErrors: parsed }), keepAlive };
 }
+
+function encodeDetail(message: MessageOrText): { detail: string; codedDetail?: string } {
+  const { detail, codedDetail } = toDetail(message, TEXT_MAX);
+  return codedDetail === undefined ? { detail } : { detail, codedDetail: JSON.stringify(codedDetail) };
+}
+
+const decodeDetail = ({ detail, codedDetail }: { detail?: string | null; codedDetail?: string | null }): Message =>
+  fromDetail({ detail: clip(detail ?? ''), codedDetail: parseMessage(codedDetail) });
 
 const clip = (text: string): string => text.slice(0, TEXT_MAX);
 

@@ -4,7 +4,7 @@ import { writePublished } from '../../format/rules.ts';
 import { containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { usePasts, useUsageTrails } from '../../store/usage-trail.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { openMenu } from '../../ui/menu.tsx';
@@ -48,9 +48,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
         return (
           <span>
             <Status tone={tone}>{t(word)}</Status>
-            {container.reason !== undefined && (
-              <span class="muted small wrap"> {sentence(container.reason.detail)}</span>
-            )}
+            {container.reason !== undefined && <span class="muted small wrap"> {detailText(container.reason)}</span>}
           </span>
         );
       },

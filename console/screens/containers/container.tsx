@@ -5,7 +5,7 @@ import { linkTo } from '../../store/link.ts';
 import { useEvents } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
 import { may } from '../../store/rights.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { openMenu } from '../../ui/menu.tsx';
@@ -66,7 +66,7 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
         title={
           <span class="row">
             {name}{' '}
-            <Badge tone={tone} title={sentence(container.reason?.detail ?? '')}>
+            <Badge tone={tone} title={detailText(container.reason)}>
               {t(word)}
             </Badge>
           </span>

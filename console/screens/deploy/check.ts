@@ -1,4 +1,5 @@
 import { Errors } from 'typebox/value';
+import type { Detail } from '../../../protocol/messages/message.ts';
 import { Name, type Problem } from '../../../protocol/schemas/common.ts';
 import { DeployRequest } from '../../../protocol/schemas/requests.ts';
 
@@ -36,11 +37,10 @@ export const isRequest = (faults: Faults): boolean =>
 /**
  * With what the mesh would refuse it for, each beside the field that it names.
  *
- * @param sentence puts the mesh's words into the language of the page
+ * @param textOf returns the text of a field error in the user's language
  */
 export const withRefusal = (
   faults: Faults,
   problem: Problem | undefined,
-  sentence: (text: string) => string = (text) => text,
-): Faults =>
-  new Map([...(problem?.errors ?? []).map(({ pointer, detail }) => [pointer, sentence(detail)] as const), ...faults]);
+  textOf: (error: Detail) => string = ({ detail }) => detail,
+): Faults => new Map([...(problem?.errors ?? []).map((error) => [error.pointer, textOf(error)] as const), ...faults]);

@@ -6,7 +6,7 @@ import { isSame } from '../../format/same.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useGroups } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
 import { PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
@@ -53,7 +53,7 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
   const isNewGroup = groups !== undefined && !groups.some(({ name }) => name === group);
   const body = bodyOf(request, given, version, hasOwnReplicas);
   const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup);
-  const shownFaults = useMemo(() => withRefusal(faults, planned.problem, sentence), [faults, planned.problem]);
+  const shownFaults = useMemo(() => withRefusal(faults, planned.problem, detailText), [faults, planned.problem]);
 
   /** Does it when all is well, and goes where it can be seen. */
   const act = async (work: () => Promise<string>): Promise<void> => {

@@ -1,6 +1,6 @@
 import type { OfferView, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/plan.ts';
-import { sentence, t } from '../../text/text.ts';
+import { apiText, t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
 import type { Planned } from './use-plan.ts';
@@ -42,7 +42,7 @@ function verdictOf({ fits, auctions, removals, rollout }: DeploymentPlan): strin
 }
 
 function RolloutOrder({
-  rollout: { from, batches, why },
+  rollout: { from, batches, why, codedWhy },
   to,
 }: {
   readonly rollout: PlannedRollout;
@@ -52,9 +52,9 @@ function RolloutOrder({
     <>
       <p>{t('plan.rollsOut', { from: from.version, to, order: batches.map((one) => one.join(', ')).join(' → ') })}</p>
       <ul class="muted small">
-        {why.map((words) => (
+        {why.map((words, index) => (
           <li key={words} class="wrap">
-            {sentence(words)}
+            {apiText(words, codedWhy?.[index])}
           </li>
         ))}
       </ul>
@@ -90,12 +90,12 @@ const Place = ({ offer: { hostName, zone, awarded, slots } }: { readonly offer: 
   </li>
 );
 
-const Refused = ({ refusal: { hostName, rule, detail } }: { readonly refusal: Refusal }) => (
+const Refused = ({ refusal: { hostName, rule, detail, codedDetail } }: { readonly refusal: Refusal }) => (
   <li>
     <strong>{hostName}</strong>
     <span>
       <Status tone={rule === 'lower-score' ? 'idle' : 'warn'}>{rule}</Status>
-      <span class="muted small wrap"> {sentence(detail)}</span>
+      <span class="muted small wrap"> {apiText(detail, codedDetail)}</span>
     </span>
   </li>
 );

@@ -5,7 +5,7 @@ import { linkTo } from '../../store/link.ts';
 import { useApps, useClusters } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
@@ -107,9 +107,9 @@ const columns = (): readonly Column<Room>[] => [
   },
   {
     label: t('room.limit'),
-    cell: ({ rule, detail }) => (
+    cell: ({ rule, ...row }) => (
       <span class="wrap">
-        <code>{rule}</code> <span class="muted small">{sentence(detail)}</span>
+        <code>{rule}</code> <span class="muted small">{detailText(row)}</span>
       </span>
     ),
   },

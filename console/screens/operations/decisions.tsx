@@ -1,7 +1,7 @@
 import type { AppOperation, Decision, OfferView, Refusal } from '../../../protocol/schemas/operation.ts';
 import { formatBytes } from '../../format/quantity.ts';
 import { linkTo } from '../../store/link.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Fold } from '../../ui/fold.tsx';
 import { Panel } from '../../ui/panel.tsx';
@@ -101,5 +101,5 @@ const offerColumns = (offers: readonly OfferView[]): readonly Column<OfferView>[
 const refusalColumns = (): readonly Column<Refusal>[] => [
   { label: t('why.refusals'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
   { label: t('why.rule'), cell: ({ rule }) => <Status tone="warn">{rule}</Status> },
-  { label: t('column.detail'), cell: ({ detail }) => <span class="wrap">{sentence(detail)}</span> },
+  { label: t('column.detail'), cell: (row) => <span class="wrap">{detailText(row)}</span> },
 ];

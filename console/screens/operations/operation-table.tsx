@@ -1,7 +1,7 @@
 import type { Operation } from '../../../protocol/schemas/operation.ts';
 import { operationState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Progress } from '../../ui/meter.tsx';
 import { Status } from '../../ui/status.tsx';
@@ -21,7 +21,7 @@ export function OperationTable({ operations }: { readonly operations: readonly O
       cell: (operation) => {
         const { tone, word } = operationState(operation);
         return (
-          <Status tone={tone} title={sentence(operation.problem?.detail ?? '')}>
+          <Status tone={tone} title={detailText(operation.problem)}>
             {t(word)}
           </Status>
         );

@@ -2,7 +2,7 @@ import type { RolloutAction } from '../../../protocol/schemas/commands.ts';
 import type { RolloutView } from '../../../protocol/schemas/rollout.ts';
 import { actOnRollout } from '../../api/actions.ts';
 import type { Tone } from '../../format/tone.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfMay } from '../../ui/if-may.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
@@ -65,7 +65,7 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
     >
       <div class="stack">
         {reverting !== undefined && <ProblemBox problem={reverting} />}
-        {paused !== undefined && <p class="note">{sentence(paused.detail)}</p>}
+        {paused !== undefined && <p class="note">{detailText(paused)}</p>}
         {stopFirst !== undefined && <p class="note">{stopFirst}</p>}
         <Facts
           facts={[

@@ -2,7 +2,7 @@ import type { ImageOperationStep, MoveStep, Operation, OperationStep } from '../
 import { formatBytes } from '../../format/quantity.ts';
 import type { Tone } from '../../format/tone.ts';
 import { linkTo } from '../../store/link.ts';
-import { sentence, t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -79,10 +79,10 @@ const replicaColumns = (): readonly Column<OperationStep>[] => [
   { label: t('host.one'), cell: ({ hostId, hostName }) => hostLink(hostId, hostName) },
   {
     label: t('column.detail'),
-    cell: ({ pull, detail }) => (
+    cell: ({ pull, ...step }) => (
       <span class="muted small wrap">
         {pull !== undefined && `${pulled(pull.bytes, pull.totalBytes)}${from(pull.peers)} `}
-        {sentence(detail ?? '')}
+        {detailText(step)}
       </span>
     ),
   },
@@ -93,10 +93,10 @@ const imageColumns = (): readonly Column<ImageOperationStep>[] => [
   { label: t('column.state'), cell: ({ step }) => <StepStatus step={step} /> },
   {
     label: t('column.detail'),
-    cell: ({ bytes, totalBytes, peers, detail }) => (
+    cell: ({ bytes, totalBytes, peers, ...step }) => (
       <span class="muted small wrap">
         {pulled(bytes, totalBytes)}
-        {from(peers)} {sentence(detail ?? '')}
+        {from(peers)} {detailText(step)}
       </span>
     ),
   },
@@ -111,7 +111,7 @@ const moveColumns = (): readonly Column<MoveStep>[] => [
     cell: ({ hostName, toHostName, step }) =>
       toHostName === undefined && step === 'moved' ? hostName : `${hostName} → ${toHostName ?? '…'}`,
   },
-  { label: t('column.detail'), cell: ({ detail }) => <span class="muted small wrap">{sentence(detail ?? '')}</span> },
+  { label: t('column.detail'), cell: (step) => <span class="muted small wrap">{detailText(step)}</span> },
 ];
 
 const pulled = (bytes: number, total: number): string =>

@@ -1,13 +1,8 @@
-import { events } from './events.ts';
-import { fields } from './fields.ts';
-import { images } from './images.ts';
-import { plans } from './plans.ts';
-import { problems } from './problems.ts';
+import { isMessage, render } from '../../../protocol/messages/template.ts';
+import { apiMessages } from './api/index.ts';
 
 export { problemTitles, zh } from './messages.ts';
 
-/**
- * Sentences of the API, which speaks English, with `{places}` for what differs. A place may hold another sentence of these. The first
- * that fits counts, and the last of the problems fit much. What is not here is shown as it came.
- */
-export const sentences: Readonly<Record<string, string>> = { ...plans, ...images, ...events, ...fields, ...problems };
+/** Renders a message of the API in Chinese. Returns undefined if it is malformed or its code is unknown. */
+export const translate = (message: unknown): string | undefined =>
+  isMessage(message) ? render(apiMessages, message) : undefined;

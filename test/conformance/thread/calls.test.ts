@@ -22,7 +22,7 @@ class Target {
   }
 
   async refuse(): Promise<void> {
-    throw new ShoalError('conflict', 'It is taken.', { faults: [{ pointer: '/name', detail: 'taken' }] });
+    throw new ShoalError('conflict', 'It is taken.', { fieldErrors: [{ pointer: '/name', detail: 'taken' }] });
   }
 
   async break(): Promise<void> {
@@ -101,14 +101,14 @@ describe('calls between threads', () => {
     await expect(remote.reverse(new Uint8Array([1, 2, 3]))).resolves.toEqual(new Uint8Array([3, 2, 1]));
   });
 
-  it('fail with the code, the sentence and the faults of a ShoalError', async () => {
+  it('fail with the code, the sentence and the fieldErrors of a ShoalError', async () => {
     const { remote } = connected();
     const error = await remote.refuse().catch((e: unknown) => e);
     expect(error).toBeInstanceOf(ShoalError);
     expect(error).toMatchObject({
       code: 'conflict',
       message: 'It is taken.',
-      faults: [{ pointer: '/name', detail: 'taken' }],
+      fieldErrors: [{ pointer: '/name', detail: 'taken' }],
     });
   });
 

@@ -33,18 +33,18 @@ describe.each([
   it.each([
     [
       'an error of the table',
-      new ShoalError('conflict', 'taken', { faults: [{ pointer: '/a', detail: 'b' }] }),
+      new ShoalError('conflict', 'taken', { fieldErrors: [{ pointer: '/a', detail: 'b' }] }),
       'conflict',
       'taken',
       1,
     ],
     ['any other error', new Error('secret path'), 'internal', 'The host failed to answer.', 0],
-  ])('carries %s', async (_, thrown, code, message, faults) => {
+  ])('carries %s', async (_, thrown, code, message, fieldErrors) => {
     b.transport.handle('fail', async () => {
       throw thrown;
     });
     const error: ShoalError = await a.transport.call(b.hostId, 'fail', empty, options).catch((reason) => reason);
-    expect([error.code, error.message, error.faults.length]).toEqual([code, message, faults]);
+    expect([error.code, error.message, error.fieldErrors.length]).toEqual([code, message, fieldErrors]);
   });
 
   it('refuses a method that nobody handles', async () => {

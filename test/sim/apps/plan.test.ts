@@ -139,7 +139,7 @@ describe('a plan', () => {
       const missing = { ...deployOf('web', 1), cluster: 'none' };
       await expect(planOf(mesh, 1, missing)).rejects.toMatchObject({
         code: 'not-found',
-        faults: [{ pointer: '/cluster' }],
+        fieldErrors: [{ pointer: '/cluster' }],
       });
     });
   });

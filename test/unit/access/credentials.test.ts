@@ -19,7 +19,7 @@ describe('credentials', () => {
     expect(world.ask(create('grafana', 'admin'))).toMatchObject({
       ok: false,
       code: 'already-exists',
-      faults: [{ pointer: '/id', detail: 'this name is taken' }],
+      fieldErrors: [{ pointer: '/id', detail: 'this name is taken' }],
     });
     expect(world.get('credentials/grafana')).toMatchObject({ role: 'guest' });
   });

@@ -75,10 +75,13 @@ describe('deploy', () => {
   it('refuses a rollout that could not wait where it is asked to', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
-    expect(world.ask({ ...deploy(3, '2'), hold: true })).toMatchObject({ ok: false, faults: [{ pointer: '/hold' }] });
+    expect(world.ask({ ...deploy(3, '2'), hold: true })).toMatchObject({
+      ok: false,
+      fieldErrors: [{ pointer: '/hold' }],
+    });
     expect(world.ask({ ...deploy(3, '2'), canary: { count: 4 } })).toMatchObject({
       ok: false,
-      faults: [{ pointer: '/canary/count' }],
+      fieldErrors: [{ pointer: '/canary/count' }],
     });
     expect(world.ask({ ...deploy(3, '2'), canary: { count: 3 } })).toMatchObject({ ok: true });
     expect(world.ask({ ...deploy(3, '2'), hold: true, rollout: { strategy: 'blue-green' } })).toMatchObject({

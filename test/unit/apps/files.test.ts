@@ -69,7 +69,7 @@ describe('the files of a version', () => {
   it('may be named by their digest only when the app has them', () => {
     const files = [{ path: '/a', sha256: sha256('x') }];
     const verdict = world.try({ kind: 'version.create', ...app, spec: { image: 'x:1', files } });
-    expect(verdict).toMatchObject({ ok: false, faults: [{ pointer: '/spec/files/0/sha256' }] });
+    expect(verdict).toMatchObject({ ok: false, fieldErrors: [{ pointer: '/spec/files/0/sha256' }] });
   });
 });
 
@@ -101,7 +101,7 @@ describe('files that are refused', () => {
   it.each(cases)('%s', (_what, files, pointer) => {
     const spec = { image: 'x:1', volumes: [volume], files: [...files] };
     const verdict = world.try({ kind: 'version.create', ...app, spec });
-    expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', faults: [{ pointer }] });
+    expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors: [{ pointer }] });
     expect(contents()).toEqual([]);
   });
 
@@ -117,7 +117,7 @@ describe('files that are refused', () => {
     for (let version = 1; version <= versions; version++) make(filesOf(version));
     const more = { image: 'x:1', files: [{ path: '/a', content: 'one more' }] };
     const verdict = world.try({ kind: 'version.create', ...app, spec: more });
-    expect(verdict).toMatchObject({ ok: false, code: 'too-large', faults: [{ pointer: '/spec/files' }] });
+    expect(verdict).toMatchObject({ ok: false, code: 'too-large', fieldErrors: [{ pointer: '/spec/files' }] });
     expect(make(filesOf(1)).number).toBe(versions + 1);
   });
 });

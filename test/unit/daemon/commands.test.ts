@@ -165,7 +165,7 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
     expect(verdict).toMatchObject({ ok: false, code });
     if (verdict.ok) return;
     expect(verdict.detail).toContain(detail ?? '');
-    expect(verdict.faults.map(({ pointer }) => pointer)).toEqual(pointers ?? expect.anything());
+    expect(verdict.fieldErrors.map(({ pointer }) => pointer)).toEqual(pointers ?? expect.anything());
   });
 });
 
@@ -262,9 +262,9 @@ describe('hosts, members and tokens', () => {
 
   it('leaves to the host what it measures itself', () => {
     const world = newWorld();
-    const faults = [{ pointer: '/labels/cores', detail: 'is measured' }];
+    const fieldErrors = [{ pointer: '/labels/cores', detail: 'is measured' }];
     const refused = world.ask({ kind: 'host.set', hostId: hostB, labels: { disk: 'ssd', cores: '99' } });
-    expect(refused).toMatchObject({ ok: false, code: 'invalid-request', faults });
+    expect(refused).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors });
     expect(world.ask({ kind: 'host.set', hostId: hostB, labels: { cores: null, zone: 'b' } }).ok).toBe(true);
   });
 

@@ -85,7 +85,7 @@ describe('a push', () => {
     expect(world.ask(push(factsOf(1), 'new'))).toMatchObject({
       ok: false,
       code: 'conflict',
-      faults: [{ pointer: '/tag' }],
+      fieldErrors: [{ pointer: '/tag' }],
     });
     expect(world.ask(push(factsOf(2), 'v1'))).toMatchObject({ ok: true });
   });
@@ -292,7 +292,7 @@ describe('another registry', () => {
     expect(world.ask({ kind: 'upstream.put', ...fields })).toMatchObject({
       ok: false,
       code: 'invalid-request',
-      faults: [{ pointer }],
+      fieldErrors: [{ pointer }],
     });
   });
 });

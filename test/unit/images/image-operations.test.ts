@@ -56,7 +56,7 @@ describe('work on images', () => {
     ['of an image that is not there', { ...preheat, digest: digestOf(2) }, 'not-found', '/image'],
     ['on a host that is no member', { ...verify, hosts: [hostA, '12D3KooWnobody' as HostId] }, 'not-found', '/hosts'],
   ])('is refused: %s', (_name, command, code, pointer) => {
-    expect(withImage().ask(command)).toMatchObject({ ok: false, code, faults: [{ pointer }] });
+    expect(withImage().ask(command)).toMatchObject({ ok: false, code, fieldErrors: [{ pointer }] });
   });
 
   it('is bounded', () => {

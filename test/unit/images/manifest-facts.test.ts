@@ -140,12 +140,12 @@ describe('is refused, with the field at fault', () => {
   it.each(rows)('%s', (_name, value, mediaType, pointer) => {
     const result = read(value, mediaType);
     expect(result.ok).toBe(false);
-    if (!result.ok) expect(result.faults[0]?.pointer).toBe(pointer);
+    if (!result.ok) expect(result.fieldErrors[0]?.pointer).toBe(pointer);
   });
 
   it('all of them, but not without end', () => {
     const result = read(image({ layers: Array.from({ length: 200 }, () => ({})) }), OCI);
-    if (!result.ok) expect(result.faults).toHaveLength(16);
+    if (!result.ok) expect(result.fieldErrors).toHaveLength(16);
     expect(result.ok).toBe(false);
   });
 });

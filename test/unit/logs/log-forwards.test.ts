@@ -19,7 +19,7 @@ describe('where logs are forwarded to', () => {
     },
   ])('is refused: $name', ({ command, pointer }) => {
     const verdict = new World().try(command);
-    expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', faults: [{ pointer }] });
+    expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors: [{ pointer }] });
   });
 
   it('keeps what is left out, takes away what is null, checks certificates unless told otherwise, and shows no secret', () => {

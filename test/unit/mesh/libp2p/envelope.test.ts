@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeReply, decodeRequest, encodeReply, encodeRequest } from '../../../../agent/mesh/libp2p/envelope.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { shoal } from '../../../../protocol/generated/wire.js';
+import { formatMessage } from '../../../../protocol/messages/message.ts';
 
 const request = { method: 'bid', body: Uint8Array.of(1), timeoutMs: 100, id: 'x' };
 
@@ -33,15 +34,15 @@ describe('call envelopes', () => {
   });
 
   it('clip what is too long for an error', () => {
-    const faults = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: 'd'.repeat(9_999) }));
+    const fieldErrors = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: 'd'.repeat(9_999) }));
     const reply = decodeReply(
-      encodeReply({ ok: false, error: new ShoalError('conflict', 'x'.repeat(9_999), { faults }) }),
+      encodeReply({ ok: false, error: new ShoalError('conflict', 'x'.repeat(9_999), { fieldErrors }) }),
     );
     expect(
       reply?.ok === false && [
         reply.error.message.length,
-        reply.error.faults.length,
-        reply.error.faults[0]?.detail.length,
+        reply.error.fieldErrors.length,
+        formatMessage(reply.error.fieldErrors[0]?.detail ?? '').length,
       ],
     ).toEqual([4_096, 64, 4_096]);
   });

@@ -1,0 +1,3 @@
+import type { apps as english } from '../../../../protocol/messages/apps.ts';
+
+export const apps: Record<keyof typeof english, string> = {};

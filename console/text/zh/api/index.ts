@@ -1,0 +1,43 @@
+import type { MessageCode } from '../../../../protocol/messages/english.ts';
+import { access } from './access.ts';
+import { apps } from './apps.ts';
+import { catalog } from './catalog.ts';
+import { common } from './common.ts';
+import { daemon } from './daemon.ts';
+import { docker } from './docker.ts';
+import { events } from './events.ts';
+import { hosts } from './hosts.ts';
+import { http } from './http.ts';
+import { images } from './images.ts';
+import { lib } from './lib.ts';
+import { logs } from './logs.ts';
+import { mesh } from './mesh.ts';
+import { metrics } from './metrics.ts';
+import { operations } from './operations.ts';
+import { placement } from './placement.ts';
+import { registry } from './registry.ts';
+import { runtime } from './runtime.ts';
+import { terminal } from './terminal.ts';
+
+/** The Chinese template of every message that the API sends, by code. */
+export const apiMessages: Readonly<Record<MessageCode, string>> = {
+  ...common,
+  ...lib,
+  ...docker,
+  ...mesh,
+  ...catalog,
+  ...http,
+  ...access,
+  ...events,
+  ...hosts,
+  ...operations,
+  ...placement,
+  ...runtime,
+  ...apps,
+  ...images,
+  ...registry,
+  ...logs,
+  ...terminal,
+  ...metrics,
+  ...daemon,
+};

@@ -1,0 +1,3 @@
+import type { metrics as english } from '../../../../protocol/messages/metrics.ts';
+
+export const metrics: Record<keyof typeof english, string> = {};

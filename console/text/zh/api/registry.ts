@@ -1,0 +1,3 @@
+import type { registry as english } from '../../../../protocol/messages/registry.ts';
+
+export const registry: Record<keyof typeof english, string> = {};

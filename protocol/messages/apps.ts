@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/apps`. */
+export const apps = {} as const;

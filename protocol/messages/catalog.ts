@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/catalog`. */
+export const catalog = {} as const;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/daemon`. */
+export const daemon = {} as const;

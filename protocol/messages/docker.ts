@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/docker`. */
+export const docker = {} as const;

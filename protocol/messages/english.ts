@@ -1,0 +1,44 @@
+import { access } from './access.ts';
+import { apps } from './apps.ts';
+import { catalog } from './catalog.ts';
+import { common } from './common.ts';
+import { daemon } from './daemon.ts';
+import { docker } from './docker.ts';
+import { events } from './events.ts';
+import { hosts } from './hosts.ts';
+import { http } from './http.ts';
+import { images } from './images.ts';
+import { lib } from './lib.ts';
+import { logs } from './logs.ts';
+import { mesh } from './mesh.ts';
+import { metrics } from './metrics.ts';
+import { operations } from './operations.ts';
+import { placement } from './placement.ts';
+import { registry } from './registry.ts';
+import { runtime } from './runtime.ts';
+import { terminal } from './terminal.ts';
+
+/** The English template of every message, by code. */
+export const english = {
+  ...common,
+  ...lib,
+  ...docker,
+  ...mesh,
+  ...catalog,
+  ...http,
+  ...access,
+  ...events,
+  ...hosts,
+  ...operations,
+  ...placement,
+  ...runtime,
+  ...apps,
+  ...images,
+  ...registry,
+  ...logs,
+  ...terminal,
+  ...metrics,
+  ...daemon,
+};
+
+export type MessageCode = keyof typeof english;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/events`. */
+export const events = {} as const;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/lib`. */
+export const lib = {} as const;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/logs`. */
+export const logs = {} as const;

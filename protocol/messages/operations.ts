@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/operations`. */
+export const operations = {} as const;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/runtime`. */
+export const runtime = {} as const;

@@ -1,0 +1,2 @@
+/** English templates for the messages of `agent/terminal`. */
+export const terminal = {} as const;
