@@ -1,13 +1,13 @@
 #!/bin/sh
-# Makes this machine a host of a Shoal mesh: installs what is missing (the Docker engine included), builds Shoal from
-# this checkout, joins or starts a mesh, and keeps the agent running. Run again it changes nothing. See --help.
-# shellcheck disable=SC2034 # the parts in scripts/install.d share these names
+# Installs Shoal on this machine: installs missing packages (including Docker), builds Shoal from this checkout, creates or
+# joins a mesh, and runs the agent as a service. It is safe to run again. See --help.
+# shellcheck disable=SC2034 # the files in scripts/install.d share these variables
 set -eu
 
 readonly PREFIX=/opt/shoal ETC=/etc/shoal STATE=/var/lib/shoal LINK=/usr/local/bin/shoal
 readonly UNIT=/etc/systemd/system/shoal.service ENGINE_SOCKET=/var/run/docker.sock
 readonly READY_SECONDS=90
-# What the agent reads from /etc/shoal/env. A value given in the environment or by a flag is written there and stays.
+# Settings that the agent reads from /etc/shoal/env. Values from the environment or from flags are saved there.
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
@@ -18,42 +18,51 @@ help() {
 usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NAME] [--dry-run]
        sh install.sh uninstall [--purge] [--yes] [--dry-run]
 
-  install              make this machine the first host of a new mesh, or with --join a host of one that exists;
-                       run again it repairs what is missing and leaves the rest as it is
-  upgrade              the same, after git pull: builds the new version, then restarts the agent; containers run on
-  uninstall            stop the agent and remove it; containers run on, data stays in /var/lib/shoal
+Commands:
+  install              Create a new mesh on this machine, or join an existing one with --join.
+                       Running it again only repairs what is missing
+  upgrade              Build this checkout (run git pull first) and restart the agent. Containers keep running
+  uninstall            Stop and remove the agent. Containers keep running, and data stays in /var/lib/shoal
 
-  --join               join with a token: a file named in SHOAL_TOKEN_FILE, or on standard input
-  --advertise ADDRESS  the address of this host that other hosts reach, when it has several
-  --name NAME          its name in the mesh (the machine's host name); a member keeps the one it has
-  --purge              uninstall: remove Shoal's containers and all data of this host too; volumes stay
-  --yes                uninstall: do not ask
-  --dry-run            say what would be done, and do nothing
+Options:
+  --join               Join a mesh. Reads the join token from the file in SHOAL_TOKEN_FILE, or from standard input
+  --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
+  --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
+  --purge              With uninstall: also remove Shoal's containers and all its data on this host. Volumes are kept
+  --yes                With uninstall: do not ask for confirmation
+  --dry-run            Print the changes without making them
 
-Environment, kept in /etc/shoal/env (mode 0600) for the agent; after a change there by hand: systemctl restart shoal
-  SHOAL_NAME SHOAL_ADVERTISE        as the flags
-  SHOAL_ZONE SHOAL_LABELS           where it is and what it has: zone name; KEY=VALUE,KEY=VALUE
-  SHOAL_MEMORY SHOAL_CPU            what it offers (all it has); SHOAL_RESERVE_MEMORY: what it keeps for itself
-  SHOAL_HOST_PORTS                  range of the ports that it chooses itself: FIRST-LAST
-  SHOAL_LOG_LEVEL                   such as info or debug
-  SHOAL_API_LISTEN                  address of the API (127.0.0.1:7420)
-  SHOAL_MESH_LISTEN                 address for other hosts (0.0.0.0:7421)
-  SHOAL_DOCKER_SOCKET               the engine's socket (/var/run/docker.sock)
-  SHOAL_REGISTRY_LISTEN             the mesh's registry, for this machine (127.0.0.1:5000; off: none)
-  SHOAL_MIRROR_LISTEN               the mirror of Docker Hub, for this machine (127.0.0.1:5001; off: none)
-  SHOAL_PIECES_LISTEN               where other hosts take layers (0.0.0.0:7422)
-  SHOAL_IMAGES_QUOTA                disk for layers, such as 50g (a quarter of the disk)
-  SHOAL_REGISTRY_TLS_LISTEN         the registry for other machines, such as 0.0.0.0:5443 (none), with
-  SHOAL_REGISTRY_TLS_CERT and _KEY  its certificate and key: files in PEM
-  HTTPS_PROXY HTTP_PROXY NO_PROXY   by which other registries are reached
-Environment for this script:
-  SHOAL_TOKEN_FILE                  file with the join token
-  INSTALL_SHOAL_NODE_MODULES        a directory node_modules made by npm ci from the same package-lock.json,
-                                    to install without a registry
-  INSTALL_SHOAL_SKIP_START=true     install, but start neither the engine nor the agent
+Agent settings, read from the environment and saved in /etc/shoal/env (mode 0600).
+If you edit that file, run: systemctl restart shoal
+  SHOAL_NAME                  Same as --name
+  SHOAL_ADVERTISE             Same as --advertise
+  SHOAL_ZONE                  Zone of this host
+  SHOAL_LABELS                Labels of this host: KEY=VALUE,KEY=VALUE
+  SHOAL_MEMORY, SHOAL_CPU     Memory and CPU available for containers. Default: all of the machine's
+  SHOAL_RESERVE_MEMORY        Memory reserved for the system
+  SHOAL_HOST_PORTS            Range for automatically assigned host ports: FIRST-LAST
+  SHOAL_LOG_LEVEL             Log level, such as info or debug
+  SHOAL_API_LISTEN            Address of the API. Default: 127.0.0.1:7420
+  SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421
+  SHOAL_DOCKER_SOCKET         Docker socket. Default: /var/run/docker.sock
+  SHOAL_REGISTRY_LISTEN       Address of the built-in registry, or "off". Default: 127.0.0.1:5000
+  SHOAL_MIRROR_LISTEN         Address of the Docker Hub mirror, or "off". Default: 127.0.0.1:5001
+  SHOAL_PIECES_LISTEN         Address for layer transfers between hosts. Default: 0.0.0.0:7422
+  SHOAL_IMAGES_QUOTA          Disk space for image layers, such as 50g. Default: a quarter of the disk
+  SHOAL_REGISTRY_TLS_LISTEN   Address of the registry for other machines, such as 0.0.0.0:5443. Default: disabled
+  SHOAL_REGISTRY_TLS_CERT     Certificate file (PEM) for that address
+  SHOAL_REGISTRY_TLS_KEY      Private key file (PEM) for that address
+  HTTPS_PROXY, HTTP_PROXY, NO_PROXY
+                              Proxy settings for upstream registries
 
-Needs root, and Debian 12 or a relative of it on x86-64. Whoever may use the Docker engine's socket is root on the machine, and so
-is the agent. Exit codes: 0 done, 1 failed, 2 wrong usage.
+Installer settings:
+  SHOAL_TOKEN_FILE            File that contains the join token
+  INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
+                              Use it to install without access to an npm registry
+  INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or the agent
+
+Requires root, and Debian 12 or a derivative on x86-64. The agent uses the Docker socket, which gives it root access to the machine.
+Exit codes: 0 success, 1 failure, 2 usage error.
 HELP
 }
 
@@ -66,7 +75,7 @@ die() { # CAUSE [NEXT]
 }
 usage_error() { DIE_CODE=2 die "$1" 'sh install.sh --help'; }
 
-# Announces a change. False in a dry run: the caller skips it.
+# Prints a change that is about to be made. Returns false in a dry run, so that the caller skips the change.
 CHANGES=0
 change() { # WHAT
   CHANGES=$((CHANGES + 1))
@@ -97,21 +106,21 @@ parse() {
         help
         exit 0
         ;;
-      *token* | *shoal1.*) usage_error 'a token on the command line is seen by everybody: name its file in SHOAL_TOKEN_FILE, or pipe it in' ;;
-      *) usage_error "there is no option $1" ;;
+      *token* | *shoal1.*) usage_error 'other users can see a token on the command line. Set SHOAL_TOKEN_FILE, or pass the token on standard input' ;;
+      *) usage_error "unknown option $1" ;;
     esac
     shift
   done
-  [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge belongs to uninstall'
+  [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
 }
 
 check_machine() {
-  [ "$(id -u)" = 0 ] || die 'this needs root' "sudo sh $0 $ACTION"
-  has apt-get || die "this is not Debian or a relative of it ($(sed -n 's/^PRETTY_NAME=//p' /etc/os-release 2>/dev/null))" \
+  [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 $ACTION"
+  has apt-get || die "install.sh requires Debian or a derivative, but found $(sed -n 's/^PRETTY_NAME=//p' /etc/os-release 2>/dev/null)" \
     "install Docker and npm yourself, then: cd $SOURCE && scripts/install.d/npm-ci . && npm run build && bin/shoal agent init && bin/shoal agent run"
   case $(uname -m) in
     x86_64) ;;
-    *) die "hosts are x86-64 machines in this version, this one is $(uname -m)" 'take another machine' ;;
+    *) die "Shoal only supports x86-64, but this machine is $(uname -m)" 'use an x86-64 machine' ;;
   esac
   [ -d "$SOURCE/agent" ] || die "$SOURCE is not a checkout of Shoal" 'git clone the repository and run its install.sh'
 }
@@ -124,7 +133,7 @@ install_all() {
   RESTART=no
   check_name
   TARGET=$PREFIX/$(sed -n 's/^ *"version": "\(.*\)",/\1/p' "$SOURCE/package.json")-$(source_hash)
-  take_token
+  read_token
   install_requirements
   check_ports
   if has ip; then choose_address; else ADVERTISE=$(setting SHOAL_ADVERTISE '(to be chosen)'); fi
@@ -135,35 +144,35 @@ install_all() {
   enrol
   install_service
   start_agent
-  conclude
+  print_summary
 }
 
-conclude() {
+print_summary() {
   if [ "$DRY_RUN" = yes ]; then
-    say "$CHANGES changes would be made; nothing was done"
+    say "dry run: $CHANGES changes would be made"
     return
   fi
   if [ "$CHANGES" = 0 ]; then
-    say 'nothing to change: this host is installed, and its agent runs'
+    say 'nothing to change: Shoal is installed and the agent is running'
     return
   fi
   cat <<DONE
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
-  API          $(api_url)   (shoal on this host finds it by itself)
+  API          $(api_url)   (the shoal command on this host uses it by default)
 DONE
   if [ -e "$STATE/admin.token" ]; then
-    say "  admin token  $STATE/admin.token   (keep it; it may do everything)"
+    say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
   else
-    say "  admin token  only on the first host; to use shoal here too, copy it to $STATE/admin.token (mode 0600)"
+    say "  admin token  stored on the first host. To use the shoal command here, copy it to $STATE/admin.token (mode 0600)"
   fi
   cat <<DONE
 
-Next, in a root shell (sudo -s), for only root may read the admin token:
+Next steps. Use a root shell (sudo -s), because only root can read the admin token:
   next host    here:  shoal token create --out join.token      copy join.token and this checkout to the next host
                there: sudo SHOAL_TOKEN_FILE=join.token ./install.sh --join
   first app    shoal deploy demo/hello --create-group --image nginx:alpine --memory 64m --replicas 2 -p 80
-  look         shoal status
+  status       shoal status
   uninstall    sh $PREFIX/current/install.sh uninstall
 DONE
 }
@@ -177,7 +186,7 @@ main() {
   done
   CLEANUP=
   trap 'rm -rf $CLEANUP' EXIT
-  # A signal alone would end dash without the line above.
+  # dash does not run the EXIT trap when a signal terminates it.
   trap 'exit 130' INT HUP TERM
   case $ACTION in
     uninstall) uninstall_all ;;

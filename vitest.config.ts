@@ -1,34 +1,34 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 
-/** A test that hangs ends; a busy machine must not end one that works. */
-const PATIENT = { testTimeout: 60_000, hookTimeout: 60_000 };
-/** On real hosts, and in a real browser, whatever is polled for has as long as the machine needs. */
-const REAL = { testTimeout: 180_000, hookTimeout: 180_000, expect: { poll: { timeout: 30_000, interval: 100 } } };
-/** Files of these levels share processes: nothing in our modules remembers, and loading them anew for each file took half of the time. */
-const SHARED = { isolate: false };
+/** Long enough that only a hanging test times out, even on a busy machine. */
+const TIMEOUTS = { testTimeout: 60_000, hookTimeout: 60_000 };
+/** Tests on real hosts or in a real browser also get more time for `expect.poll`. */
+const REAL_HOST_TIMEOUTS = { testTimeout: 180_000, hookTimeout: 180_000, expect: { poll: { timeout: 30_000, interval: 100 } } };
+/** Test files share worker processes. Our modules hold no state, and reloading them for each file doubled the run time. */
+const SHARED_WORKERS = { isolate: false };
 
-/** Projects by level; `cluster` and `browser` need root and real hosts. */
+/** Defines one project per test level. `cluster` and `browser` need root and real hosts. */
 const level = (name: string, extra: object = {}) => ({
   test: { name, include: [`test/${name}/**/*.test.ts`], ...extra },
 });
 
 export default defineConfig({
   test: {
-    // By itself vitest leaves a core to watching: on two cores files would run one after the other.
+    // By default vitest leaves one core free, so on two cores it would run one file at a time.
     maxWorkers: availableParallelism(),
-    // Levels with another number of workers need a group of their own, or vitest refuses to run them together (`npm test`).
+    // A level with a different `maxWorkers` needs its own group, or vitest refuses to run all levels together (`npm test`).
     projects: [
       level('architecture'),
-      level('unit', { ...PATIENT, ...SHARED }),
-      level('property', { ...PATIENT, ...SHARED }),
-      // They may get only what other levels leave of the processors (scripts/test).
-      level('sim', { testTimeout: 600_000, ...SHARED }),
-      // Other programs, peers and time limits are waited for most of the time.
-      level('conformance', { ...PATIENT, ...SHARED, maxWorkers: 4, sequence: { groupOrder: 1 } }),
-      // Hosts wait for each other a third of the time: two clusters at once use most of it. More would only be slower each.
-      level('browser', { ...REAL, ...SHARED, maxWorkers: 2, sequence: { groupOrder: 2 } }),
-      level('cluster', { ...REAL, ...SHARED, maxWorkers: 2, sequence: { groupOrder: 2 } }),
+      level('unit', { ...TIMEOUTS, ...SHARED_WORKERS }),
+      level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
+      // The timeout is long because scripts/test runs simulations in the background at the lowest priority.
+      level('sim', { testTimeout: 600_000, ...SHARED_WORKERS }),
+      // These tests spend most of their time waiting for other programs, peers and timeouts.
+      level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
+      // A cluster is idle a third of the time. Two at once use most of that time, and more would only slow each other down.
+      level('browser', { ...REAL_HOST_TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 2, sequence: { groupOrder: 2 } }),
+      level('cluster', { ...REAL_HOST_TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 2, sequence: { groupOrder: 2 } }),
     ],
   },
 });

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# The Shoal agent of a host. The cluster starts it once and never restarts it: a killed agent stays dead until told.
+# Runs the Shoal agent of a host. A killed agent is never restarted automatically.
 
 readonly SHOAL=${SHOAL_BIN:-$REPO/bin/shoal}
 
 agent_require() {
-  [[ -x $SHOAL ]] || die "there is no executable $SHOAL" 'name another in SHOAL_BIN, or use up --no-agent'
+  [[ -x $SHOAL ]] || die "$SHOAL is not an executable" 'set SHOAL_BIN, or use up --no-agent'
   if [[ -z ${SHOAL_BIN-} && ${SHOAL_SOURCE-} != 1 ]]; then (agent_build); fi
 }
 
@@ -15,10 +15,10 @@ agent_build() {
   cd "$REPO" || exit
   if [[ -f dist/build.json && -z $(find "${sources[@]}" -path console/dist -prune -o -newer dist/build.json -print) ]]; then return; fi
   output=$(npm run --silent build 2>&1) ||
-    die "cannot build shoal:"$'\n'"$output" 'npm run build; or SHOAL_SOURCE=1 to run the sources as they are'
+    die "cannot build shoal:"$'\n'"$output" 'fix npm run build, or set SHOAL_SOURCE=1 to run the sources directly'
 }
 
-# What `exec` adds to the environment: shoal and docker at hand, pointed at this host.
+# Prints the environment of `exec`, which puts shoal and docker on the PATH and points them at this host.
 host_environment() { # HOST
   cat <<ENV
 DOCKER_HOST=unix://$(host_socket "$1")
@@ -30,7 +30,7 @@ ENV
 
 agent_environment() { # HOST
   host_environment "$1"
-  cat "$DATA/$1/offer" # SHOAL_MEMORY and SHOAL_CPU; docker info would report this whole machine
+  cat "$DATA/$1/offer" # SHOAL_MEMORY and SHOAL_CPU; docker info would report the whole machine
   cat <<ENV
 SHOAL_RESERVE_MEMORY=0
 SHOAL_IMAGES_QUOTA=${SHOAL_IMAGES_QUOTA:-4g}
@@ -51,7 +51,7 @@ agent_shoal() { # HOST ARGUMENTS...
 
 agent_is_member() { [[ -f $DATA/$1/member ]]; }
 
-# Makes HOST a member by "agent init" or "agent join". One that was interrupted half-way starts over.
+# Makes HOST a member with "agent init" or "agent join". Data from an interrupted attempt is deleted first.
 agent_enrol() { # HOST init|join [OPTION...]
   local host=$1 disk=$DATA/$1/agent
   rm -rf "$disk"
@@ -63,27 +63,27 @@ agent_enrol() { # HOST init|join [OPTION...]
 
 agent_start() { # HOST
   local host=$1 environment
-  if ! process_lives "$STATE/$host/agent"; then
-    cgroup_sweep "$(cgroup_of "$host")/agent" # what a killed agent left running
+  if ! process_is_running "$STATE/$host/agent"; then
+    cgroup_kill_all "$(cgroup_of "$host")/agent" # child processes of a killed agent
     mapfile -t environment < <(agent_environment "$host")
-    # The hosts have no way out: a proxy of this machine is none of theirs.
+    # Hosts have no outside network, so they cannot use this machine's proxy.
     host_spawn "$host" agent env -u HTTP_PROXY -u HTTPS_PROXY -u NO_PROXY -u http_proxy -u https_proxy -u no_proxy \
       "${environment[@]}" "$SHOAL" agent run --data-dir "$DATA/$host/agent"
-    wait_until 30 process_lives "$STATE/$host/agent" || agent_failed "$host" 'does not start'
+    wait_until 30 process_is_running "$STATE/$host/agent" || agent_failed "$host" 'did not start'
   fi
 }
 
-# Live: its API is up. Ready: it is a connected member too, and its engine answers, if the host has one.
+# Live means that the API is up. Ready means that the agent is also connected to the mesh and its Docker engine responds.
 agent_wait_live() { agent_wait "$1" livez; }
 agent_wait_ready() { agent_wait "$1" "$(agent_readiness "$1")"; }
 agent_readiness() { if host_has_engine "$1"; then echo readyz; else echo livez; fi; } # HOST
 
 agent_wait() { # HOST livez|readyz
-  agent_answers "$@" 60 "$STATE/$1/agent" || agent_failed "$1" "does not answer 200 to /$2"
+  agent_responds "$@" 60 "$STATE/$1/agent" || agent_failed "$1" "does not return 200 for /$2"
 }
 
-agent_answers() { # HOST livez|readyz [SECONDS RECORD]
-  host_net "$1" "$PIECES/answers" 7420 "${@:2}"
+agent_responds() { # HOST livez|readyz [SECONDS RECORD]
+  host_net "$1" "$PARTS/http-ok" 7420 "${@:2}"
 }
 
 agent_failed() { # HOST HOW
@@ -91,15 +91,15 @@ agent_failed() { # HOST HOW
   die "the agent of $1 $2" "$(self logs "$1" agent)"
 }
 
-# Prints a token good for all of HOSTS, made by any member that runs.
+# Prints a join token that can be used USES times. The first ready member creates it.
 agent_token() { # USES
   local host
   for host in $(host_names); do
     if agent_is_member "$host" && ! host_is_frozen "$host" &&
-      agent_answers "$host" "$(agent_readiness "$host")"; then
+      agent_responds "$host" "$(agent_readiness "$host")"; then
       agent_shoal "$host" token create --uses "$1" --expires 1h --json | jq --raw-output --exit-status .token
       return
     fi
   done
-  die 'no member is ready to let the new hosts in' "$(self status)"
+  die 'cannot create a join token, because no member is ready' "$(self status)"
 }

@@ -1,15 +1,15 @@
-# shellcheck shell=bash disable=SC2034 # the other pieces use these variables
-# Where things are, how errors read, how to wait, and who may change what at a time.
+# shellcheck shell=bash disable=SC2034 # the other files use these variables
+# Paths, error messages, waiting, parallel workers and locks.
 
 readonly STATE_ROOT=/run/shoal-cluster
 readonly DATA_ROOT=${SHOAL_CLUSTER_DATA:-/var/tmp/shoal-cluster}
 readonly CACHE=$DATA_ROOT/cache
 
-# CLUSTER is the name; STATE what a reboot of this machine may lose (process records, sockets, network conditions);
-# DATA what a disk would hold (subnet, engine and agent data, logs).
+# Sets CLUSTER (the name), STATE (process records, sockets and network conditions, which a reboot of this machine may erase)
+# and DATA (subnet, engine and agent data, and logs, which persist).
 cluster_select() { # NAME
   [[ $1 =~ ^[a-z][a-z0-9-]{0,19}$ && $1 != cache ]] ||
-    usage_error "'$1' cannot name a cluster: use 1 to 20 of a-z, 0-9 and -, with a letter first"
+    usage_error "invalid cluster name '$1': use 1 to 20 characters from a-z, 0-9 and -, starting with a letter"
   CLUSTER=$1
   STATE=$STATE_ROOT/$1
   DATA=$DATA_ROOT/$1
@@ -27,10 +27,10 @@ usage_error() { # CAUSE
   DIE_CODE=2 die "$1" 'scripts/cluster --help'
 }
 
-# The command line that repeats this call for the same cluster, for hints in errors.
+# Prints a scripts/cluster command line for the current cluster, for hints in error messages.
 self() { printf 'scripts/cluster %s --name %s' "$*" "$CLUSTER"; }
 
-# A pipe that never has anything to read: reading it with a timeout is a sleep without a process.
+# A pipe that never has data. Reading it with a timeout sleeps without starting a process.
 exec {NAP}<> <(:)
 nap() { read -rt 0.1 -u "$NAP" || true; }
 
@@ -43,8 +43,8 @@ wait_until() { # SECONDS CONDITION...
   done
 }
 
-# Runs FUNCTION HOST for all hosts at once and fails when one of them failed. A worker is deaf to Ctrl-C, and finishes
-# the step it is in when it is told to end (a shell does so when it has a trap).
+# Runs FUNCTION HOST for all hosts in parallel, and fails if any of them fails. Workers ignore Ctrl-C. On SIGTERM they finish
+# their current command first, because bash defers a trap until then.
 parallel() { # FUNCTION HOST...
   local work=$1 host failed=()
   local -A worker
@@ -56,32 +56,31 @@ parallel() { # FUNCTION HOST...
   for host in "$@"; do
     wait "${worker[$host]}" || failed+=("$host")
   done
-  ((${#failed[@]} == 0)) || die "failed for ${failed[*]}, see above" 'mend the cause, run the same again'
+  ((${#failed[@]} == 0)) || die "failed for ${failed[*]}" 'fix the error above, then run the same command again'
 }
 
-# Holds DIRECTORY until this process and its workers end; fails when it is not there, or was removed while we waited.
-# The directory itself is the lock, so none stays behind.
+# Locks DIRECTORY until this process and its workers exit. Fails if it does not exist or was removed during the wait.
+# Locking the directory itself means that no lock file is left behind.
 lock() { # -s|-x DIRECTORY
   local fd
   { exec {fd}<"$2"; } 2>/dev/null || return 1
   if ! flock -w 2 "$1" "$fd"; then
-    note 'waiting for another command on it to end'
-    flock -w 300 "$1" "$fd" || die 'another command has held it for 5 minutes' "fuser -v $2 shows which"
+    note 'waiting for another command on this cluster to finish'
+    flock -w 300 "$1" "$fd" || die 'another command has held the lock for 5 minutes' "find it with fuser -v $2"
   fi
   [[ $2 -ef /dev/fd/$fd ]]
 }
 
-lock_made() { # DIRECTORY, made if need be
+create_and_lock() { # DIRECTORY, created if it is missing
   until mkdir -p "$1" && lock -x "$1"; do nap; done
 }
 
 lock_cluster() { # -s|-x
-  lock "$1" "$STATE" || die 'it is not up' "$(self up 3)"
+  lock "$1" "$STATE" || die 'the cluster is not up' "$(self up 3)"
 }
 
-# The lock of a command that changes one host (or the switch): other hosts may change at the same time, but the
-# cluster may not come up or go down.
+# Locks one host, or the switch. Other hosts can still change at the same time, but up and down have to wait.
 lock_part() { # HOST|switch
   lock_cluster -s
-  lock_made "$STATE/$1"
+  create_and_lock "$STATE/$1"
 }

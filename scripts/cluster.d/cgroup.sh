@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A host's cgroups: shoal-cluster/CLUSTER/HOST/{init,exec,engine,agent} for its processes and .../docker for its
-# containers, in every controller (v1) or in the one tree (v2). v2 allows processes in leaves only; so do we in both.
+# The cgroups of a host: shoal-cluster/CLUSTER/HOST/{init,exec,engine,agent} for its processes and .../docker for its containers,
+# in every controller (v1) or in the unified tree (v2). v2 only allows processes in leaves, so both use that layout.
 
 CGROUP_V2=
 if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then CGROUP_V2=yes; fi
@@ -30,17 +30,17 @@ cgroup_make() { # HOST
   done
   mkdir -p "${dirs[@]}"
   if [[ $CGROUP_V2 ]]; then cgroup_delegate "$path"; fi
-  # As its service has it (CPUWeight in install.d/shoal.service).
-  cgroup_weigh "$path/agent" 1000
+  # Same as CPUWeight in install.d/shoal.service.
+  cgroup_set_weight "$path/agent" 1000
 }
 
-# Its part of the processors beside others that have 100.
-cgroup_weigh() { # PATH WEIGHT
+# Sets the CPU weight of a cgroup. The default weight is 100.
+cgroup_set_weight() { # PATH WEIGHT
   if [[ -f /sys/fs/cgroup/$1/cpu.weight ]]; then echo "$2" >"/sys/fs/cgroup/$1/cpu.weight"; fi
   if [[ -f /sys/fs/cgroup/cpu/$1/cpu.shares ]]; then echo $(($2 * 1024 / 100)) >"/sys/fs/cgroup/cpu/$1/cpu.shares"; fi
 }
 
-# v2: offers this machine's controllers to each level above the leaves.
+# For cgroup v2: enables this machine's controllers at each level above the leaves.
 cgroup_delegate() { # PATH
   local level=/sys/fs/cgroup step controllers
   for step in . ${1//\// }; do
@@ -50,7 +50,7 @@ cgroup_delegate() { # PATH
   done
 }
 
-# Moves this (sub)shell into LEAF of HOST; what it starts or becomes is accounted, frozen and swept with the host.
+# Moves this shell or subshell into LEAF of HOST. It and its children are then accounted, frozen and killed with the host.
 cgroup_join() { # HOST LEAF
   local tree path
   path=$(cgroup_of "$1")
@@ -62,19 +62,19 @@ cgroup_pids() { # PATH
   [[ ! -d $CGROUP_FREEZER/$1 ]] || find "$CGROUP_FREEZER/$1" -name cgroup.procs -exec cat {} + 2>/dev/null || true
 }
 
-# The processes in PATH are ours alone, recorded or not: ends them all.
-cgroup_sweep() { # PATH
+# Kills every process in PATH. This is safe without process records, because only the cluster's processes are in it.
+cgroup_kill_all() { # PATH
   local pids deadline=$((SECONDS + 10))
   while pids=$(cgroup_pids "$1") && [[ $pids ]]; do
-    ((SECONDS <= deadline)) || die "processes of $1 do not die: ${pids//$'\n'/ }" 'look at /proc/PID/stack of these'
+    ((SECONDS <= deadline)) || die "cannot kill these processes of $1: ${pids//$'\n'/ }" 'check /proc/PID/stack for each'
     # shellcheck disable=SC2086 # one word per pid; some may be gone by now
     kill -KILL $pids 2>/dev/null || true
-    cgroup_thaw_all "$1" # a frozen process dies when it thaws, before it runs again
+    cgroup_thaw_all "$1" # a frozen process only dies when it is thawed
     nap
   done
 }
 
-# Thaws PATH and what was frozen by itself below it: a host in a cluster, a paused container in a host.
+# Thaws PATH and every cgroup below it that was frozen separately, such as a frozen host or a paused container.
 cgroup_thaw_all() { # PATH
   local knob
   find "$CGROUP_FREEZER/$1" -name "${FREEZE[file]}" 2>/dev/null | while read -r knob; do
@@ -86,7 +86,7 @@ cgroup_thaw_all() { # PATH
 cgroup_remove() { # PATH
   local dirs
   dirs=(/sys/fs/cgroup/"$1"/ /sys/fs/cgroup/*/"$1"/)
-  wait_until 10 cgroup_rmdir "${dirs[@]}" || die "cannot remove ${dirs[*]}" 'see which process is in one: cgroup.procs'
+  wait_until 10 cgroup_rmdir "${dirs[@]}" || die "cannot remove ${dirs[*]}" 'check their cgroup.procs files for remaining processes'
 }
 
 cgroup_rmdir() { # DIRECTORY...

@@ -1,24 +1,24 @@
 # shellcheck shell=bash
-# What is written down about a cluster and its hosts when they are first made.
+# Writes the configuration files of a cluster and its hosts.
 
-cluster_describe() {
+cluster_configure() {
   mkdir -p "$DATA" "$STATE/bin"
-  [[ -s $DATA/subnet ]] || (lock_made "$STATE_ROOT" && switch_choose_subnet)
-  ln -sfn /usr/bin/docker "$STATE/bin/docker" # a newer one may stand before it in PATH
+  [[ -s $DATA/subnet ]] || (create_and_lock "$STATE_ROOT" && switch_choose_subnet)
+  ln -sfn /usr/bin/docker "$STATE/bin/docker" # PATH may have a newer client before it
   echo 'nameserver 127.0.0.1' >"$STATE/resolv.conf"
 }
 
-# Written in place: running hosts have this very file as their /etc/hosts.
+# Writes the file in place, because running hosts have it bind-mounted as /etc/hosts.
 cluster_write_hosts() {
   local host
   {
     echo '127.0.0.1 localhost'
     for host in $(host_names); do echo "$(host_address "$host") $host"; done
-    echo "$(host_address registry) $REGISTRY_NAME" # whether there is one or not
+    echo "$(host_address registry) $REGISTRY_NAME" # even if the registry is not started
   } >"$STATE/hosts"
 }
 
-host_describe() { # HOST MEMORY CPU [live-restore] [no-engine] [new-engine]
+host_configure() { # HOST MEMORY CPU [live-restore] [no-engine] [new-engine]
   local new=$DATA/.new trait
   rm -rf "$new"
   mkdir "$new"
@@ -27,7 +27,7 @@ host_describe() { # HOST MEMORY CPU [live-restore] [no-engine] [new-engine]
   mv "$new" "$DATA/$1"
 }
 
-# All clusters that left anything anywhere.
+# Lists every cluster that has any state, data or cgroups.
 cluster_names() {
   local dir
   for dir in "$STATE_ROOT"/*/ "$DATA_ROOT"/*/ "$CGROUP_FREEZER"/shoal-cluster/*/; do

@@ -23,7 +23,7 @@ command_exec() { # HOST -- COMMAND...
   local host=${1-} environment
   # shellcheck disable=SC2034 # for die
   DIE_CODE=125
-  host_check_runs "$host"
+  host_check_running "$host"
   shift
   if [[ ${1-} == -- ]]; then shift; fi
   (($# > 0)) || usage_error "exec $host needs a command"
@@ -48,8 +48,8 @@ command_on() { # HOST
   local unit
   host_check "${1-}"
   lock_part "$1"
-  switch_lives || die 'its switch is gone' "$(self up N)"
-  ! host_is_frozen "$1" || host_check_runs "$1"
+  switch_is_running || die 'the switch is not running' "$(self up N)"
+  ! host_is_frozen "$1" || host_check_running "$1"
   host_boot "$1"
   for unit in $(host_units "$1"); do
     if [[ $unit != agent ]] || agent_is_member "$1"; then unit_start "$1" "$unit"; fi
@@ -60,7 +60,7 @@ command_freeze() { # HOST
   host_check_on "${1-}"
   lock_part "$1"
   cgroup_set_frozen "$(cgroup_of "$1")" yes
-  wait_until 10 host_is_frozen "$1" || die "$1 does not freeze" 'a process in it waits for the disk: try again'
+  wait_until 10 host_is_frozen "$1" || die "cannot freeze $1" 'one of its processes may be waiting for the disk; try again'
 }
 
 command_thaw() { # HOST
@@ -72,23 +72,23 @@ command_thaw() { # HOST
 unit_check() { # HOST agent|engine|registry
   local units
   units=$(host_units "$1")
-  [[ " $units " == *" ${2:-?} "* ]] || usage_error "on $1 there is no '$2', but: $units"
+  [[ " $units " == *" ${2:-?} "* ]] || usage_error "$1 has no '$2'. Choose from: $units"
 }
 
 command_kill() { # HOST agent|engine|registry [SIGNAL]
   local signal=${3-KILL}
-  host_check_runs "${1-}"
+  host_check_running "${1-}"
   unit_check "$1" "${2-}"
-  kill -l "$signal" >/dev/null 2>&1 || usage_error "there is no signal $signal"
+  kill -l "$signal" >/dev/null 2>&1 || usage_error "unknown signal $signal"
   lock_part "$1"
-  process_signal "$STATE/$1/$2" "$signal" || die "the $2 of $1 does not run" "$(self start "$1" "$2")"
+  process_signal "$STATE/$1/$2" "$signal" || die "the $2 of $1 is not running" "$(self start "$1" "$2")"
   if [[ ${signal#SIG} == KILL || $signal == 9 ]]; then
-    wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 does not die" "$(self off "$1")"
+    wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 did not exit" "$(self off "$1")"
   fi
 }
 
 command_start() { # HOST agent|engine|registry
-  host_check_runs "${1-}"
+  host_check_running "${1-}"
   unit_check "$1" "${2-}"
   lock_part "$1"
   unit_start "$1" "$2"
@@ -97,7 +97,7 @@ command_start() { # HOST agent|engine|registry
 unit_start() { # HOST agent|engine|registry
   case $2 in
     agent)
-      agent_is_member "$1" || die "$1 has no agent" "$(self up N), which gives every host one"
+      agent_is_member "$1" || die "$1 has no agent" "$(self up N) adds an agent to every host"
       agent_start "$1"
       agent_wait_live "$1"
       ;;
@@ -106,15 +106,15 @@ unit_start() { # HOST agent|engine|registry
   esac
 }
 
-# Politely, and when that takes too long, not.
+# Sends SIGTERM, then SIGKILL after 15 seconds.
 unit_stop() { # HOST agent|engine|registry
   process_signal "$STATE/$1/$2" TERM || true
   wait_until 15 process_gone "$STATE/$1/$2" || process_signal "$STATE/$1/$2" KILL || true
-  wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 does not die" "$(self off "$1")"
+  wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 did not exit" "$(self off "$1")"
 }
 
 command_restart() { # HOST agent|engine|registry
-  host_check_runs "${1-}"
+  host_check_running "${1-}"
   unit_check "$1" "${2-}"
   lock_part "$1"
   unit_stop "$1" "$2"

@@ -4,8 +4,8 @@
 engine_start() { # HOST
   local host=$1 dockerd socket
   socket=$(host_socket "$host")
-  if ! process_lives "$STATE/$host/engine"; then
-    wait_until 10 engine_is_gone "$host" || die "a containerd of $host does not end" "$(self off "$host")"
+  if ! process_is_running "$STATE/$host/engine"; then
+    wait_until 10 engine_is_gone "$host" || die "the previous containerd of $host did not exit" "$(self off "$host")"
     rm -f "$socket" "/proc/$(host_pid "$host")/root/run/docker.pid"
     dockerd=("$(type -P dockerd)")
     if [[ -f $DATA/$host/new-engine ]]; then
@@ -15,16 +15,16 @@ engine_start() { # HOST
     host_spawn "$host" engine "${dockerd[@]}" --host "unix://$socket" --data-root "$DATA/$host/docker" \
       --exec-root /run/docker --pidfile /run/docker.pid --exec-opt native.cgroupdriver=cgroupfs \
       --cgroup-parent "/$(cgroup_of "$host")/docker"
-    wait_until 5 process_lives "$STATE/$host/engine" || engine_failed "$host" 'does not start'
+    wait_until 5 process_is_running "$STATE/$host/engine" || engine_failed "$host" 'did not start'
   fi
-  wait_until 30 engine_answers_or_ended "$host" || true
-  engine_answers "$host" || engine_failed "$host" 'does not answer'
+  wait_until 30 engine_responds_or_exited "$host" || true
+  engine_responds "$host" || engine_failed "$host" 'does not respond'
 }
 
-engine_answers_or_ended() { engine_answers "$1" || process_gone "$STATE/$1/engine"; }
+engine_responds_or_exited() { engine_responds "$1" || process_gone "$STATE/$1/engine"; }
 
-# The socket appears before the engine is ready and holds a request until then, so few requests are needed.
-engine_answers() { # HOST
+# The socket appears before the engine is ready, and requests block until then, so few attempts are needed.
+engine_responds() { # HOST
   [[ -S $(host_socket "$1") ]] &&
     curl --silent --fail --max-time 1 --unix-socket "$(host_socket "$1")" http://engine/_ping >/dev/null
 }
@@ -34,7 +34,7 @@ engine_failed() { # HOST HOW
   die "the engine of $1 $2" "$(self logs "$1" engine)"
 }
 
-# Its containerd ends a moment after a killed dockerd; a new dockerd that still meets it would take it for its own.
+# containerd exits shortly after its dockerd is killed. A new dockerd that starts before then would connect to the old containerd.
 engine_is_gone() { # HOST
   local pid
   for pid in $(cgroup_pids "$(cgroup_of "$1")/engine"); do

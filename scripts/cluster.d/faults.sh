@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The commands that spoil and mend the network. They write the switch's conditions, see network.sh.
+# The commands that inject and remove network faults. They edit the switch's conditions file; see network.sh.
 
 command_cut() { # [--one-way] HOST [PEER]
   local one_way=
@@ -22,18 +22,18 @@ command_heal() { # [HOST [PEER]]
   case $# in
     0)
       network_set '(down|drop|loss) .*'
-      for host in $(machine_names); do heal_cable "$host"; done
+      for host in $(machine_names); do heal_link "$host"; done
       ;;
     1)
       network_set "down $1"
-      heal_cable "$1"
+      heal_link "$1"
       ;;
     2) network_set "drop ($1 $2|$2 $1)" ;;
     *) usage_error 'heal takes HOST, HOST PEER, or nothing' ;;
   esac
 }
 
-heal_cable() { # HOST
+heal_link() { # HOST
   if host_is_on "$1"; then switch_run ip link set "$1" up; fi
 }
 
@@ -44,17 +44,17 @@ command_loss() { # HOST PERCENT
 }
 
 command_limit() { # HOST RATE|none
-  [[ ${2-} =~ ^([0-9]+(bit|kbit|mbit|gbit)|none)$ ]] || usage_error 'limit takes HOST and 50mbit or such, or none'
+  [[ ${2-} =~ ^([0-9]+(bit|kbit|mbit|gbit)|none)$ ]] || usage_error 'limit takes HOST and either a rate, such as 50mbit, or none'
   faults_check "$1"
   if [[ $2 == none ]]; then network_set "limit $1 .*"; else network_set "limit $1 .*" "limit $1 $2"; fi
   host_is_on "$1" || return 0
   if [[ $2 == none ]]; then network_remove_limit "$1"; else network_apply_limit "$1" "$2"; fi
 }
 
-# The named hosts exist, the switch works, and nobody else turns its knobs.
+# Checks that the hosts exist and the switch is running, and locks the switch.
 faults_check() { # HOST...
   local host
   for host in "$@"; do host_check "$host"; done
   lock_part switch
-  switch_lives || die 'its switch is gone' "$(self up N)"
+  switch_is_running || die 'the switch is not running' "$(self up N)"
 }

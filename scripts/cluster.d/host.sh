@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# A host: namespaces and cgroups of its own around a pid 1, which takes everything in it along when it dies.
-# It is on when its pid 1 runs and "booted" was written; with only one of the two it is half-made, or lost its power.
+# A host is a set of namespaces and cgroups with its own pid 1. When that process dies, everything in the host dies with it.
+# A host is on if its pid 1 is running and the "booted" file exists. With only one of the two, it is half-created or lost power.
 
 host_names() {
   local dir
   for dir in "$DATA"/h*; do echo "${dir##*/}"; done | sort -V
 }
 
-# The hosts, and the machine of the registry if there is one.
+# Lists the hosts, and the registry's machine if it exists.
 machine_names() {
   host_names
   if [[ -d $DATA/registry ]]; then echo registry; fi
 }
 
-# What runs on it, besides what `exec` starts.
+# Lists the daemons that run on a host.
 host_units() { # HOST
   if [[ $1 == registry ]]; then
     echo registry
@@ -28,7 +28,7 @@ host_has_engine() { [[ ! -f $DATA/$1/no-engine ]]; } # HOST
 
 host_check() { # HOST
   [[ -d $DATA/${1:-.} && ${1-} =~ ^(h[1-9][0-9]*|registry)$ ]] ||
-    die "there is no host '${1-}'" "$(self names), or $(self up N) to make one"
+    die "unknown host '${1-}'" "$(self names) lists the hosts, and $(self up N) creates more"
 }
 
 host_check_on() { # HOST
@@ -36,8 +36,8 @@ host_check_on() { # HOST
   host_is_on "$1" || die "$1 is off" "$(self on "$1")"
 }
 
-# A process that enters a frozen host would freeze with it.
-host_check_runs() { # HOST
+# Also rejects a frozen host, because a process that enters it would freeze too.
+host_check_running() { # HOST
   host_check_on "$1"
   ! host_is_frozen "$1" || die "$1 is frozen" "$(self thaw "$1")"
 }
@@ -46,15 +46,15 @@ host_address() { echo "$(<"$DATA/subnet").$(host_number "$1")"; } # HOST
 host_number() { if [[ $1 == registry ]]; then echo 250; else echo "${1#h}"; fi; }
 host_socket() { echo "$STATE/$1/docker.sock"; } # HOST
 host_pid() { process_pid "$STATE/$1/init"; }    # HOST
-host_is_on() { [[ -f $STATE/$1/booted ]] && process_lives "$STATE/$1/init"; }
+host_is_on() { [[ -f $STATE/$1/booted ]] && process_is_running "$STATE/$1/init"; }
 host_is_frozen() { cgroup_is_frozen "$(cgroup_of "$1")"; }
 
-# Runs a tool of this machine on HOST's network only; works on a frozen host too.
+# Runs a command in HOST's network namespace only. This also works on a frozen host.
 host_net() { # HOST COMMAND...
   nsenter --target "$(host_pid "$1")" --net -- "${@:2}"
 }
 
-# Becomes COMMAND inside HOST.
+# Replaces this shell with COMMAND, running inside HOST.
 host_enter() { # HOST LEAF COMMAND...
   local init
   init=$(host_pid "$1")
@@ -71,9 +71,9 @@ host_spawn() { # HOST UNIT COMMAND...
   (
     cgroup_join "$host" "$unit"
     process_detach "$DATA/$host/$unit.log"
-    # The shell inside leaves its child to the host's pid 1, which reaps it the moment it dies.
+    # The inner shell exits at once, so the host's pid 1 adopts the daemon and reaps it as soon as it dies.
     exec nsenter --target "$init" --mount --pid --uts --ipc --net -- \
-      sh -c "$IN_BACKGROUND" sh "$PIECES/record" "$STATE/$host/$unit" "$@"
+      sh -c "$IN_BACKGROUND" sh "$PARTS/record" "$STATE/$host/$unit" "$@"
   )
 }
 
@@ -89,30 +89,30 @@ host_boot() { # HOST
       process_detach "$STATE/$host/boot.log"
       exec unshare --net --mount --propagation private --pid --uts --ipc -- \
         sh -c "$IN_BACKGROUND" sh \
-        "$PIECES/record" "$STATE/$host/init" "$PIECES/host-init" "$host" "$STATE" "$DATA/$host"
+        "$PARTS/record" "$STATE/$host/init" "$PARTS/host-init" "$host" "$STATE" "$DATA/$host"
     )
-    wait_until 30 host_has_init "$host" || die "$host does not boot: $(<"$STATE/$host/boot.log")"
+    wait_until 30 host_has_init "$host" || die "$host did not boot: $(<"$STATE/$host/boot.log")"
   fi
-  (lock_made "$STATE/switch" && switch_plug "$host")
+  (create_and_lock "$STATE/switch" && switch_plug "$host")
   : >"$STATE/$host/booted"
 }
 
-# host-init has done its work when it has become tini.
+# host-init has finished once it has replaced itself with tini.
 host_has_init() { # HOST
   local pid
   pid=$(host_pid "$1") && [[ $(<"/proc/$pid/comm") == tini ]]
 }
 
-# Power cut: the cable first, so that no peer hears a goodbye from a dying socket, then pid 1 and all with it.
+# Simulates a power cut. The link goes first, so that peers do not see the sockets close. Then pid 1 is killed.
 host_off() { # HOST
   switch_unplug "$1"
   process_signal "$STATE/$1/init" KILL || true
   host_clear "$1"
 }
 
-# Removes what a dead or half-made host has left outside of its disk.
+# Removes everything that a dead or half-created host left behind, except its disk.
 host_clear() { # HOST
-  cgroup_sweep "$(cgroup_of "$1")"
+  cgroup_kill_all "$(cgroup_of "$1")"
   cgroup_remove "$(cgroup_of "$1")"
   rm -f "$STATE/$1"/{booted,init,engine,agent,registry,docker.sock}
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The test images shoal-test:1, :2 and :3: one root file system of 3 MB (busybox and the libraries it needs) with three
-# values of VERSION, which serves /www on port 80; /cgi-bin/version tells VERSION and the container's hostname.
-# Written once as an archive like that of `docker save`, the same byte for byte, so ids are the same on every host.
+# The test images shoal-test:1, :2 and :3. They share one 3 MB root file system (busybox and its libraries) and differ in the
+# VERSION variable. They serve /www on port 80, and /cgi-bin/version returns VERSION and the container's hostname.
+# They are built once as a reproducible archive in `docker save` format, so their ids are the same on every host.
 
 readonly IMAGES=$CACHE/shoal-test.tar
 
@@ -9,7 +9,7 @@ images_build() {
   local work=$CACHE/work
   [[ ! -s $IMAGES ]] || return 0
   (
-    lock_made "$CACHE"
+    create_and_lock "$CACHE"
     [[ ! -s $IMAGES ]] || exit 0
     rm -rf "$work"
     mkdir -p "$work"/{root,archive}
@@ -21,7 +21,7 @@ images_build() {
   )
 }
 
-# The dynamic busybox: the static one crashes when it looks up a name.
+# Uses the dynamically linked busybox, because the static one crashes on name lookups.
 images_fetch_busybox() { # WORK
   (cd "$1" && apt-get download -qq -o APT::Sandbox::User=root busybox) ||
     die 'cannot download the busybox package' "apt-get update, or put busybox_*.deb into $1 by hand"
@@ -79,7 +79,7 @@ images_config() { # VERSION LAYER-SHA256
 JSON
 }
 
-# Loads the images into HOST's engine, unless it has had this very archive.
+# Loads the images into HOST's engine, unless it has already loaded this archive.
 images_load() { # HOST [--again]
   local loaded=$DATA/$1/images
   if [[ -z ${2-} && $loaded -nt $IMAGES ]]; then return; fi
@@ -96,7 +96,7 @@ command_images() {
   lock_cluster -x
   images_build
   for host in $(host_names); do
-    if host_is_on "$host" && ! host_is_frozen "$host" && engine_answers "$host"; then running+=("$host"); fi
+    if host_is_on "$host" && ! host_is_frozen "$host" && engine_responds "$host"; then running+=("$host"); fi
   done
   parallel images_load_again "${running[@]}"
 }

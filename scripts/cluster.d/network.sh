@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# What is wrong with the network, kept as one file of wishes and applied to the switch. The hosts cannot see or undo
-# it, and it outlives their power cuts. Lines of $STATE/switch/conditions:
+# Network faults are stored in one file and applied to the switch. Hosts cannot see or undo them, and they survive a power cut.
+# Each line of $STATE/switch/conditions is one of:
 #   down HOST | drop FROM TO | loss HOST PERCENT | limit HOST RATE
 
 network_conditions() { cat "$STATE/switch/conditions" 2>/dev/null || true; }
@@ -15,7 +15,7 @@ network_set() { # REGEX [LINE...]
   network_apply_rules
 }
 
-# Drops are rules for packets that the bridge forwards, so they hold for the hosts' containers and overlays too.
+# The drop rules apply to all packets that the bridge forwards, including those of containers and overlay networks.
 network_apply_rules() {
   local rules
   rules=$(network_rules)
@@ -45,8 +45,8 @@ network_link() { if network_conditions | grep -qx "down $1"; then echo down; els
 # Prints HOST's bandwidth limit, if it has one.
 network_limit() { network_conditions | sed -n "s/^limit $1 //p"; } # HOST
 
-# The same limit for what HOST receives (sent by the switch's port) and what it sends (by its own). What may pass at once has to
-# be some 10 ms of a fast cable; of a slow one that would be a second.
+# Limits what HOST receives (on the switch port) and what it sends (on its eth0). The burst size must cover about 10 ms on a fast
+# link. Slow links get a smaller one, because there the same size would be a whole second of traffic.
 network_apply_limit() { # HOST RATE
   local burst=256kb
   case $2 in

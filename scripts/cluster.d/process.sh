@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Processes that outlive the command which started them. A record is a file with "PID STARTTIME": a pid is used again
-# within minutes on a busy machine, the pair is not, so nothing is ever signalled by its pid alone.
+# Tracks daemons that outlive the command that started them. A record is a file that contains "PID STARTTIME". A busy machine
+# reuses pids within minutes, so a process is never signalled by its pid alone.
 
-# Is PID, started at STARTTIME (clock ticks since boot), still running? A zombie is not.
+# Succeeds if the process with this PID and STARTTIME (clock ticks since boot) is running and is not a zombie.
 process_is() { # PID STARTTIME
   local stat fields
   { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return 1
@@ -10,23 +10,23 @@ process_is() { # PID STARTTIME
   [[ ${fields[0]} != [ZX] && ${fields[19]} == "$2" ]]
 }
 
-# Prints the pid in RECORD if that very process runs.
+# Prints the pid in RECORD if that process is still running.
 process_pid() { # RECORD
   local pid start
   { read -r pid start <"$1"; } 2>/dev/null || return 1
   process_is "$pid" "$start" && echo "$pid"
 }
 
-process_lives() { process_pid "$1" >/dev/null; }
-process_gone() { ! process_lives "$1"; }
+process_is_running() { process_pid "$1" >/dev/null; }
+process_gone() { ! process_is_running "$1"; }
 
 process_signal() { # RECORD SIGNAL
   local pid
   pid=$(process_pid "$1") && kill -s "$2" "$pid"
 }
 
-# Makes this subshell fit to become a daemon: deaf to the caller's Ctrl-C until ./record gives it a session, output to
-# LOG, none of our locks kept, and the machine's /proc on descriptor 8, from which ./record writes the record.
+# Prepares this subshell to become a daemon. It ignores Ctrl-C until ./record starts a new session, releases our locks, redirects
+# its output to LOG, and opens the machine's /proc as file descriptor 8 for ./record.
 process_detach() { # LOG
   local fd
   trap '' INT
@@ -37,7 +37,7 @@ process_detach() { # LOG
   exec 8</proc </dev/null >>"$1" 2>&1
 }
 
-# For "sh -c": starts its arguments and ends at once. They are nobody's job then, and if it is the first process in a
-# new pid namespace that starts them, they are its pid 1.
-# shellcheck disable=SC2016,SC2034 # for that shell; in the other pieces
+# A script for "sh -c" that starts its arguments in the background and exits, so that they are not a job of any shell.
+# If they are the first process in a new pid namespace, they become its pid 1.
+# shellcheck disable=SC2016,SC2034 # expanded by that shell; used in the other files
 readonly IN_BACKGROUND='"$@" &'

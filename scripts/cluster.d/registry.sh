@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# A registry that is not the mesh's, for pulls through it: Debian's docker-registry on a machine of its own, which hangs
-# on the same switch and is cut, limited and switched off as a host is, but has neither engine nor agent. Every host
-# knows it as registry.test; it speaks plain HTTP on port 5000, and its log has a line for each request.
+# An external registry for testing upstream pulls: Debian's docker-registry on its own machine, connected to the same switch.
+# It supports the same faults as a host, but has no Docker engine or agent. Hosts reach it as registry.test, over plain HTTP on
+# port 5000. Its log has one line per request.
 
 readonly REGISTRY_NAME=registry.test REGISTRY_PORT=5000
 
@@ -9,9 +9,9 @@ command_registry() { # [off | --login USER:PASSWORD]
   local login=
   case ${1-} in
     '') ;;
-    off) (($# == 1)) || usage_error 'registry off takes nothing more' ;;
+    off) (($# == 1)) || usage_error 'registry off takes no arguments' ;;
     --login) [[ ${2-} =~ ^[^:]+:.+$ && $# == 2 ]] || usage_error '--login takes USER:PASSWORD' && login=$2 ;;
-    *) usage_error "registry does not understand '$1'" ;;
+    *) usage_error "unknown argument '$1' for registry" ;;
   esac
   if [[ ${1-} == off ]]; then
     command_off registry
@@ -19,14 +19,14 @@ command_registry() { # [off | --login USER:PASSWORD]
   fi
   cluster_requirements
   lock_part registry
-  switch_lives || die 'its switch is gone' "$(self up N)"
+  switch_is_running || die 'the switch is not running' "$(self up N)"
   registry_configure "$login"
   host_boot registry
   registry_start
   host_address registry
 }
 
-# Writes what the registry reads when it starts, and stops one that was started with something else.
+# Writes the registry's configuration, and stops a running registry if the configuration changed.
 registry_configure() { # LOGIN
   local disk=$DATA/registry known
   known=$(cat "$disk"/{config.yml,htpasswd} 2>/dev/null || true)
@@ -49,8 +49,8 @@ YAML
   [[ -z $1 ]] || echo "auth: {htpasswd: {realm: $REGISTRY_NAME, path: $DATA/registry/htpasswd}}"
 }
 
-# It takes bcrypt only, which libcrypt knows and every Debian has through perl. One fixed salt: the same login is the
-# same file.
+# The registry only accepts bcrypt hashes, which perl can compute on any Debian. The salt is fixed, so that the same login
+# always produces the same file.
 registry_users() { # LOGIN
   # shellcheck disable=SC2016 # perl's variables
   [[ -z $1 ]] || perl -ne 'chomp; my ($user, $password) = split /:/, $_, 2;
@@ -58,18 +58,18 @@ registry_users() { # LOGIN
 }
 
 registry_start() {
-  if ! process_lives "$STATE/registry/registry"; then
+  if ! process_is_running "$STATE/registry/registry"; then
     host_spawn registry registry docker-registry serve "$DATA/registry/config.yml"
-    wait_until 5 process_lives "$STATE/registry/registry" || registry_failed 'does not start'
+    wait_until 5 process_is_running "$STATE/registry/registry" || registry_failed 'did not start'
   fi
-  wait_until 10 registry_answers_or_ended || true
-  registry_answers || registry_failed 'does not answer'
+  wait_until 10 registry_responds_or_exited || true
+  registry_responds || registry_failed 'does not respond'
 }
 
-registry_answers_or_ended() { registry_answers || process_gone "$STATE/registry/registry"; }
+registry_responds_or_exited() { registry_responds || process_gone "$STATE/registry/registry"; }
 
-# Any answer will do: with a login it is 401.
-registry_answers() {
+# Accepts any HTTP status, because a registry with a login returns 401.
+registry_responds() {
   host_net registry curl --silent --max-time 2 --output /dev/null "http://127.0.0.1:$REGISTRY_PORT/v2/"
 }
 

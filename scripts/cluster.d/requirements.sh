@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# What this machine needs: programs from Debian, and the few shared files that every host of a cluster sees.
+# Installs the Debian packages that a cluster needs.
 
-# Installs the missing packages, without letting apt start a Docker engine of the machine. One that runs is left alone.
+# apt is not allowed to start a Docker engine on this machine. A running engine is not affected.
 cluster_requirements() {
   local program package missing=()
   while read -r program package; do

@@ -1,23 +1,23 @@
 # shellcheck shell=bash
-# The switch: a bridge in a network namespace of its own, held by one sleeping process. Its ports are named after the
-# hosts, so its rules read "in h1 out h2 drop". Nothing of it shows in this machine's own network.
+# The switch is a bridge in its own network namespace, which one sleeping process keeps alive. Its ports are named after the
+# hosts, so a rule reads like "in h1 out h2 drop". It adds nothing to this machine's own network.
 
 switch_run() { nsenter --target "$(process_pid "$STATE/switch/init")" --net -- "$@"; }
-switch_lives() { process_lives "$STATE/switch/init"; }
+switch_is_running() { process_is_running "$STATE/switch/init"; }
 switch_has_port() { switch_run ip link show "$1" >/dev/null 2>&1; } # HOST
 
 switch_up() {
-  if [[ -f $STATE/switch/ready ]] && switch_lives; then return; fi
+  if [[ -f $STATE/switch/ready ]] && switch_is_running; then return; fi
   switch_remove
   mkdir -p "$STATE/switch"
   cgroup_make switch
   (
     cgroup_join switch init
     process_detach "$STATE/switch/log"
-    exec unshare --net -- sh -c "$IN_BACKGROUND" sh "$PIECES/record" "$STATE/switch/init" sleep infinity
+    exec unshare --net -- sh -c "$IN_BACKGROUND" sh "$PARTS/record" "$STATE/switch/init" sleep infinity
   )
-  wait_until 5 switch_lives || die "its switch does not start: $(<"$STATE/switch/log")"
-  # A fixed address: by default a bridge takes its lowest port's, and changes it when that port leaves.
+  wait_until 5 switch_is_running || die "the switch did not start: $(<"$STATE/switch/log")"
+  # Use a fixed MAC address. By default a bridge takes the lowest one of its ports, and changes it when that port is removed.
   switch_run ip -batch - <<IP
 link set lo up
 link add bridge address $(switch_mac 255) type bridge
@@ -28,15 +28,15 @@ IP
 
 switch_remove() {
   rm -f "$STATE"/switch/{ready,init}
-  cgroup_sweep "$(cgroup_of switch)"
+  cgroup_kill_all "$(cgroup_of switch)"
   cgroup_remove "$(cgroup_of switch)"
 }
 
-# Lays a cable from the switch to HOST (again), with the limit and the cut it had.
+# Connects HOST to the switch, and restores its bandwidth limit and link state.
 switch_plug() { # HOST
   local host=$1 limit
   switch_unplug "$host"
-  # No default route: what a test reaches by mistake should fail at once.
+  # There is no default route, so that an accidental outside connection fails immediately.
   switch_run ip link add "$host" type veth peer name eth0 netns "$(host_pid "$host")" \
     address "$(switch_mac "$(host_number "$host")")"
   host_net "$host" ip -batch - <<IP
@@ -44,15 +44,15 @@ link set lo up
 addr add $(host_address "$host")/24 dev eth0
 link set eth0 up
 IP
-  switch_like_debian "$host"
+  switch_use_cubic "$host"
   limit=$(network_limit "$host")
   if [[ $limit ]]; then network_apply_limit "$host" "$limit"; fi
-  # A cable is cut on the switch's side: a link that goes down inside the host loses routes it does not get back.
+  # Links are cut on the switch's side. Taking eth0 down inside the host would delete routes that do not come back.
   switch_run ip link set "$host" master bridge "$(network_link "$host")"
 }
 
-# Debian's TCP, whatever this machine uses: another one fills limited cables differently.
-switch_like_debian() { # HOST
+# Uses Debian's default congestion control (cubic) on every machine, because others behave differently on limited links.
+switch_use_cubic() { # HOST
   local subnet
   grep -qw cubic /proc/sys/net/ipv4/tcp_available_congestion_control || return 0
   subnet=$(<"$DATA/subnet")
@@ -60,20 +60,20 @@ switch_like_debian() { # HOST
 }
 
 switch_unplug() { # HOST
-  if switch_lives; then switch_run ip link del "$1" 2>/dev/null || true; fi
+  if switch_is_running; then switch_run ip link del "$1" 2>/dev/null || true; fi
 }
 
-# Fixed addresses: with a new one after each boot, peers would keep the old one in their ARP tables for seconds.
+# MAC addresses are fixed. If they changed at each boot, peers would keep stale ARP entries for several seconds.
 switch_mac() { # LAST-BYTE
   local a b c
   IFS=. read -r a b c <"$DATA/subnet"
   printf '02:78:%02x:%02x:%02x:%02x' "$a" "$b" "$c" "$1"
 }
 
-# Chooses a free subnet for a new cluster, the same for the same name as far as possible: 10.64.0 to 10.127.255.
+# Chooses a free /24 subnet between 10.64.0 and 10.127.255. The same cluster name gets the same subnet if it is free.
 switch_choose_subnet() {
   local hash subnet taken
-  # Without /dev/null the first cluster of a machine, which finds no such file, would wait for its standard input.
+  # Without /dev/null, cat would read standard input when no other cluster exists.
   taken=$(cat /dev/null "$DATA_ROOT"/*/subnet 2>/dev/null; ip -4 -oneline addr show)
   read -r hash _ < <(printf %s "$CLUSTER" | cksum)
   for ((; ; hash++)); do

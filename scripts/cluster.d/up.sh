@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# up and down: the whole cluster. Each step of up looks before it acts, so it may be interrupted and run again.
+# The up and down commands. Each step of up checks the current state first, so up can be interrupted and run again.
 
 command_up() { # N [OPTION...]
   local count='' agent=yes memory=2g cpu=4 traits=() host hosts
@@ -10,25 +10,25 @@ command_up() { # N [OPTION...]
       --memory) memory=${2-} && shift ;;
       --cpu) cpu=${2-} && shift ;;
       [1-9] | [1-9][0-9] | 1[0-9][0-9] | 2[0-4][0-9]) count=$1 ;;
-      *) usage_error "up does not understand '$1' (N is 1 to 249)" ;;
+      *) usage_error "unknown argument '$1' for up (N must be 1 to 249)" ;;
     esac
-    shift || usage_error 'an option of up has no value'
+    shift || usage_error 'an option of up is missing its value'
   done
   [[ $count && $memory && $cpu ]] || usage_error 'up needs a number of hosts, and options need values'
   case ${SHOAL_CLUSTER_ENGINE-} in
     '') ;;
     new) new_engine_fetch; traits+=(new-engine) ;;
-    *) usage_error "SHOAL_CLUSTER_ENGINE is 'new' or empty, not '$SHOAL_CLUSTER_ENGINE'" ;;
+    *) usage_error "SHOAL_CLUSTER_ENGINE must be 'new' or empty, not '$SHOAL_CLUSTER_ENGINE'" ;;
   esac
   if [[ $agent ]]; then agent_require; fi
   cluster_requirements
 
-  lock_made "$STATE"
+  create_and_lock "$STATE"
   trap up_interrupted INT TERM
   mapfile -t hosts < <(seq -f h%g "$count")
-  cluster_describe
+  cluster_configure
   for host in "${hosts[@]}"; do
-    [[ -d $DATA/$host ]] || host_describe "$host" "$memory" "$cpu" "${traits[@]}"
+    [[ -d $DATA/$host ]] || host_configure "$host" "$memory" "$cpu" "${traits[@]}"
   done
   cluster_write_hosts
   images_build
@@ -38,18 +38,18 @@ command_up() { # N [OPTION...]
   if [[ $agent ]]; then up_agents "${hosts[@]}"; fi
 }
 
-# A worker finishes the step it is in, which may be a fraction of a second; nothing it started goes unrecorded.
+# Lets each worker finish its current command, so that every process it started has a record.
 up_interrupted() {
   trap '' INT TERM
   # shellcheck disable=SC2046 # one word per worker
   kill $(jobs -p) 2>/dev/null || true
   wait
-  DIE_CODE=130 die 'interrupted' "$(self up N) goes on from here, $(self down) clears it away"
+  DIE_CODE=130 die 'interrupted' "$(self up N) continues, and $(self down) removes the cluster"
 }
 
 up_host() { # HOST
   if host_is_on "$1" && host_is_frozen "$1"; then
-    note "$1 is frozen and stays so"
+    note "$1 is frozen, skipping it"
     return
   fi
   host_boot "$1"
@@ -59,7 +59,7 @@ up_host() { # HOST
   fi
 }
 
-# The first host founds the mesh; the others join through any member, with one token, all at once.
+# The first host creates the mesh. The others join in parallel, sharing one token.
 up_agents() { # HOST...
   local host members=() new=()
   for host in "$@"; do
@@ -98,17 +98,17 @@ command_down() { # [--all]
       rm -rf "$CACHE"
       rmdir "$DATA_ROOT" 2>/dev/null || true
       ;;
-    *) usage_error "down does not understand '$1'" ;;
+    *) usage_error "unknown argument '$1' for down" ;;
   esac
 }
 
-# Goes by what is there, not by what is written down, so that it clears a half-made or half-removed cluster too.
+# Relies on what actually exists and not on records, so it also removes a half-created or half-removed cluster.
 down() {
   local top=shoal-cluster
   [[ -d $STATE || -d $DATA || -d $CGROUP_FREEZER/$top/$CLUSTER ]] || return 0
-  lock_made "$STATE"
-  if switch_lives; then process_signal "$STATE/switch/init" KILL; fi # all cables out at once
-  cgroup_sweep "$top/$CLUSTER"
+  create_and_lock "$STATE"
+  if switch_is_running; then process_signal "$STATE/switch/init" KILL; fi # disconnects all hosts at once
+  cgroup_kill_all "$top/$CLUSTER"
   cgroup_remove "$top/$CLUSTER"
   rmdir /sys/fs/cgroup{,/*}/"$top" 2>/dev/null || true # unless other clusters live in it
   rm -rf "$DATA" "$STATE"

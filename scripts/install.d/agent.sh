@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # names are shared with install.sh
-# Part of install.sh: membership, and the agent as a service.
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: creates or joins the mesh, and runs the agent as a service.
 
-# One that has lost its data may join anew, but does not start a mesh by itself.
+# A host that lost its data may join again with --join, but never creates a new mesh automatically.
 is_member() { [ -e "$ETC/member" ] && { [ "$JOIN" = no ] || [ -e "$STATE/mesh.json" ]; }; }
 
 enrol() {
   ! is_member || {
-    [ "$JOIN" = no ] || note 'this host is a member already; the token was not used'
+    [ "$JOIN" = no ] || note 'this host is already a member of a mesh, so the token was not used'
     return 0
   }
   if [ "$JOIN" = yes ]; then what='join the mesh'; else what='start a new mesh'; fi
@@ -20,15 +20,15 @@ enrol() {
   else
     with_settings "$LINK" agent init "$@" || status=$?
   fi
-  # 4 is any conflict, a taken name too; with this file it was a member before, and this script did not live to see it.
+  # Exit code 4 means any conflict, including a name in use. If mesh.json exists, an earlier run joined and was then interrupted.
   [ "$status" = 0 ] || { [ "$status" = 4 ] && [ -e "$STATE/mesh.json" ]; } ||
-    die "cannot $what" 'see above; then run the same again'
+    die "cannot $what" 'fix the error above, then run the same command again'
   date -u +%Y-%m-%dT%H:%M:%SZ >"$ETC/member"
   RESTART=yes
 }
 
-# The token comes from a file or a pipe, never from an argument, and is read before anything is installed.
-take_token() {
+# Reads the join token before anything is installed. It comes from a file or standard input, never from an argument.
+read_token() {
   [ "$JOIN" = yes ] && ! is_member || return 0
   TOKEN_FILE=${SHOAL_TOKEN_FILE:-}
   if [ -n "$TOKEN_FILE" ]; then
@@ -52,7 +52,7 @@ with_settings() { (
 
 supervise() { "$PREFIX/current/scripts/install.d/supervise" "$@"; }
 
-agent_runs() {
+agent_is_running() {
   if has_systemd; then systemctl is-active --quiet shoal.service; else [ -e "$PREFIX/current" ] && supervise --status shoal; fi
 }
 
@@ -73,21 +73,21 @@ install_service() {
 
 start_agent() {
   ! skips_start || return 0
-  if agent_runs; then
+  if agent_is_running; then
     [ "$RESTART" = yes ] || return 0
-    change 'restart the agent (containers run on)' || return 0
+    change 'restart the agent (containers keep running)' || return 0
     if has_systemd; then systemctl restart shoal.service; else supervise --stop shoal && start_supervised; fi
   else
     change 'start the agent' || return 0
     if has_systemd; then systemctl start shoal.service; else start_supervised; fi
   fi
   wait_for "$READY_SECONDS" agent_ready || die "the agent is not ready after $READY_SECONDS seconds: $(agent_state)" \
-    'look at: journalctl -u shoal, or /var/log/shoal/shoal.log; then: shoal doctor'
+    'check journalctl -u shoal or /var/log/shoal/shoal.log, then run shoal doctor'
 }
 
 start_supervised() {
   (umask 077 && with_settings supervise shoal "$PREFIX/current/bin/shoal" agent run --data-dir "$STATE")
-  note 'note: without systemd nothing starts the agent after a reboot; run install.sh again then'
+  note 'note: this machine has no systemd, so the agent will not start at boot. Run install.sh again after a reboot'
 }
 
 api_url() {
@@ -98,6 +98,6 @@ api_url() {
   printf 'http://%s' "$listen"
 }
 
-# No proxy leads to this machine's own addresses.
+# Bypass any proxy, because it cannot reach this machine's loopback address.
 agent_ready() { curl -sf --noproxy '*' --max-time 5 "$(api_url)/readyz" >/dev/null 2>&1; }
-agent_state() { curl -s --noproxy '*' --max-time 5 "$(api_url)/readyz" 2>/dev/null || echo 'its API does not answer'; }
+agent_state() { curl -s --noproxy '*' --max-time 5 "$(api_url)/readyz" 2>/dev/null || echo 'its API does not respond'; }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # names are shared with install.sh
-# Part of install.sh: what Debian has, and a Docker engine that answers.
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: installs Debian packages and starts the Docker engine.
 
 install_requirements() {
   missing=
@@ -12,8 +12,8 @@ install_requirements() {
     has node || missing="$missing nodejs"
     has npm || missing="$missing npm"
   fi
-  engine_answers || has dockerd || missing="$missing docker.io"
-  # Where the kernel has AppArmor the engine starts no container without its parser, which the packages only recommend.
+  engine_responds || has dockerd || missing="$missing docker.io"
+  # On a kernel with AppArmor, Docker needs apparmor_parser to start containers, but its package only recommends it.
   [ "$(cat /sys/module/apparmor/parameters/enabled 2>/dev/null)" != Y ] || has apparmor_parser || missing="$missing apparmor"
   [ -n "$missing" ] || return 0
   change "install$missing from Debian" || return 0
@@ -27,28 +27,28 @@ install_requirements() {
 quietly() {
   if ! output=$("$@" 2>&1); then
     note "$output"
-    die "failed: $*" "mend the cause (see above), then run the same again; done steps are not repeated"
+    die "command failed: $*" 'fix the error above, then run install.sh again. Completed steps are skipped'
   fi
 }
 
 engine_socket() { setting SHOAL_DOCKER_SOCKET "$ENGINE_SOCKET"; }
-# curl asks a proxy for this too, unless told not to.
-engine_answers() {
+# Without --noproxy, curl uses a configured proxy even for a Unix socket.
+engine_responds() {
   has curl && curl -sf --noproxy '*' --max-time 10 --unix-socket "$(engine_socket)" http://engine/_ping >/dev/null 2>&1
 }
 
 skips_start() { [ "${INSTALL_SHOAL_SKIP_START:-}" = true ]; }
 
 start_engine() {
-  if engine_answers || skips_start; then return; fi
+  if engine_responds || skips_start; then return; fi
   change 'start the Docker engine' || return 0
   if has_systemd; then
     systemctl enable --quiet --now docker.service
   else
     "$PREFIX/current/scripts/install.d/supervise" docker dockerd -H "unix://$(engine_socket)"
   fi
-  wait_for 60 engine_answers ||
-    die 'the Docker engine does not answer' 'look at: journalctl -u docker, or /var/log/shoal/docker.log'
+  wait_for 60 engine_responds ||
+    die 'the Docker engine does not respond' 'check journalctl -u docker or /var/log/shoal/docker.log'
 }
 
 wait_for() { # SECONDS CONDITION...

@@ -1,17 +1,17 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # names are shared with install.sh
-# Part of install.sh: the way back.
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: the uninstall command.
 
 uninstall_all() {
-  [ "$(id -u)" = 0 ] || die 'this needs root' "sudo sh $0 uninstall"
+  [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 uninstall"
   if [ "$YES" = no ] && [ "$DRY_RUN" = no ]; then
     note "This removes Shoal from this machine$([ "$PURGE" = no ] || echo ', with its containers and data')."
-    [ -t 0 ] || die 'nobody is there to agree' 'repeat it with --yes'
-    printf 'Go on? [y/N] ' >&2
-    read -r answer
-    case $answer in y | Y | yes) ;; *) die 'nothing was changed' ;; esac
+    [ -t 0 ] || die 'cannot ask for confirmation without a terminal' 'run it again with --yes'
+    printf 'Continue? [y/N] ' >&2
+    read -r reply
+    case $reply in y | Y | yes) ;; *) die 'cancelled; nothing was changed' ;; esac
   fi
-  if agent_runs && change 'stop the agent'; then
+  if agent_is_running && change 'stop the agent'; then
     if has_systemd; then systemctl stop shoal.service; else supervise --stop shoal; fi
   fi
   if [ -e "$UNIT" ] && change "remove $UNIT"; then
@@ -20,20 +20,20 @@ uninstall_all() {
     ! has_systemd || systemctl daemon-reload
   fi
   [ "$PURGE" = no ] || purge
-  # Without systemd the engine is kept by a part of ours: it runs on, but nothing restarts it.
+  # Without systemd, our supervise script restarts Docker. Docker keeps running after this, but is no longer restarted.
   if { [ -e "$PREFIX" ] || [ -L "$LINK" ]; } && change "remove $PREFIX and $LINK"; then rm -rf "$PREFIX" "$LINK"; fi
   if [ "$CHANGES" = 0 ]; then
     say 'nothing to remove'
   elif [ "$DRY_RUN" = yes ]; then
-    say 'nothing was done'
+    say 'dry run: nothing was changed'
   elif [ "$PURGE" = no ]; then
-    say "containers run on; data stays in $STATE and settings in $ETC (install.sh uses them again; --purge removes them)"
+    say "containers keep running. Data stays in $STATE and settings in $ETC: install.sh reuses them, and --purge removes them"
   fi
 }
 
 purge() {
   ids=$(docker -H "unix://$(engine_socket)" ps -aq --filter label=shoal.container 2>/dev/null || :)
-  if [ -n "$ids" ] && change "remove its containers ($(printf '%s\n' "$ids" | wc -l)); volumes stay"; then
+  if [ -n "$ids" ] && change "remove Shoal's containers ($(printf '%s\n' "$ids" | wc -l)); volumes are kept"; then
     # shellcheck disable=SC2086
     docker -H "unix://$(engine_socket)" rm -f $ids >/dev/null
   fi

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # names are shared with install.sh
-# Part of install.sh: the files of Shoal itself, one directory for each version.
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: builds and activates Shoal. Each version has its own directory.
 
-# Names a version by everything it is made from.
+# Prints a hash of all sources. It becomes part of the version's name.
 source_hash() {
   (
     cd "$SOURCE" || exit 1
@@ -13,7 +13,7 @@ source_hash() {
 
 needs_build() { [ ! -x "$TARGET/bin/shoal" ]; }
 
-# Builds in a directory of its own, so that the checkout stays as it is, and moves the result into place whole.
+# Builds in a temporary directory, which leaves the checkout unchanged, then moves the result into place atomically.
 build() {
   needs_build || return 0
   change "build version ${TARGET##*/} (takes a minute)" || return 0
@@ -26,21 +26,21 @@ build() {
   if [ -n "${INSTALL_SHOAL_NODE_MODULES:-}" ]; then
     case $(realpath "$INSTALL_SHOAL_NODE_MODULES") in
       */node_modules) ;;
-      *) die 'INSTALL_SHOAL_NODE_MODULES must name a directory node_modules' ;;
+      *) die 'INSTALL_SHOAL_NODE_MODULES must point to a directory named node_modules' ;;
     esac
     ln -s "$(realpath "$INSTALL_SHOAL_NODE_MODULES")" "$work/node_modules"
   else
     quietly "$work/scripts/install.d/npm-ci" "$work"
   fi
   node=$work/node_modules/.bin/node
-  [ -x "$node" ] || die 'npm ci brought no Node.js for this machine'
+  [ -x "$node" ] || die 'npm ci did not install Node.js for this platform'
   (cd "$work" && quietly "$node" scripts/build.ts && quietly "$node" scripts/package.ts "$work/.package") || exit 1
   chmod 755 "$work/.package"
   mv "$work/.package" "$TARGET"
   rm -rf "$work"
 }
 
-# Switches to the version; the one before stays for a way back; older ones go, and builds that were cut short.
+# Switches to the new version. Keeps the previous one for a rollback, and deletes older versions and interrupted builds.
 activate() {
   before=$(readlink "$PREFIX/current" || :)
   if [ "$before" != "$TARGET" ]; then
@@ -54,8 +54,8 @@ activate() {
     fi
   fi
   [ "$(readlink "$LINK" || :)" = "$PREFIX/current/bin/shoal" ] && return
-  change "put shoal into ${LINK%/*}" || return 0
-  [ ! -e "$LINK" ] || [ -L "$LINK" ] || die "$LINK exists and is not ours" "move it away"
+  change "link the shoal command into ${LINK%/*}" || return 0
+  [ ! -e "$LINK" ] || [ -L "$LINK" ] || die "$LINK exists and was not created by install.sh" 'move or delete it'
   mkdir -p "${LINK%/*}"
   ln -sfn "$PREFIX/current/bin/shoal" "$LINK"
 }

@@ -4,7 +4,7 @@ import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { Machine } from './machine.ts';
 
-const NOTHING_TO_CHANGE = 'nothing to change: this host is installed, and its agent runs\n';
+const NOTHING_TO_CHANGE = 'nothing to change: Shoal is installed and the agent is running\n';
 const PROGRAM = ['/opt/shoal', '/usr/local/bin/shoal'];
 const KEPT = ['/etc/shoal', '/var/lib/shoal', '/var/log/shoal'];
 const ADMIN_TOKEN = '/var/lib/shoal/admin.token';
@@ -42,7 +42,7 @@ describe('install.sh', () => {
     const { code, stderr } = await first.fails('setpriv --reuid=65534 --regid=65534 --clear-groups ./install.sh');
     expect({ code, stderr }).toEqual({
       code: 1,
-      stderr: expect.stringMatching(/^error: this needs root\nnext: sudo /),
+      stderr: expect.stringMatching(/^error: install\.sh must run as root\nnext: sudo /),
     });
   });
 
@@ -51,7 +51,7 @@ describe('install.sh', () => {
     async (words) => {
       const { code, stderr } = await first.fails(`./install.sh ${words}`);
       expect(code).toBe(2);
-      expect(stderr).toContain('name its file in SHOAL_TOKEN_FILE, or pipe it in');
+      expect(stderr).toContain('Set SHOAL_TOKEN_FILE, or pass the token on standard input');
       expect(stderr).not.toContain(SECRET);
     },
   );
@@ -136,7 +136,7 @@ describe('install.sh', () => {
     const [self] = await first.hosts();
     const uninstall = printed(said, 'uninstall');
     const refusal = await first.fails(`${uninstall} </dev/null`);
-    expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('repeat it with --yes') });
+    expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('run it again with --yes') });
     expect(await first.running()).toEqual(before);
 
     await first.sh(`${uninstall} --yes`);
@@ -164,7 +164,7 @@ describe('install.sh', () => {
     }
     expect(await second.run('./install.sh', '--join')).toBe(NOTHING_TO_CHANGE);
     const renamed = await second.fails('./install.sh --name other');
-    expect(renamed.stderr).toContain("this host is 'h2' in its mesh, and keeps that name");
+    expect(renamed.stderr).toContain("this host joined its mesh as 'h2' and cannot be renamed");
   });
 
   it('lets a host that lost its data join anew', async () => {
