@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite';
 
-/** How the console is bundled: hashed files in `assets/`, nothing inline, so that a strict Content-Security-Policy holds. */
+/** Bundles the console into hashed files in `assets/`. Nothing is inlined, which the strict Content-Security-Policy requires. */
 export default defineConfig({
   root: import.meta.dirname,
   base: './',

@@ -8,8 +8,8 @@ import { ADMIN_TOKEN } from '../test/framework/fake-platform.ts';
 import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
 import { rollOut, stock } from '../test/framework/synthetic-stock.ts';
 
-// Takes pictures of every screen of the built console in both themes and three widths, on a synthetic mesh, so that people can look
-// at them: node scripts/console-pictures.ts [DIRECTORY] [SCREEN...]
+// Takes screenshots of every screen of the built console, in both themes and at four widths, against a synthetic mesh.
+// Usage: node scripts/console-pictures.ts [DIRECTORY] [SCREEN...]
 
 const widths = [360, 768, 1_280, 2_200];
 const [target = join(dirname(import.meta.dirname), 'console-pictures'), ...chosen] = process.argv.slice(2);

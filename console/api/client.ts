@@ -3,13 +3,13 @@ import { forgetToken, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { ApiProblem, isProblem, notOurs, unreachable } from './problem.ts';
 
-/** Whoever waits longer wants to know. Commands give up after 30 s themselves. Milliseconds. */
+/** Default request timeout. It is longer than the 30 s after which the agent itself times out a command. */
 const PATIENCE_MS = 40_000;
 
 export interface RequestOptions {
   readonly body?: unknown;
   readonly signal?: AbortSignal | undefined;
-  /** On top of the usual ones. */
+  /** Extra headers. They override the default ones. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -53,12 +53,12 @@ function headersOf(method: string, body: unknown): Record<string, string> {
   return {
     authorization: `Bearer ${token.peek() ?? ''}`,
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-    // A request that is sent again, by hand or by a proxy, is carried out once.
+    // With this key, the agent runs a POST only once, even if a proxy sends it again.
     ...(method === 'POST' ? { 'idempotency-key': newKey() } : {}),
   };
 }
 
-/** `crypto.randomUUID` is there on secure origins only, and a member may be reached by plain HTTP. */
+/** Returns 128 random bits in hex. `crypto.randomUUID` needs HTTPS, and the console may be served over plain HTTP. */
 export function newKey(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');

@@ -2,11 +2,11 @@ import type { LogEntry } from '../../protocol/schemas/logs.ts';
 import { linesIn } from '../store/log-stream.ts';
 import { open } from './client.ts';
 
-/** A larger file is better fetched by the command line client, which holds none of it. Characters. */
+/** A download is truncated at this size because the tab holds it in memory. The CLI streams logs of any size. */
 const CHARS_MAX = 64 * 1024 * 1024;
 const PATIENCE_MS = 10 * 60_000;
 
-/** All of a log as the text of a file, one line a line. @returns whether it was cut. @throws ApiProblem */
+/** Downloads a log as plain text. `isTruncated` is set when it exceeds the size limit. @throws ApiProblem */
 export async function readLogText(
   path: string,
   query: URLSearchParams,
@@ -30,7 +30,7 @@ export async function readLogText(
   return { blob: new Blob(parts, { type: 'text/plain' }), isCut: chars >= CHARS_MAX };
 }
 
-/** Gives a file to the browser to keep. */
+/** Starts a browser download of the blob. */
 export function saveFile(blob: Blob, name: string): void {
   const url = URL.createObjectURL(blob);
   const link = document.createElement('a');

@@ -4,19 +4,19 @@ import { editedMeanwhile, problemOf } from './problem.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Others change it too, but hardly so often in a moment. */
+/** Attempts before giving up when concurrent writes keep changing the ETag. */
 const TRIES_MAX = 5;
 
-/** The fields in which what somebody made of something differs from what they began with. */
+/** Returns the fields of `after` that differ from `before`. */
 export const changesOf = <T extends object>(before: T, after: T): Partial<T> =>
   Object.fromEntries(
     Object.entries(after).filter(([key, value]) => !isSame(value, (before as Fields)[key])),
   ) as Partial<T>;
 
 /**
- * Changes what somebody edited of the thing at a path, and leaves what others changed of it meanwhile.
+ * Saves the fields that the user edited, and keeps concurrent changes to the other fields (read, merge, write with `If-Match`).
  *
- * @throws ApiProblem, also when others changed the same field
+ * @throws ApiProblem, with code `edit-conflict` if another user changed one of the same fields
  */
 export async function edit<T extends object>(path: string, before: T, after: T): Promise<void> {
   const changes = changesOf(before, after);

@@ -1,7 +1,7 @@
 import type { Problem } from '../../protocol/schemas/common.ts';
 import { t } from '../text/text.ts';
 
-/** A request that failed: the API's problem document, or one made here when no answer came. */
+/** A failed request. It carries the API's problem document, or one that the console created because there was no response. */
 export class ApiProblem extends Error {
   readonly problem: Problem;
 
@@ -12,7 +12,7 @@ export class ApiProblem extends Error {
   }
 }
 
-/** Its codes are none of the API's: texts know those by their code. */
+/** Creates a problem in the console. Its code must not be an API error code, or it would get that code's translation. */
 const made = (code: string, status: number, title: string, detail: string, retryable: boolean): Problem => ({
   type: `urn:shoal:error:${code}`,
   title,
@@ -22,19 +22,19 @@ const made = (code: string, status: number, title: string, detail: string, retry
   retryable,
 });
 
-/** No answer at all: the member is gone, or the network is. */
+/** The request got no response: the agent or the network is down. */
 export const unreachable = (detail: string): ApiProblem =>
   new ApiProblem(made('no-answer', 0, t('problem.noAnswer'), detail, true));
 
-/** An answer that is no problem document, from a proxy say. */
+/** The error response is not a problem document, for example because it came from a proxy. */
 export const notOurs = (status: number): ApiProblem =>
   new ApiProblem(made('not-shoal', status, t('problem.notShoal'), t('problem.status', { status }), status >= 500));
 
-/** Somebody else changed the same, and theirs is not to be lost. */
+/** Another user changed the same field, and saving would overwrite their change. */
 export const editedMeanwhile = (): ApiProblem =>
   new ApiProblem(made('edited-meanwhile', 0, t('problem.edited'), t('problem.editedWhat'), false));
 
-/** Whatever was thrown, as a problem. */
+/** Converts any thrown value to a problem document. */
 export function problemOf(error: unknown): Problem {
   if (error instanceof ApiProblem) return error.problem;
   const detail = error instanceof Error ? error.message : String(error);

@@ -6,14 +6,14 @@ import { ApiProblem, problemOf } from './problem.ts';
 
 const TOKEN = /^[\x21-\x7e]{1,512}$/;
 
-/** Takes the token if the API does. @throws ApiProblem why not */
+/** Checks the token against the API and stores it for this tab. @throws ApiProblem if the token is rejected */
 export async function signInWith(value: string): Promise<void> {
   if (!TOKEN.test(value)) throw refused();
   const headers = { authorization: `Bearer ${value}` };
   try {
     await open('GET', '/v1', { headers });
   } catch (error) {
-    // The API's own words are for who writes requests.
+    // The API's message is written for API clients, so the sign-in form shows its own.
     throw problemOf(error).code === 'unauthenticated' ? refused() : error;
   }
   forgetAll();

@@ -1,12 +1,12 @@
-/** A line that only one of two texts has. */
+/** A line that was added or removed. */
 interface ChangedLine {
   readonly sign: '−' | '+';
-  /** Its number there, from 1. */
+  /** The 1-based line number in the old text (removed) or the new text (added). */
   readonly number: number;
   readonly text: string;
 }
 
-/** What went and what came between two texts, as few lines as possible. */
+/** Returns a minimal line diff of two texts, based on their longest common subsequence. */
 export function changedLines(before: string, after: string): readonly ChangedLine[] {
   const [old, now] = [before.split('\n'), after.split('\n')];
   let same = 0;
@@ -34,10 +34,10 @@ export function changedLines(before: string, after: string): readonly ChangedLin
   return changed;
 }
 
-/** To compare two texts line by line takes the product of their lengths; above this all of one is taken for replaced. */
+/** The table has one cell per pair of lines. Above this many cells, the whole changed region is shown as replaced. */
 const PRODUCT_MAX = 4_000_000;
 
-/** How many lines two texts have in common, in order, from a line of each on. */
+/** Returns a lookup for the length of the longest common subsequence of `a[i..]` and `b[j..]`. */
 function countCommon(a: readonly string[], b: readonly string[]): (i: number, j: number) => number {
   if (a.length * b.length > PRODUCT_MAX) return () => 0;
   const width = b.length + 1;

@@ -22,6 +22,6 @@ const steps: Readonly<Record<string, MessageKey>> = {
   'rate-limited': 'next.wait',
 };
 
-/** What somebody can do about a problem. */
+/** Returns the message that suggests what the user can do about a problem. */
 export const nextStep = ({ code, retryable }: Problem): MessageKey =>
   steps[code] ?? (retryable ? 'next.retry' : 'next.look');

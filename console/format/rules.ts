@@ -2,19 +2,19 @@ import type { Constraint } from '../../protocol/schemas/common.ts';
 import type { PublishedPort } from '../../protocol/schemas/host.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/version.ts';
 
-/** Rules as one types them, in the words of the command line; each reader says undefined for what it can't read. */
+/** Parsers and formatters for spec fields, in the syntax of the CLI. Each parser returns undefined for invalid input. */
 
 type Volume = NonNullable<VersionSpec['volumes']>[number];
 type Port = NonNullable<VersionSpec['ports']>[number];
 
-/** Lines that say something, without the blanks around them. */
+/** Splits the text into trimmed, non-empty lines. */
 export const lines = (text: string): string[] =>
   text
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
 
-/** Reads every line; undefined when one can't be read. */
+/** Applies a parser to every line. The result is undefined if any line is invalid. */
 export const eachLine =
   <T>(read: (line: string) => T | undefined) =>
   (text: string): T[] | undefined => {
@@ -27,7 +27,7 @@ const comparison = new RegExp(`^(${LABEL})\\s*(==|!=|>=|<=|>|<)\\s*(.+)$`);
 const membership = new RegExp(`^(${LABEL})\\s+in\\s+\\(?([^()]+)\\)?$`);
 const operators: readonly Constraint['op'][] = ['==', '!=', 'in', '>=', '<=', '>', '<'];
 
-/** `zone==a`, `arch!=arm64`, `zone in (a,b)`, `cores>=16`. */
+/** Parses a constraint: `zone==a`, `arch!=arm64`, `zone in (a,b)` or `cores>=16`. */
 export function readConstraint(line: string): Constraint | undefined {
   const among = membership.exec(line);
   const [, label, op, list] = among === null ? (comparison.exec(line) ?? []) : [undefined, among[1], 'in', among[2]];
@@ -39,7 +39,7 @@ export function readConstraint(line: string): Constraint | undefined {
 export const writeConstraint = ({ label, op, values }: Constraint): string =>
   op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
 
-/** `with=db`, `apart=shop/batch`; with `!` behind it a must. */
+/** Parses an affinity rule: `with=db` or `apart=shop/batch`. A trailing `!` makes the rule required. */
 export function readAffinity(line: string): Affinity | undefined {
   const [, rule, app, must] = /^(with|apart)=([a-z0-9/-]+)(!?)$/.exec(line) ?? [];
   if ((rule !== 'with' && rule !== 'apart') || app === undefined) return undefined;
@@ -48,7 +48,7 @@ export function readAffinity(line: string): Affinity | undefined {
 
 export const writeAffinity = ({ rule, app, required }: Affinity): string => `${rule}=${app}${required ? '!' : ''}`;
 
-/** `zone`, or with weights `class:big=3,small=1`. */
+/** Parses a spread rule: `zone`, or `class:big=3,small=1` with weights. */
 export function readSpread(line: string): Spread | undefined {
   const [label = '', ...rest] = line.split(':');
   if (rest.length === 0) return { label };
@@ -69,7 +69,7 @@ export const writeSpread = ({ label, weights }: Spread): string =>
         .map((pair) => pair.join('='))
         .join(',')}`;
 
-/** `data:/var/lib/data`, with `:ro` behind it read-only. */
+/** Parses a volume mount: `data:/var/lib/data`. A trailing `:ro` makes it read-only. */
 export function readVolume(line: string): Volume | undefined {
   const [, name, target, mode] = /^([a-z0-9-]+):(\/[^:]*)(?::(ro|rw))?$/.exec(line) ?? [];
   if (name === undefined || target === undefined) return undefined;
@@ -79,7 +79,7 @@ export function readVolume(line: string): Volume | undefined {
 export const writeVolume = ({ name, target, readOnly }: Volume): string =>
   `${name}:${target}${readOnly === true ? ':ro' : ''}`;
 
-/** `80`, `8080:80`, `53/udp`. */
+/** Parses a port mapping: `80`, `8080:80` or `53/udp`. */
 export function readPort(text: string): Port | undefined {
   const match = /^(?:(\d{1,5}):)?(\d{1,5})(?:\/(tcp|udp))?$/.exec(text);
   if (match === null) return undefined;
@@ -93,11 +93,11 @@ export function readPort(text: string): Port | undefined {
 export const writePort = ({ host, container, protocol }: Port): string =>
   `${host === undefined ? '' : `${host}:`}${container}${protocol === 'udp' ? '/udp' : ''}`;
 
-/** As a container has them: `20480→80/tcp`. */
+/** Formats a container's published ports, for example `20480→80/tcp`. */
 export const writePublished = (ports: readonly PublishedPort[]): string =>
   ports.map(({ host, container, protocol }) => `${host}→${container}/${protocol}`).join(' ') || '–';
 
-/** One `NAME=value` a line. */
+/** Parses environment variables, one `NAME=value` per line. */
 export function readEnv(text: string): Record<string, string> | undefined {
   const pairs = text.split('\n').filter((line) => line.trim() !== '');
   if (pairs.some((line) => line.indexOf('=') < 1)) return undefined;

@@ -1,7 +1,7 @@
-/** Nothing at all is said in several ways. */
+/** JSON forms that all mean "not set". */
 const nothing = new Set([undefined, 'null', '""', '{}']);
 
-/** Whether two values of the API say the same, whatever the order of their fields. */
+/** Compares two API values. Key order is ignored, and all empty values are equal. */
 export function isSame(a: unknown, b: unknown): boolean {
   const [one, other] = [a, b].map((value) => JSON.stringify(sorted(value)));
   return one === other || (nothing.has(one) && nothing.has(other));

@@ -1,9 +1,9 @@
 /**
- * A small line as the path of an SVG: `M0 12L10 4`. It ends at the right edge; where nothing was measured it is broken.
+ * Returns the SVG path of a sparkline, for example `M0 12L10 4`. The line is aligned to the right edge.
  *
- * @param values oldest first; undefined is a gap
- * @param slots how many values the whole width is for
- * @param most the value at the upper edge
+ * @param values oldest first; undefined leaves a gap
+ * @param slots the number of values that fill the whole width
+ * @param max the value at the top edge
  */
 export function sparkPath(
   values: readonly (number | undefined)[],

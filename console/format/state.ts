@@ -6,7 +6,7 @@ import type { Operation } from '../../protocol/schemas/operation.ts';
 import type { MessageKey } from '../text/messages.ts';
 import type { Tone } from './tone.ts';
 
-/** A state as it is shown. */
+/** How a state is displayed: its tone and the key of its label. */
 export interface Shown {
   readonly tone: Tone;
   readonly word: MessageKey;
@@ -26,7 +26,7 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
   removing: 'busy',
 };
 
-/** What people want to know of a container: that it works, or how far it is from that. */
+/** Combines a container's phase, its health and its host's status into one status. */
 export function containerState(container: Container): Shown {
   const why = whyOutOfSight(container);
   if (why !== undefined) return { tone: 'bad', word: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
@@ -38,7 +38,7 @@ export function containerState(container: Container): Shown {
   return { tone: 'busy', word: 'container.checking' };
 }
 
-/** Whether a host can take containers, and if not, why. */
+/** Returns a host's status: `ok` if it accepts containers, otherwise the reason why it does not. */
 export function hostState(host: Host): Shown {
   if (host.status === 'dead') return { tone: 'bad', word: 'host.dead' };
   if (host.status === 'left') return { tone: 'idle', word: 'host.left' };
@@ -50,7 +50,7 @@ export function hostState(host: Host): Shown {
   return { tone: 'ok', word: 'host.alive' };
 }
 
-/** Since when a host is as `hostState` says; undefined: not known. */
+/** Returns when the host entered the state that `hostState` reports, or undefined if that is not known. */
 export function stateSince(host: Host): string | undefined {
   const { word } = hostState(host);
   if (word === 'host.drained') return host.drainedAt;
@@ -70,7 +70,7 @@ export const operationState = ({ state }: Operation): Shown => ({
   word: `operation.${state}`,
 });
 
-/** How an app is doing: its wanted replicas against those that work. */
+/** Returns an app's status, with its ready and desired replica counts. */
 export function appState(
   app: App,
   containers: readonly Container[],

@@ -9,13 +9,13 @@ export function formatDuration(ms: number): string {
   return hours < 48 ? `${hours}h` : `${Math.floor(hours / 24)}d`;
 }
 
-/** Age of an RFC 3339 time; empty when it is none. */
+/** Formats the time since an RFC 3339 timestamp. It returns an empty string for an invalid timestamp. */
 export function formatAge(timestamp: string, nowMs: number): string {
   const atMs = Date.parse(timestamp);
   return Number.isNaN(atMs) ? '' : formatDuration(nowMs - atMs);
 }
 
-/** The whole time for people, in their zone. */
+/** Formats a timestamp as a full date and time in the user's time zone. */
 export function formatMoment(timestamp: string, locale: string): string {
   const at = new Date(timestamp);
   return Number.isNaN(at.getTime())

@@ -1,2 +1,2 @@
-/** What a state means to people, whatever its name. Each has a shape of its own beside its colour. */
+/** The severity of a status. Each tone has its own icon shape, so that colour is never the only cue. */
 export type Tone = 'ok' | 'busy' | 'warn' | 'bad' | 'idle';

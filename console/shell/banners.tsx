@@ -5,12 +5,12 @@ import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
 import { type OtherMember, otherMembers } from './other-addresses.ts';
 
-/** A short gap is nothing to speak of. Milliseconds. */
+/** The banner appears only after the connection has been down this long. */
 const SPEAK_MS = 4_000;
 
-/** What puts everything below in doubt: the member is gone, or cut off from others. */
+/** Warns that the page may be out of date because the serving member is unreachable or has lost contact with other members. */
 export function Banners() {
-  // Read while all is well, so that the addresses are known when they are needed.
+  // Load the hosts while connected, so that their addresses are known after the connection is lost.
   const { value: hosts = [] } = useHosts();
   const served = servedBy.value;
   const now = liveness.value;

@@ -12,16 +12,16 @@ import { Nav } from './nav.tsx';
 import { Screen } from './screen.tsx';
 import { SignIn } from './sign-in.tsx';
 
-/** The whole page: the sign-in, or the frame around the screen that the address names. */
+/** The root component. It shows the sign-in form, or the layout with the screen that the URL selects. */
 export function Console() {
   return token.value === undefined ? <SignIn /> : <Frame />;
 }
 
 function Frame() {
   useRights();
-  // Before anything is painted: who sees the page may type.
+  // Register the shortcuts before the first paint, so that no keystroke is lost.
   useLayoutEffect(listenToKeys, []);
-  // What one person opened is not for the next.
+  // Close dialogs and menus on sign-out, so that the next user does not see them.
   useEffect(
     () => () => {
       closeDialog();
@@ -30,7 +30,7 @@ function Frame() {
     [],
   );
   const place = route.value.parts.join('/');
-  // A new screen begins at its top, and is where reading goes on when the link that led there is gone.
+  // After navigation, scroll to the top. Move the focus to the content if the focused link was removed.
   useEffect(() => {
     window.scrollTo(0, 0);
     if (document.activeElement === document.body) document.getElementById('main')?.focus({ preventScroll: true });

@@ -9,10 +9,10 @@ import { Badge } from '../ui/status.tsx';
 import { showKeys } from './keys.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
 
-/** After so long without the member's word, what is shown may be wrong. Milliseconds. */
+/** The page is marked as stale after the connection has been down this long. */
 const STALE_MS = 15_000;
 
-/** Whose view this is, and whether it is current. */
+/** The top bar. It shows the serving member, the connection state and the user's preferences. */
 export function Header() {
   const served = servedBy.value;
   const sees = served && t('shell.sees', { alive: served.alive, members: served.members });

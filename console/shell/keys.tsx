@@ -10,11 +10,11 @@ interface Go {
   readonly key: string;
   readonly place: string;
   readonly word: MessageKey;
-  /** Not for whoever may not do this. */
+  /** The permission that the shortcut requires. */
   readonly does?: AccessAction;
 }
 
-/** `g` and then one of these goes to a screen. */
+/** Pressing `g` and then one of these keys opens a screen. */
 const goes: readonly Go[] = [
   { key: 'o', place: 'overview', word: 'nav.overview' },
   { key: 't', place: 'topology', word: 'nav.topology' },
@@ -27,13 +27,13 @@ const goes: readonly Go[] = [
   { key: 'd', place: 'deploy', word: 'deploy.title', does: 'app.deploy' },
 ];
 
-/** All are open until it is known who is signed in, so that no key is lost: the screen itself turns away who may not. */
+/** Every shortcut works until the permissions are loaded, so that no keystroke is lost. The screen checks the permission itself. */
 const isOpen = ({ does }: Go): boolean => does === undefined || me.value === undefined || may(does);
 
-/** The second key must follow the first within this. Milliseconds. */
+/** The second key must follow the first within this time. */
 const CHORD_MS = 1_500;
 
-/** Keys that work anywhere but in a field. */
+/** Registers the global keyboard shortcuts, which are ignored in inputs and dialogs. Returns a function that removes them. */
 export function listenToKeys(): () => void {
   let chordUntil = 0;
   const press = (event: KeyboardEvent): void => {

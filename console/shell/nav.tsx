@@ -17,7 +17,7 @@ const places = [
   'access',
 ] as const satisfies readonly IconName[];
 
-/** The screens. Operations that run are counted, so that nobody misses one. */
+/** The main navigation, with a count of the running operations. */
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
   const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun;

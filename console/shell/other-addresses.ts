@@ -1,16 +1,15 @@
 import type { Host } from '../../protocol/schemas/host.ts';
 
-/** Another member that serves this very page, and the way there. */
+/** Another member that serves the console, and how to reach it. */
 export type OtherMember =
   | { readonly name: string; readonly url: string }
-  /** Its API is for that host alone: only somebody with a shell there gets to it. */
+  /** Its API listens on loopback only, so it needs an SSH tunnel. */
   | { readonly name: string; readonly port: number };
 
 /**
- * The living members beside the one that serves this page, as far as they say where their API listens: those that a browser can
- * reach first.
+ * Lists the other alive members that report an API address. Members that a browser can reach directly come first.
  *
- * @param hash where the page is
+ * @param hash the current URL fragment, which the links keep
  */
 export function otherMembers(
   hosts: readonly Host[],
@@ -23,7 +22,7 @@ export function otherMembers(
       const match = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9.-]+):(\d{1,5})$/.exec(api ?? '');
       if (match === null) return [];
       const [, address = '', port] = match;
-      // No agent speaks TLS by itself; whoever puts something in front of it names that to people.
+      // The agent does not serve TLS itself, and the address of a TLS proxy in front of it is not known here.
       return [isLoopback(address) ? { name, port: Number(port) } : { name, url: `http://${address}:${port}/${hash}` }];
     });
   return [...others.filter((other) => 'url' in other), ...others.filter((other) => 'port' in other)];

@@ -5,7 +5,7 @@ import { Icon } from '../ui/icon.tsx';
 const next: Readonly<Record<Theme, Theme>> = { system: 'light', light: 'dark', dark: 'system' };
 const icons = { system: 'auto', light: 'sun', dark: 'moon' } as const;
 
-/** Goes through the colours: as the system says, light, dark. */
+/** A button that cycles through the system, light and dark themes. */
 export function ThemeChoice() {
   const words = `${t('theme.label')}: ${t(`theme.${theme.value}`)}`;
   return (

@@ -9,7 +9,7 @@ import { IfMay } from '../ui/if-may.tsx';
 import { later } from '../ui/later.tsx';
 import { Empty } from '../ui/panel.tsx';
 
-// Screens that a visit rarely begins with; the deploy form brings the schemas and a YAML parser along.
+// Screens that are rarely opened first are loaded lazily. The deploy form is large: it includes the schemas and a YAML parser.
 const AccessScreen = later(async () => (await import('../screens/access/access.tsx')).AccessScreen);
 const AppScreen = later(async () => (await import('../screens/apps/app.tsx')).AppScreen);
 const ContainerScreen = later(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
@@ -21,7 +21,7 @@ const ImagesScreen = later(async () => (await import('../screens/images/images.t
 const OperationScreen = later(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
 const RepositoryScreen = later(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 
-/** What the address names. `#/apps/GROUP/APP` and so on; anything else says that there is no such page. */
+/** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
 export function Screen() {
   const [noun = 'overview', first, second, third] = route.value.parts;
   switch (noun) {

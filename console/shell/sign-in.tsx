@@ -8,7 +8,7 @@ import { Field } from '../ui/field.tsx';
 import { ProblemBox } from '../ui/problem-box.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
 
-/** Asks for the API token, once while there are tabs of this address. */
+/** The sign-in form, which asks for an API token. */
 export function SignIn() {
   const [value, setValue] = useState('');
   const [isBusy, setBusy] = useState(false);

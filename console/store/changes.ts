@@ -6,7 +6,7 @@ import { whileWatched } from './while-watched.ts';
 
 export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images';
 
-/** The member that serves this page, and what it sees. */
+/** The member that serves this page, and its view of the mesh. */
 export interface ServedBy {
   readonly hostId: string;
   readonly hostName: string;
@@ -17,7 +17,7 @@ export interface ServedBy {
   readonly isolated: boolean;
 }
 
-/** `live`: what is shown is what the member knows. Otherwise since when it may be old. */
+/** The state of the change stream. While it is reconnecting, the data may be out of date since `sinceMs`. */
 export type Liveness =
   | { readonly state: 'connecting' }
   | { readonly state: 'live' }
@@ -29,13 +29,13 @@ export const servedBy = signal<ServedBy | undefined>(undefined);
 type Listener = (topics: ReadonlySet<Topic>) => void;
 const listeners = new Set<Listener>();
 
-/** Calls back when something of these topics may look different; returns what ends it. */
+/** Calls the listener with the topics of each change notification. Returns a function that unsubscribes. */
 export function onChange(listener: Listener): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-/** Follows the changes as long as somebody is signed in and may be looking. */
+/** Follows the change stream while a user is signed in and the tab is active. */
 export function followChanges(): () => void {
   return effect(() => {
     if (token.value === undefined) return;

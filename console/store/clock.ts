@@ -2,16 +2,16 @@ import { signal } from '@preact/signals';
 
 const TICK_MS = 1_000;
 
-/** How far the mesh's clock is ahead of this browser's, which may be wrong by years. Milliseconds. */
+/** How far the serving member's clock is ahead of the browser's clock, which may be very wrong. */
 let aheadMs = 0;
 
-/** The time of the serving member, as far as its answers tell. Milliseconds since 1970; moves once a second. */
+/** The serving member's time in milliseconds since the epoch. It is updated once per second. */
 export const nowMs = signal(Date.now());
 
-/** The same time at this moment. */
+/** Returns the serving member's current time in milliseconds since the epoch. */
 export const readClock = (): number => Date.now() + aheadMs;
 
-/** `Date` of an HTTP answer, exact to a second. A smaller difference is the way the answer took. */
+/** Adjusts the clock offset from a response's `Date` header. Differences under 2 s are rounding and latency, and are ignored. */
 export function noteServerTime(date: string | null): void {
   const serverMs = Date.parse(date ?? '');
   if (Number.isNaN(serverMs)) return;

@@ -5,20 +5,20 @@ import { problemOf, unreachable } from '../api/problem.ts';
 import { t } from '../text/text.ts';
 import { retryDelayMs } from './retry.ts';
 
-/** Streams have a heartbeat every 5 s: after this long without one the connection is dead, whatever TCP thinks. */
+/** Streams send a heartbeat every 5 s. A connection that is silent for this long is treated as dead. */
 export const SILENCE_MS = 12_000;
 const CONNECT_MS = 10_000;
 const LOOK_MS = 1_000;
-/** Longer than anything is looked at. */
+/** The request timeout of a stream: in effect, none. */
 const DAY_MS = 24 * 3_600_000;
 
 interface Follower {
   readonly onMessage: (message: StreamMessage) => void;
-  /** The connection is gone and the next one comes soon. There is no problem when the member ended it in order. */
+  /** Called before each reconnect. `problem` is undefined if the agent closed the stream normally. */
   readonly onBreak: (problem: Problem | undefined) => void;
 }
 
-/** Follows an event stream of the API across broken connections until `over`. */
+/** Follows a server-sent event stream, and reconnects with backoff until it is aborted. */
 export async function followStream(path: string, over: AbortSignal, { onMessage, onBreak }: Follower): Promise<void> {
   for (let tries = 0; !over.aborted; tries++) {
     let problem: Problem | undefined;
@@ -40,7 +40,7 @@ async function readOnce(path: string, over: AbortSignal, onMessage: Follower['on
   const silence = new AbortController();
   let patienceMs = CONNECT_MS;
   let heardMs = Date.now();
-  // By the clock, not by a long timer: a machine that slept finds out when it wakes.
+  // Poll the wall clock instead of setting one long timer, so that a computer notices the timeout when it wakes from sleep.
   const watch = setInterval(() => {
     if (Date.now() - heardMs > patienceMs) silence.abort(unreachable(t('problem.late')));
   }, LOOK_MS);
@@ -60,7 +60,7 @@ async function readOnce(path: string, over: AbortSignal, onMessage: Follower['on
   }
 }
 
-/** Also ends when the tab is shown again or the network is back: nobody should have to wait for a timer then. */
+/** Waits for the delay, but returns early when the tab's visibility changes or the network comes back. */
 function wait(ms: number, over: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

@@ -1,10 +1,10 @@
-/** Where the page is: `#/apps/shop/web?tab=versions` is `['apps', 'shop', 'web']` with a query. */
+/** A parsed URL fragment. `#/apps/shop/web?tab=versions` has the parts `['apps', 'shop', 'web']` and a query. */
 export interface Route {
   readonly parts: readonly string[];
   readonly query: URLSearchParams;
 }
 
-/** A part that is no valid text is taken as it stands. */
+/** Decodes a path segment. A malformed one is returned unchanged. */
 function decode(part: string): string {
   try {
     return decodeURIComponent(part);
@@ -19,7 +19,7 @@ export function parseRoute(hash: string): Route {
   return { parts: parts.map(decode), query: new URLSearchParams(query) };
 }
 
-/** A link within the console. Parts may hold any text. */
+/** Builds a link to a console screen. Parts are escaped, and empty query values are omitted. */
 export function linkTo(parts: readonly string[], query: Readonly<Record<string, string | undefined>> = {}): string {
   const set = Object.entries(query).filter((entry): entry is [string, string] => (entry[1] ?? '') !== '');
   const search = new URLSearchParams(set).toString();

@@ -1,32 +1,32 @@
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
 
-/** A row of a log as it is shown. `seq` counts up from the first ever and names the row. */
+/** A row of the log view. `seq` is a sequence number that identifies the row. */
 export type LogRow =
   | { readonly seq: number; readonly entry: LogEntry }
-  /** So many lines came faster than they can be shown. */
+  /** A marker for lines that were skipped because they arrived too fast to display. */
   | { readonly seq: number; readonly leftOut: number };
 
-/** What a tab keeps of a log: beyond either, the oldest go. */
+/** The oldest rows are evicted when the buffer exceeds either of these limits. */
 export const LOG_ROWS_MAX = 10_000;
 const CHARS_MAX = 16 * 1024 * 1024;
 
 const charsOf = (row: LogRow): number =>
   ('entry' in row && row.entry.type === 'line' ? row.entry.text.length : 0) + 200;
 
-/** The newest rows of a log. */
+/** A size-limited buffer of the newest rows of a log. */
 export class LogBuffer {
   rows: LogRow[] = [];
-  /** Lines that came faster than they can be shown, in all. */
+  /** The total number of skipped lines. */
   leftOut = 0;
   #nextSeq = 0;
   #chars = 0;
 
-  /** All that ever came. */
+  /** The number of rows ever added. */
   get total(): number {
     return this.#nextSeq;
   }
 
-  /** How many of the first are no longer kept. */
+  /** The number of rows that were evicted. */
   get gone(): number {
     return this.#nextSeq - this.rows.length;
   }
@@ -59,8 +59,8 @@ export class LogBuffer {
 }
 
 /**
- * Messages that wait to be read. What comes faster than they are taken pushes out the oldest, unread: the newest are shown, late by
- * one queue at most, and how many were left out is known.
+ * A size-limited queue of unparsed log messages. When it overflows, it drops the oldest messages and counts them, so the view is
+ * never more than one queue behind.
  */
 export class LogQueue {
   #messages: string[] = [];
@@ -86,7 +86,7 @@ export class LogQueue {
     return this.#messages.length === 0;
   }
 
-  /** The oldest so many, and how many before them were left out. */
+  /** Removes up to `max` of the oldest messages, and returns them with the number that were dropped before them. */
   take(most: number): { readonly messages: readonly string[]; readonly leftOut: number } {
     const messages = this.#messages.splice(0, most);
     for (const { length } of messages) this.#chars -= length;

@@ -13,16 +13,16 @@ import { whileWatched } from './while-watched.ts';
 
 export type LogState = 'reading' | 'reconnecting' | 'ended';
 
-/** Rows are taken this often, at most so many: 10,000 lines a second cost a few per cent of the time, whatever comes. */
+/** Rows are rendered in batches of limited size and rate. The maximum, 10,000 lines per second, uses a few percent of a core. */
 const TAKE_MS = 100;
 const TAKE_MAX = 1_000;
-/** Longer than any log is looked at. */
+/** The request timeout of a stream: in effect, none. */
 const DAY_MS = 24 * 3_600_000;
 
-/** One log that is followed until it is stopped, across broken connections. It holds a bounded part of it. */
+/** Follows one log until it is stopped, reconnects after failures, and keeps the newest rows in a buffer. */
 export class LogStream {
   readonly buffer = new LogBuffer();
-  /** Moves when the buffer has changed. */
+  /** Incremented whenever the buffer changes. */
   readonly version = signal(0);
   readonly state = signal<LogState>('reading');
   readonly problem = signal<Problem | undefined>(undefined);
@@ -31,19 +31,19 @@ export class LogStream {
   readonly #queue = new LogQueue();
   readonly #end: () => void;
   readonly #position = new LogPosition();
-  /** Hosts whose containers' lines don't come, by container. */
+  /** Maps each container whose logs are unavailable to the name of its host. */
   readonly #missing = new Map<string, string>();
   #hasHeard = false;
   #nextTake: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param query of the log routes of the API; it is followed unless an `until` or `previous` is given */
+  /** @param query the log is followed unless it has `until` or `previous` */
   constructor(path: string, query: URLSearchParams) {
     this.#path = path;
     this.#query = query;
     this.#end = whileWatched((over) => void this.#keepReading(over));
   }
 
-  /** Names of hosts whose lines are missing now. */
+  /** The names of the hosts whose logs are currently unavailable. */
   get missingHosts(): readonly string[] {
     return [...new Set(this.#missing.values())].sort();
   }
@@ -63,7 +63,7 @@ export class LogStream {
         }
       } catch (error) {
         if (over.aborted) return;
-        // Anything else is a connection that broke.
+        // Any other error means that the connection broke.
         const problem = error instanceof ApiProblem ? error.problem : undefined;
         this.problem.value = problem;
         if (problem?.retryable === false) {
@@ -79,7 +79,7 @@ export class LogStream {
     }
   }
 
-  /** @returns whether nothing more can come */
+  /** Reads from one connection. Returns true if the log has ended. */
   async #read(over: AbortSignal): Promise<boolean> {
     while (!this.#queue.isEmpty) this.#take();
     const isFollowed = !this.#query.has('until') && !this.#query.has('previous');
@@ -115,7 +115,7 @@ export class LogStream {
     }
   }
 
-  /** The query of the next connection: after a break it goes on where the log was. */
+  /** Returns the query for the next connection, which resumes after the last received line. */
   #resumed(isFollowed: boolean): string {
     const query = new URLSearchParams(this.#query);
     if (isFollowed) query.set('follow', 'true');
@@ -127,7 +127,7 @@ export class LogStream {
     return query.toString();
   }
 
-  /** Counted from the last take, not by a fixed beat: a slow tab has no turns to make up for, and a quiet one rests. */
+  /** Schedules the next batch relative to the previous one, so that a slow tab builds no backlog of timers and an idle tab has none. */
   #takeSoon(): void {
     if (this.#queue.isEmpty) return;
     this.#nextTake ??= setTimeout(() => {
@@ -169,7 +169,7 @@ function eventsIn(): (text: string) => Cut {
   };
 }
 
-/** Of newline-delimited JSON. */
+/** Returns a function that splits chunks of newline-delimited JSON into lines. */
 export function linesIn(): (text: string) => Cut {
   let rest = '';
   return (text) => {

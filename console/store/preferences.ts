@@ -5,10 +5,10 @@ export type Theme = 'system' | 'light' | 'dark';
 const KEY = 'shoal-theme';
 const stored = localStorage.getItem(KEY);
 
-/** Colours: as the system says, unless somebody chose. */
+/** The colour theme. By default it follows the operating system. */
 export const theme = signal<Theme>(stored === 'light' || stored === 'dark' ? stored : 'system');
 
-/** Puts the choice on the page and keeps it. */
+/** Applies the theme to the page and saves it whenever it changes. */
 export function applyTheme(): () => void {
   return effect(() => {
     document.documentElement.dataset.theme = theme.value;

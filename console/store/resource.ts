@@ -7,23 +7,23 @@ import { problemOf } from '../api/problem.ts';
 import { onChange, type Topic } from './changes.ts';
 import { reuse, reuseOne } from './reuse.ts';
 
-/** Something of the API as it was read last. */
+/** The latest result of loading something from the API. */
 export interface Reading<T> {
   readonly value: T | undefined;
-  /** Why the last try failed; an earlier value stays. */
+  /** Why the last attempt failed. The previous value is kept. */
   readonly problem: Problem | undefined;
 }
 
-/** Changes come 20 times a second at most; a person sees five. Milliseconds. */
+/** The minimum time between reloads. Change notifications can arrive 20 times per second. */
 const PACE_MS = 200;
-/** Reading takes at most a quarter of the time, however long one takes. */
+/** After a load, wait this many times its duration, so that loading takes at most a quarter of the time. */
 const REST_FACTOR = 3;
-/** After a failure. Milliseconds. */
+/** The minimum delay after a failed load. */
 const RETRY_MS = 3_000;
-/** Kept after its last reader has gone: going back to a screen shows at once what it showed. */
+/** The cache size. Unused resources stay cached, so that going back to a screen shows its data immediately. */
 const KEPT_MAX = 40;
 
-/** A path of the API that is read again whenever its topics change, as long as something shows it. */
+/** A cached API response. While a component uses it, it is reloaded whenever one of its topics changes. */
 class Resource<T> {
   readonly #reading = signal<Reading<T>>({ value: undefined, problem: undefined });
   readonly #read: (signal: AbortSignal, previous: T | undefined) => Promise<T>;
@@ -33,7 +33,7 @@ class Resource<T> {
   #abort: AbortController | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isStale = true;
-  /** By the clock that nobody sets. Milliseconds. */
+  /** The earliest time of the next load, on the monotonic clock. */
   #nextMs = 0;
 
   constructor(topics: readonly Topic[], read: (signal: AbortSignal, previous: T | undefined) => Promise<T>) {
@@ -49,7 +49,7 @@ class Resource<T> {
     return this.#readers === 0;
   }
 
-  /** Keeps it current until the returned function is called. */
+  /** Keeps the resource up to date until the returned function is called. */
   acquire(): () => void {
     this.#readers += 1;
     if (this.#readers === 1) this.#start();
@@ -59,7 +59,7 @@ class Resource<T> {
     };
   }
 
-  /** Reads it again, soon. */
+  /** Schedules a reload. */
   refresh(): void {
     this.#isStale = true;
     if (this.#readers === 0 || this.#abort !== undefined) return;
@@ -108,7 +108,7 @@ class Resource<T> {
   }
 }
 
-/** By path. The path says the type. */
+/** The cache, least recently used first. The key is the request's URL, which determines the value's type. */
 const resources = new Map<string, Resource<unknown>>();
 
 function resourceOf<T>(key: string, make: () => Resource<T>): Resource<T> {
@@ -122,7 +122,7 @@ function resourceOf<T>(key: string, make: () => Resource<T>): Resource<T> {
   return known;
 }
 
-/** Forgets everything read: whoever signs in next may see less. */
+/** Clears the cache, because the next user may have fewer permissions. */
 export function forgetAll(): void {
   resources.clear();
 }

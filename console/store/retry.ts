@@ -2,10 +2,9 @@ const FIRST_MS = 500;
 const MOST_MS = 5_000;
 
 /**
- * How long to wait before the next try: doubling up to 5 s, the second half of it by chance, so that tabs do not come back
- * together. Milliseconds.
+ * Returns the delay before the next attempt: exponential backoff up to 5 s, with jitter so that tabs do not reconnect together.
  *
- * @param chance 0 to 1
+ * @param random a random number from 0 to 1
  */
 export function retryDelayMs(tries: number, chance: number): number {
   const fullMs = Math.min(MOST_MS, FIRST_MS * 2 ** Math.min(tries, 10));

@@ -1,6 +1,6 @@
 /**
- * The next list, with the objects of the previous one wherever nothing changed, and the previous list itself when nothing
- * changed at all: what is drawn from them need not be drawn again.
+ * Returns `next` with the objects of `previous` for the unchanged items, or `previous` itself if nothing changed. Components can
+ * then skip rendering by comparing references.
  */
 export function reuse<T>(
   previous: readonly T[] | undefined,
@@ -19,11 +19,11 @@ export function reuse<T>(
   return isSame ? previous : merged;
 }
 
-/** The same for one thing. */
+/** Returns `previous` if it equals `next`, and `next` otherwise. */
 export const reuseOne = <T>(previous: T | undefined, next: T): T =>
   previous !== undefined && JSON.stringify(previous) === JSON.stringify(next) ? previous : next;
 
-/** Changed items take their old place, new ones come last, and all others are the objects that they were. */
+/** Applies a delta to a list. Changed items keep their position, new items are appended, and the others keep their identity. */
 export function merge<T>(
   before: readonly T[],
   changed: readonly T[],

@@ -6,15 +6,15 @@ import { useItem } from './resource.ts';
 
 const path = '/v1/me';
 
-/** Whoever is signed in; undefined until it is known. */
+/** The signed-in user, or undefined until it is loaded. */
 export const me = signal<Me | undefined>(undefined);
 
 const allowed = computed(() => me.value && new Set(me.value.actions));
 
-/** Whether whoever is signed in may do something; false until it is known. */
+/** Returns whether the signed-in user may perform the action. It is false until the permissions are loaded. */
 export const may = (action: AccessAction): boolean => allowed.value?.has(action) ?? false;
 
-/** Reads what may be done, as long as somebody is signed in. */
+/** Loads the user's permissions and keeps them up to date. */
 export function useRights(): void {
   const { value } = useItem<Me>(path, ['members']);
   useEffect(() => {

@@ -11,7 +11,7 @@ export function goTo(link: string): void {
   location.hash = link;
 }
 
-/** Changes the query of where the page is, without a step to go back to. */
+/** Updates the query of the current URL without adding a history entry. */
 export function setQuery(changes: Readonly<Record<string, string | undefined>>): void {
   const { parts, query } = route.peek();
   history.replaceState(null, '', linkTo(parts, { ...Object.fromEntries(query), ...changes }));

@@ -1,12 +1,12 @@
 import { signal } from '@preact/signals';
 
-/** Kept for the tab: it is gone with the last one, other sites can't send it, and no cookie needs protection. See `tabs.ts`. */
+/** The token is kept in `sessionStorage`, not in a cookie, so other sites cannot send it. `tabs.ts` shares it between tabs. */
 const KEY = 'shoal-token';
 
-/** The API token of whoever is signed in. */
+/** The API token of the signed-in user. */
 export const token = signal<string | undefined>(sessionStorage.getItem(KEY) ?? undefined);
 
-/** Whether the last token was refused, as opposed to nobody having signed in. */
+/** True if the user was signed out because the API rejected the token. */
 export const wasRefused = signal(false);
 
 export function signIn(value: string): void {
@@ -15,9 +15,9 @@ export function signIn(value: string): void {
   token.value = value;
 }
 
-/** The API does not accept it (any more). */
+/** Signs out after the API rejected the token. */
 export function forgetToken(): void {
-  // Requests that were under way with it are refused as well.
+  // Other requests in flight with the same token are rejected too.
   if (token.peek() === undefined) return;
   wasRefused.value = true;
   signOut();

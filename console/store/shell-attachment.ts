@@ -11,27 +11,27 @@ import { retryDelayMs } from './retry.ts';
 export type ShellState =
   | { readonly type: 'connecting' }
   | { readonly type: 'open' }
-  /** `problem`: why it can't be reached now, if anybody says so. */
+  /** `problem` is the reason for the disconnect, if it is known. */
   | { readonly type: 'reconnecting'; readonly problem: Problem | undefined }
   | { readonly type: 'ended'; readonly code: number }
   | { readonly type: 'failed'; readonly problem: Problem };
 
-/** What shows a shell. */
+/** The terminal that displays a shell. */
 export interface ShellDisplay {
-  /** Resolves when it was drawn; only then is more sent, 512 KiB ahead at most. */
+  /** Resolves when the bytes are rendered. The agent sends at most 512 KiB ahead of that. */
   output(bytes: Uint8Array): Promise<void>;
-  /** Output begins. It is a replay when somebody has seen it before; `lost` bytes of it are no longer kept. */
+  /** Called before output starts. `isReplay` marks output that was displayed before, and `lost` bytes of it are no longer available. */
   attached(isReplay: boolean, lost: number): void;
-  /** What comes next is drawn for this size. */
+  /** Sets the terminal size for the output that follows. */
   resize(cols: number, rows: number): void;
 }
 
-/** One message of input. Bytes. */
+/** The maximum size of one input message. */
 const INPUT_BYTES = 16 * 1024;
-/** A paste that waits for the process to read it. Bytes. */
+/** The limit on input that the process has not read yet, such as a large paste. */
 const HELD_BYTES_MAX = 8 * 1024 * 1024;
 
-/** A tab's part in a shell session, across broken connections: it comes back where it was, as long as the session lives. */
+/** Connects a tab to a shell session. After a disconnect it resumes at the same offset, as long as the session exists. */
 export class ShellAttachment {
   readonly state = signal<ShellState>({ type: 'connecting' });
   readonly isRecorded = signal(false);
@@ -41,17 +41,17 @@ export class ShellAttachment {
   readonly #over = new AbortController();
   #link: ShellLink | undefined;
   #room: { readonly cols: number; readonly rows: number } | undefined;
-  /** Hosts of earlier builds never tell the size: theirs is what the last viewer had room for. */
+  /** Older agents never report the terminal size. They use the size that the last viewer requested. */
   #isToldSize = false;
-  /** Tells the session that it is the same tab which comes back: what it sent and did not arrive is sent again. */
+  /** Identifies this tab across reconnects, so that input that did not arrive can be sent again. */
   readonly #client = newKey();
   readonly #typed = new TypedInput();
-  /** Of what was typed, not sent on this connection yet. */
+  /** Input that has not been sent on the current connection yet. */
   #waiting: Uint8Array[] = [];
-  /** The session has said how much input arrived: more may be sent. */
+  /** Set once the session has reported how much input it received. No input is sent before that. */
   #isReady = false;
 
-  /** @param first the ticket that opening the session gave; absent when somebody joins it */
+  /** @param first the ticket from opening the session, or undefined when joining an existing session */
   constructor(containerId: string, sessionId: string, first: ShellTicket | undefined, display: ShellDisplay) {
     this.#containerId = containerId;
     this.#sessionId = sessionId;
@@ -59,20 +59,20 @@ export class ShellAttachment {
     void this.#keepAttached(first);
   }
 
-  /** Leaves; the session goes on. */
+  /** Detaches from the session, which keeps running. */
   stop(): void {
     this.#over.abort();
     this.#link?.close();
   }
 
-  /** What there is room for. The display is told which size the shell has, as others may look at it too. */
+  /** Requests a terminal size. The session reports the actual size, which also depends on its other viewers. */
   fit(cols: number, rows: number): void {
     this.#room = { cols, rows };
     if (!this.#isToldSize) this.#display.resize(cols, rows);
     this.#link?.send({ type: 'resize', cols, rows });
   }
 
-  /** @returns false when nothing of it is sent: there is no connection, or too much waits */
+  /** Sends input. Returns false, and sends nothing, if there is no connection or too much input is pending. */
   input(bytes: Uint8Array): boolean {
     if (this.state.peek().type !== 'open' || this.#typed.heldBytes + bytes.length > HELD_BYTES_MAX) return false;
     for (let at = 0; at < bytes.length; at += INPUT_BYTES) {

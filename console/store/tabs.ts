@@ -6,8 +6,8 @@ type Word =
   | { readonly type: 'end'; readonly token: string };
 
 /**
- * Who opens a link in a new tab is signed in there too: the new tab asks the others of this browser. Who signs out is signed out in
- * all of them. Only pages of the same address hear each other.
+ * Shares the sign-in between the tabs of one origin. A new tab requests the token from the open tabs, and signing out in one tab
+ * signs out all of them.
  */
 export function shareSignIn(): void {
   const tabs = new BroadcastChannel('shoal-sign-in');

@@ -1,14 +1,14 @@
 import type { Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
 
-/** The newest values of one host or container, oldest first; undefined where it was not among the answers. */
+/** Recent usage samples of one host or container, oldest first. A missing sample is undefined. */
 export interface Trail {
   readonly cpuMilli: readonly (number | undefined)[];
   readonly memoryBytes: readonly (number | undefined)[];
 }
 
-/** Values that are kept of each: five minutes. */
+/** The number of samples kept, which covers five minutes. */
 export const TRAIL_SLOTS = 60;
-/** The trails with one value more each. */
+/** Appends one sample to each series, and drops series that have no samples left. */
 export function extended(before: ReadonlyMap<string, Trail>, usage: Usage): ReadonlyMap<string, Trail> {
   const points = new Map([
     ...usage.hosts.map((host) => [host.hostId as string, host] as const),
@@ -24,7 +24,7 @@ export function extended(before: ReadonlyMap<string, Trail>, usage: Usage): Read
   return next;
 }
 
-/** A whole trail: before its own values stands what the history has of that time. The newest of both are of the same moment. */
+/** Fills a series from the host's history. The newest sample of both is assumed to be from the same time. */
 export function withPast({ cpuMilli, memoryBytes }: Trail, history: UsageHistory): Trail {
   const filled = (own: Trail['cpuMilli'], past: readonly number[]): Trail['cpuMilli'] => {
     const slots: (number | undefined)[] = new Array(TRAIL_SLOTS).fill(undefined);

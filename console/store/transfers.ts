@@ -5,7 +5,7 @@ import { followStream } from './follow-stream.ts';
 import type { Reading } from './resource.ts';
 import { whileWatched } from './while-watched.ts';
 
-/** Layers that travel now, as the member says about once a second while the component is shown. */
+/** Streams the layer transfers in progress, updated about once per second, while the component is mounted. */
 export function useTransfers(): Reading<readonly Transfer[]> {
   const reading = useSignal<Reading<readonly Transfer[]>>({ value: undefined, problem: undefined });
   useEffect(

@@ -5,36 +5,33 @@ import { get } from '../api/client.ts';
 import { useItem, usePolling } from './resource.ts';
 import { extended, TRAIL_SLOTS, type Trail, withPast } from './trails.ts';
 
-/** Hosts measure this often. Milliseconds. */
+/** The interval at which hosts sample usage. */
 const POLL_MS = 5_000;
-/** After so long without a value what was remembered says nothing about now. Milliseconds. */
+/** After this long without a sample, the stored samples are discarded. */
 const FORGET_MS = 4 * POLL_MS;
 const PATH = '/v1/usage';
-/** Each past is a request of its own. */
+/** The limit on the number of series to backfill. Each one needs its own request. */
 const PASTS_MAX = 40;
-/** A browser has six connections for all tabs of one member. */
+/** Kept low because a browser allows six connections per origin, shared by all tabs. */
 const PASTS_AT_ONCE = 2;
 
 const trails = signal<ReadonlyMap<string, Trail>>(new Map());
-/** How often trails began anew. */
+/** Counts how often the samples were discarded. */
 const beginnings = signal(0);
 let seen: Usage | undefined;
 let seenMs = 0;
 
-/** For sums that are shown beside other things: every host is asked each time. Milliseconds. */
+/** Totals are polled less often, because each request queries every host. */
 const SUM_POLL_MS = 15_000;
 
-/** What hosts and containers use now. */
+/** Returns the current usage of all hosts and containers. */
 export function useUsage(): Usage | undefined {
   const { value } = useItem<Usage>(PATH, []);
   usePolling(PATH, SUM_POLL_MS);
   return value;
 }
 
-/**
- * What hosts and containers used since somebody looked, by id: the API has the newest of all, and the tab remembers what it saw. What is
- * gone is forgotten once no value of it is left.
- */
+/** Polls the current usage and returns the recent samples of each host and container, by id. */
 export function useUsageTrails(): ReadonlyMap<string, Trail> {
   const { value } = useItem<Usage>(PATH, []);
   usePolling(PATH, POLL_MS);
@@ -49,11 +46,11 @@ export function useUsageTrails(): ReadonlyMap<string, Trail> {
   return trails.value;
 }
 
-/** Gives the trails of hosts or containers, the first ones of many, what was measured before somebody looked: hosts remember it. */
+/** Backfills the recent samples of the first few hosts or containers from the history that their hosts keep. */
 export function usePasts(of: 'hosts' | 'containers', ids: readonly string[]): void {
   const latest = useRef(ids);
   latest.current = ids;
-  // Another app's containers begin with another one.
+  // The first id changes when the list belongs to a different app.
   const [first] = ids;
   const { value: beginning } = beginnings;
   useEffect(() => {
@@ -67,7 +64,7 @@ export function usePasts(of: 'hosts' | 'containers', ids: readonly string[]): vo
 
 async function readPasts(of: string, queue: string[], over: AbortSignal): Promise<void> {
   for (let id = queue.shift(); id !== undefined && !over.aborted; id = queue.shift()) {
-    // Without its past a trail begins now.
+    // If the request fails, the series starts from now.
     const path = `/v1/${of}/${encodeURIComponent(id)}/metrics?since=5m&step=5s`;
     const history = await get<UsageHistory>(path, over).catch(() => undefined);
     const trail = trails.peek().get(id);

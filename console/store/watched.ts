@@ -1,20 +1,20 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 
 /**
- * Whoever goes to another tab for a moment finds this one as current as it was. Shorter than a request waits for its turn: who looks
- * through many tabs is not told that the member does not answer. Milliseconds.
+ * How long a hidden tab stays connected, so that switching tabs briefly does not interrupt it. This is shorter than the request
+ * timeout, so a request that waits for a free connection gets one before it fails.
  */
 const HIDDEN_MS = 10_000;
 
-/** What a page knows of its tab: `document`. */
+/** The part of `document` that reports the tab's visibility. */
 interface Tab {
   readonly hidden: boolean;
   addEventListener(name: 'visibilitychange', listener: () => void): void;
 }
 
 /**
- * Whether somebody may be looking. A browser has six connections for all tabs of one member: a tab that is hidden lets its own go,
- * and reads everything again when it is shown. One that is opened in the background waits for its first look.
+ * Returns a signal that is true while the tab is visible, and for 10 s after it is hidden. A browser allows six connections per
+ * origin for all tabs together, so inactive tabs close their streams. A tab opened in the background starts inactive.
  */
 export function watchedOf(tab: Tab): ReadonlySignal<boolean> {
   const isWatched = signal(!tab.hidden);

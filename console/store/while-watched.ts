@@ -3,7 +3,7 @@ import { watchedOf } from './watched.ts';
 
 const isWatched = watchedOf(document);
 
-/** Does what needs a connection of its own while somebody may be looking, anew each time they come back; returns what ends it. */
+/** Runs `work` each time the tab becomes active, and aborts it when the tab becomes inactive. Returns a function that stops it. */
 export function whileWatched(work: (over: AbortSignal) => void): () => void {
   return effect(() => {
     if (!isWatched.value) return;

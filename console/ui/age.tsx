@@ -2,7 +2,7 @@ import { formatAge, formatMoment } from '../format/time.ts';
 import { nowMs } from '../store/clock.ts';
 import { language } from '../text/text.ts';
 
-/** How long ago something was; the exact time is a hover away. */
+/** Shows the time since a timestamp, with the exact time in a tooltip. */
 export function Age({ at }: { readonly at: string | undefined }) {
   if (at === undefined) return null;
   return (

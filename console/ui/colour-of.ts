@@ -1,6 +1,6 @@
 import { theme } from '../store/preferences.ts';
 
-/** A colour of `tokens.css` as `rgb(…)`, in the theme of now: what draws on a canvas needs the value. */
+/** Resolves a colour of `tokens.css` to `rgb(…)` in the current theme. A canvas cannot use CSS variables. */
 export function colourOf(token: string): string {
   const probe = document.createElement('span');
   probe.style.color = `var(${token})`;
@@ -10,7 +10,7 @@ export function colourOf(token: string): string {
   return color;
 }
 
-/** Calls back after the colours have changed, by a choice here or in the system; returns what ends it. */
+/** Calls back after the user or the operating system changes the theme. Returns a function that unsubscribes. */
 export function onColours(callback: () => void): () => void {
   let isOver = false;
   const later = (): void => void requestAnimationFrame(() => !isOver && callback());

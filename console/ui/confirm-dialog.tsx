@@ -8,14 +8,14 @@ interface ConfirmDialogProps {
   readonly title: string;
   readonly action: string;
   readonly what: string;
-  /** To be typed first, where what goes does not come back. */
+  /** A name that the user must type to confirm an irreversible action. */
   readonly name?: string | undefined;
   readonly onAct: () => Promise<unknown>;
-  /** More to be said before. */
+  /** Extra content below the description. */
   readonly children?: ComponentChildren;
 }
 
-/** Asks before something is taken away. */
+/** Asks the user to confirm a destructive action. */
 export function ConfirmDialog({ title, action, what, name, onAct, children }: ConfirmDialogProps) {
   const [typed, setTyped] = useState('');
   return (

@@ -1,7 +1,7 @@
 import type { RefObject } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-/** Keeps the current link of a row in sight: on a phone the row is wider than the screen. The row takes the returned reference. */
+/** Scrolls the current link into view in a row that overflows, as on a phone. Attach the returned ref to the row. */
 export function useCurrentInSight(current: string): RefObject<HTMLElement | null> {
   const row = useRef<HTMLElement>(null);
   useEffect(() => {

@@ -9,10 +9,10 @@ import { ProblemBox } from './problem-box.tsx';
 type Content = () => ComponentChildren;
 
 const shown = signal<Content | undefined>(undefined);
-/** The dialog whose change is under way. It stays until that has ended: nothing else would say that it failed. */
+/** The dialog whose request is in flight. It cannot be closed until the request ends, because it has to show any error. */
 const working = signal<Content | undefined>(undefined);
 
-/** Opens a dialog above everything; there is one at a time. */
+/** Opens a modal dialog, replacing the open one if there is one. */
 export function openDialog(content: Content): void {
   shown.value = content;
 }
@@ -21,11 +21,11 @@ export function closeDialog(): void {
   shown.value = undefined;
 }
 
-/** The place where dialogs appear. The browser keeps the focus inside, and gives it back. */
+/** Renders the open dialog. The native `dialog` element traps the focus and restores it. */
 export function DialogPlace() {
   const content = shown.value;
   const ref = useRef<HTMLDialogElement>(null);
-  /** Closes of ours that the browser has not told of yet: it does later, and by then another dialog may be open. */
+  /** Counts our `close()` calls whose `close` event has not fired yet. Another dialog may be open by the time it fires. */
   const untold = useRef(0);
   useEffect(() => {
     const dialog = ref.current;
@@ -40,18 +40,18 @@ export function DialogPlace() {
   };
   const onClose = (): void => {
     if (untold.current > 0) untold.current -= 1;
-    // Browsers let nobody prevent a second Escape in a row.
+    // Browsers do not allow cancelling a second Escape in a row, so reopen the dialog.
     else if (isBusy()) ref.current?.showModal();
     else closeDialog();
   };
-  // Whoever goes elsewhere, by the browser's buttons say, has dropped the question.
+  // Close the dialog on navigation, for example with the browser's Back button.
   useEffect(() => {
     window.addEventListener('hashchange', closeDialog);
     return () => window.removeEventListener('hashchange', closeDialog);
   }, []);
   return (
     <dialog ref={ref} onCancel={onCancel} onClose={onClose} aria-labelledby="dialog-title">
-      {/* A component of its own: what takes the place of another dialog begins anew. */}
+      {/* Rendered as its own component, so that a dialog that replaces another starts with fresh state. */}
       {content !== undefined && h(content, null)}
     </dialog>
   );
@@ -62,12 +62,12 @@ interface ActionDialogProps {
   readonly action: string;
   readonly isDanger?: boolean;
   readonly canAct?: boolean;
-  /** Sends the change. What it throws stays in the dialog; a dialog that it opens takes this one's place. */
+  /** Sends the request. The dialog shows any error. If this opens another dialog, that one replaces it. */
   readonly onAct: () => Promise<unknown>;
   readonly children?: ComponentChildren;
 }
 
-/** Asks before something is done, and stays with the reason when it fails. */
+/** A dialog that confirms an action. If the action fails, it stays open and shows the error. */
 export function ActionDialog({ title, action, isDanger, canAct = true, onAct, children }: ActionDialogProps) {
   const isBusy = working.value !== undefined && working.value === shown.value;
   const [problem, setProblem] = useState<Problem>();

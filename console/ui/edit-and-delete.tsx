@@ -9,13 +9,13 @@ interface Props {
   readonly edits: AccessAction;
   readonly deletes: AccessAction;
   readonly edit: () => ComponentChild;
-  /** The question before it is deleted, and what that means. */
+  /** The title and description of the delete confirmation. */
   readonly title: string;
   readonly what: string;
   readonly onDelete: () => Promise<void>;
 }
 
-/** The buttons of a row: a dialog that changes it, and one that asks before it is deleted. */
+/** The Edit and Delete buttons of a table row. */
 export function EditAndDelete({ edits, deletes, edit, title, what, onDelete }: Props) {
   const ask = () => <ConfirmDialog title={title} action={t('action.delete')} what={what} onAct={onDelete} />;
   return (

@@ -4,7 +4,7 @@ import { apiText, t } from '../text/text.ts';
 import { Age } from './age.tsx';
 import { Empty } from './panel.tsx';
 
-/** Events, newest first, each with what it is about a click away. */
+/** Lists events, newest first, with links to the related app, operation and host. */
 export function EventList({ events, nothing }: { readonly events: readonly Event[]; readonly nothing: string }) {
   if (events.length === 0) return <Empty title={nothing} />;
   return (

@@ -6,7 +6,7 @@ interface FieldProps {
   readonly hint?: string | undefined;
   readonly fault?: string | undefined;
   readonly isWide?: boolean;
-  /** Gets what ties the input to its label and words. */
+  /** Renders the input. It receives the attributes that associate the input with its label, hint and error. */
   readonly children: (ties: FieldTies) => ComponentChildren;
 }
 
@@ -16,7 +16,7 @@ interface FieldTies {
   readonly 'aria-invalid': boolean;
 }
 
-/** An input with its label, a hint, and what is wrong with what it holds. */
+/** Wraps an input with a label, a hint and a validation error. */
 export function Field({ label, hint, fault, isWide, children }: FieldProps) {
   const id = useId();
   return (

@@ -3,14 +3,14 @@ import { useState } from 'preact/hooks';
 
 interface FoldProps {
   readonly title: string;
-  /** What is inside, in a few words, while it is folded. */
+  /** A short summary of the content, shown next to the title. */
   readonly summary: string;
-  /** Something inside needs a look: it can't be folded away. */
+  /** Keeps the section expanded because it contains a validation error. */
   readonly isFaulty?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** A part of a screen that most people need not open. */
+/** A section that is collapsed by default. */
 export function Fold({ title, summary, isFaulty = false, children }: FoldProps) {
   const [isOpen, setOpen] = useState(false);
   return (

@@ -5,11 +5,11 @@ import { may, me } from '../store/rights.ts';
 interface Props {
   readonly does: AccessAction;
   readonly children: ComponentChildren;
-  /** For whoever may not, once that is known. */
+  /** Rendered instead if the user lacks the permission, once the permissions are loaded. */
   readonly otherwise?: ComponentChildren;
 }
 
-/** Shows what does something to whoever may do it. */
+/** Renders its children only if the signed-in user may perform the action. */
 export const IfMay = ({ does, children, otherwise }: Props) => (
   <>{may(does) ? children : me.value !== undefined && otherwise}</>
 );

@@ -4,8 +4,8 @@ import { t } from '../text/text.ts';
 import { Empty } from './panel.tsx';
 
 /**
- * A part that is loaded when it is first shown, because most visits do without it. When it is not there any more, the agent was
- * exchanged under this page.
+ * Wraps a component so that its code is loaded on first render. If the chunk is missing, the agent was upgraded after the page was
+ * loaded, and the user is asked to reload.
  */
 export function later<P extends object>(load: () => Promise<ComponentType<P>>): ComponentType<P> {
   let known: ComponentType<P> | undefined;

@@ -16,7 +16,7 @@ interface OpenMenu {
 
 const opened = signal<OpenMenu | undefined>(undefined);
 
-/** Opens a menu at what was clicked. One menu serves thousands of things that could have one. */
+/** Opens a menu at the clicked element. All elements share one menu component, because there can be thousands of them. */
 export function openMenu(event: Event, title: string, items: readonly MenuItem[]): void {
   const { currentTarget } = event;
   if (currentTarget instanceof HTMLElement) opened.value = { title, items, anchor: currentTarget };
@@ -28,7 +28,7 @@ export function closeMenu(): void {
 
 const GAP_PX = 8;
 
-/** The place where menus appear. Arrow keys move, Escape closes, the focus goes back to where it was. */
+/** Renders the open menu. Arrow keys move the focus, and Escape closes the menu and restores the focus. */
 export function MenuPlace() {
   const menu = opened.value;
   return menu === undefined ? null : <Menu key={menu.title} {...menu} />;

@@ -1,19 +1,19 @@
 interface MeterProps {
   readonly label: string;
   readonly used: number;
-  /** Held by open reservations; drawn hatched. */
+  /** The amount held by pending reservations, drawn hatched. */
   readonly held?: number;
   readonly total: number;
   readonly words: string;
 }
 
-/** Above this share a bar is drawn as tight. */
+/** A bar that is fuller than this is highlighted. */
 const TIGHT = 0.9;
 
 const percent = (part: number, total: number): string =>
   `${total <= 0 ? 0 : Math.min(100, Math.max(0, (part / total) * 100))}%`;
 
-/** A share of a whole as a bar, with the numbers beside it. */
+/** A usage bar with its value as text. */
 export function Meter({ label, used, held = 0, total, words }: MeterProps) {
   return (
     <span class="meter">
@@ -26,7 +26,7 @@ export function Meter({ label, used, held = 0, total, words }: MeterProps) {
   );
 }
 
-/** How far something is. */
+/** A progress bar with a `done/total` count. */
 export function Progress({
   done,
   total,

@@ -4,12 +4,12 @@ import { useEffect, useRef } from 'preact/hooks';
 interface PanelProps {
   readonly title: string;
   readonly actions?: ComponentChildren;
-  /** Lets a table or a list reach the edges. */
+  /** Removes the padding, so that a table or list reaches the edges. */
   readonly isFlush?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** A part of a screen under a heading. */
+/** A section of a screen, with a heading. */
 export function Panel({ title, actions, isFlush, children }: PanelProps) {
   return (
     <section class="panel" aria-label={title}>
@@ -28,7 +28,7 @@ interface PageHeadProps {
   readonly actions?: ComponentChildren;
 }
 
-/** The title of the screen, which is that of the browser's tab too. */
+/** The heading of a screen. It also sets the title of the browser tab. */
 export function PageHead({ title, crumbs, actions }: PageHeadProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
@@ -51,7 +51,7 @@ export function PageHead({ title, crumbs, actions }: PageHeadProps) {
   );
 }
 
-/** Nothing to show, and why. */
+/** An empty state, with an optional explanation. */
 export function Empty({ title, children }: { readonly title: string; readonly children?: ComponentChildren }) {
   return (
     <div class="empty">

@@ -9,7 +9,7 @@ interface ProblemBoxProps {
   readonly children?: ComponentChildren;
 }
 
-/** What went wrong, where, and what to do next. It stays beside what failed. */
+/** Shows an error with its details and a suggested next step. */
 export function ProblemBox({ problem, children }: ProblemBoxProps) {
   return (
     <div class="problem" role="alert">

@@ -8,10 +8,7 @@ interface ReadingViewProps<T> {
   readonly children: (value: T) => ComponentChildren;
 }
 
-/**
- * Shows what was read, why it could not be, or that it is on its way. What was read before stays beside a problem, unless that is that
- * it is gone.
- */
+/** Renders a resource's value, error or loading state. After an error the last value stays visible, unless it was deleted. */
 export function ReadingView<T>({ of: { value, problem }, children }: ReadingViewProps<T>) {
   return (
     <>

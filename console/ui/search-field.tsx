@@ -4,7 +4,7 @@ interface SearchFieldProps {
   readonly onText: (text: string) => void;
 }
 
-/** Narrows what a screen shows. */
+/** A search box that filters a screen. */
 export const SearchField = ({ label, value, onText }: SearchFieldProps) => (
   <input
     class="search"
@@ -20,14 +20,14 @@ export const SearchField = ({ label, value, onText }: SearchFieldProps) => (
 interface SearchChoiceProps {
   readonly label: string;
   readonly value: string;
-  /** What stands for no choice. */
+  /** The label of the option that applies no filter. */
   readonly all: string;
-  /** Values and their words. */
+  /** Pairs of value and label. */
   readonly options: readonly (readonly [string, string])[];
   readonly onChoice: (value: string) => void;
 }
 
-/** The same by a choice. */
+/** A drop-down that filters a screen. */
 export const SearchChoice = ({ label, value, all, options, onChoice }: SearchChoiceProps) => (
   <select
     class="search"

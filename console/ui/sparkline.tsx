@@ -3,9 +3,9 @@ import { sparkPath } from '../format/spark-path.ts';
 interface SparklineProps {
   readonly values: readonly (number | undefined)[];
   readonly slots: number;
-  /** The value at the upper edge. */
+  /** The value at the top edge. */
   readonly most: number;
-  /** The newest value in words: a line alone says nothing to many. */
+  /** The latest value as text. */
   readonly words: string;
   readonly label: string;
 }
@@ -13,7 +13,7 @@ interface SparklineProps {
 const WIDTH_PX = 52;
 const HEIGHT_PX = 18;
 
-/** How a number went lately, and what it is now. */
+/** A small chart of recent values, followed by the latest value. */
 export function Sparkline({ values, slots, most, words, label }: SparklineProps) {
   return (
     <span class="spark" role="img" aria-label={`${label}: ${words}`} title={label}>

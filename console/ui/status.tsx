@@ -34,7 +34,7 @@ interface StatusProps {
   readonly title?: string | undefined;
 }
 
-/** A state: its shape, its colour and its word. */
+/** A status with an icon, a colour and a label. */
 export function Status({ tone, children, title }: StatusProps) {
   return (
     <span class={`status tone-${tone}`} title={title}>
@@ -44,7 +44,7 @@ export function Status({ tone, children, title }: StatusProps) {
   );
 }
 
-/** The same with a background, where it stands beside a title. */
+/** A status with a background, for use next to a title. */
 export function Badge({ tone, children, title }: StatusProps) {
   return (
     <span class={`badge tone-${tone}`} title={title}>

@@ -4,7 +4,7 @@ export interface Column<T> {
   readonly label: string;
   readonly cell: (item: T) => ComponentChildren;
   readonly isNumber?: boolean;
-  /** Buttons of the row; the column has no visible head. */
+  /** Marks the column with the row's buttons. Its header is visible to screen readers only. */
   readonly isActions?: boolean;
 }
 
@@ -15,7 +15,7 @@ interface TableProps<T> {
   readonly keyOf: (item: T) => string;
 }
 
-/** Things with named values: a table, and cards where there is no room for columns. The first column is the name. */
+/** A table that turns into cards on narrow screens. The first column is the title of each card. */
 export function Table<T>({ caption, columns, items, keyOf }: TableProps<T>) {
   return (
     <div class="table-scroll">

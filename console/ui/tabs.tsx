@@ -6,7 +6,7 @@ export interface Tab {
   readonly href: string;
 }
 
-/** Parts of a screen, each with an address of its own. */
+/** A row of tabs, each with its own URL. */
 export function Tabs({
   tabs,
   current,

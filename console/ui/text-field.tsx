@@ -7,14 +7,14 @@ interface TextFieldProps {
   readonly value: string;
   readonly onText: (text: string) => void;
   readonly placeholder?: string;
-  /** More than one: lines. */
+  /** With more than one row, the field is a text area. */
   readonly rows?: number;
   readonly isSecret?: boolean;
   readonly isReadOnly?: boolean;
   readonly isWide?: boolean;
 }
 
-/** A labelled input for a line of text, or for several. */
+/** A labelled text input or text area. */
 export function TextField({ label, hint, fault, value, onText, isWide = false, ...more }: TextFieldProps) {
   const { placeholder, rows = 1, isSecret, isReadOnly } = more;
   return (

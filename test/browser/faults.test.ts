@@ -5,7 +5,7 @@ import { deployed } from '../framework/deploys.ts';
 import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 
-/** What the console shows while real hosts, links and agents fail, without a reload. The steps follow each other. */
+/** Tests what the console shows, without a reload, while real hosts, links and agents fail. The tests depend on each other. */
 
 let cluster: RealCluster;
 let browser: Browser;
@@ -32,30 +32,30 @@ afterAll(async () => {
 const isLive = () => page.getByText('live', { exact: true }).waitFor();
 const row = (text: string) => page.getByRole('row').filter({ hasText: text });
 
-it('the serving agent is killed: the page says so and how to get to others, keeps what it showed, and is live again', async () => {
+it('shows a banner and keeps its data while the serving agent is down, then reconnects', async () => {
   await page.goto(`${door.url}/#/apps`);
   await row('shop/web').getByText('healthy').waitFor();
   await cluster.script('kill', 'h1', 'agent');
   await page.getByText('reconnecting').waitFor();
-  await page.getByText('h1 does not answer.').waitFor();
+  await page.getByText('h1 is not responding.').waitFor();
   await page.getByText(/ssh -N -L \d+:127\.0\.0\.1:7420 h[23]/).waitFor();
   await row('shop/web').waitFor();
   await page.getByText(/stale for/).waitFor();
   await cluster.script('start', 'h1', 'agent');
   await isLive();
-  await page.getByText('h1 does not answer.').waitFor({ state: 'hidden' });
+  await page.getByText('h1 is not responding.').waitFor({ state: 'hidden' });
   await row('shop/web').getByText('healthy').waitFor();
 });
 
-it('a member that is cut off says so in a banner, and that it is whole again when it is', async () => {
+it('shows a banner while the serving member is isolated, and removes it afterwards', async () => {
   await cluster.script('cut', 'h1');
-  await page.getByText('This member seems to be cut off').waitFor();
+  await page.getByText('This member appears to be isolated').waitFor();
   await cluster.script('heal', 'h1');
   await page.getByText('3 of 3 members').waitFor();
-  await page.getByText('This member seems to be cut off').waitFor({ state: 'hidden' });
+  await page.getByText('This member appears to be isolated').waitFor({ state: 'hidden' });
 });
 
-it('a power cut is seen: the host is dead, its container is replaced, and all is well when it is back', async () => {
+it('shows a powered-off host as dead, its container being replaced, and the host coming back', async () => {
   await page.goto(`${door.url}/#/hosts`);
   await row('h3').getByText('alive').waitFor();
   await cluster.script('off', 'h3');
@@ -68,7 +68,7 @@ it('a power cut is seen: the host is dead, its container is replaced, and all is
   await row('h3').getByText('alive').waitFor();
 });
 
-it('a tab that was frozen catches up with what it missed', async () => {
+it('catches up on missed changes after the tab was frozen', async () => {
   await page.goto(`${door.url}/#/apps`);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Page.setWebLifecycleState', { state: 'frozen' });
@@ -77,4 +77,4 @@ it('a tab that was frozen catches up with what it missed', async () => {
   await row('shop/late').getByText('healthy').waitFor();
 });
 
-it('no script failed, and nothing broke the Content-Security-Policy', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));

@@ -9,7 +9,7 @@ import { ADMIN_TOKEN, GUEST_TOKEN } from '../framework/fake-platform.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
 import { anOperation, stock } from '../framework/synthetic-stock.ts';
 
-/** What somebody sees who may look only, beside what an admin sees at the same place. */
+/** Compares what a read-only guest sees with what an admin sees on the same screen. */
 
 let mesh: SyntheticMesh;
 let api: Api;
@@ -61,11 +61,11 @@ it.each([
   { place: 'containers/CONTAINER/logs', hides: [], keeps: ['Download'] },
   { place: 'images?tab=namespaces', hides: ['Set a quota'], keeps: [] },
   { place: 'images?tab=registries', hides: ['Add a registry', 'Edit', 'Delete'], keeps: [] },
-  { place: 'images?tab=upkeep', hides: ['Bring an image', 'Verify', 'Collect garbage', 'Edit'], keeps: [] },
+  { place: 'images?tab=upkeep', hides: ['Pre-pull an image', 'Verify', 'Collect garbage', 'Edit'], keeps: [] },
   { place: 'images/shop%2Fweb', hides: ['Settings', 'Delete repository'], keeps: [] },
   { place: 'operations/OPERATION', hides: [], keeps: [] },
   { place: 'access', hides: ['Create a join token', 'Create an API token', 'Evict', 'Revoke'], keeps: [] },
-])('nothing on $place changes anything, and what only shows is there', async ({ place, hides, keeps }) => {
+])('hides the actions on $place from a guest, and keeps the read-only controls', async ({ place, hides, keeps }) => {
   await visit(admin, place);
   await visit(guest, place);
   for (const name of hides) {
@@ -77,10 +77,10 @@ it.each([
   expect(await guest.getByRole('alert').count()).toBe(0);
 });
 
-it('what is for others is absent, not broken: the deploy form, shells and what was typed in them', async () => {
+it('hides the deploy form, shells and recordings from a guest', async () => {
   for (const place of ['deploy', 'deploy?group=shop&app=web']) {
     await visit(guest, place);
-    await guest.getByText('There is no such page').waitFor();
+    await guest.getByText('Page not found').waitFor();
   }
   await visit(admin, 'containers/CONTAINER/shell');
   await admin.getByRole('link', { name: 'Shell' }).waitFor();
@@ -91,7 +91,7 @@ it('what is for others is absent, not broken: the deploy form, shells and what w
   expect(await guest.getByRole('link', { name: 'Recordings' }).count()).toBe(0);
 });
 
-it('menus have what only shows', async () => {
+it('shows a guest only the read-only menu items', async () => {
   await visit(guest, 'topology');
   const items = () => guest.getByRole('menuitem').allTextContents();
   await guest.getByRole('button', { name: 'default' }).first().click();
@@ -105,9 +105,9 @@ it('menus have what only shows', async () => {
   await guest.keyboard.press('Escape');
 });
 
-it('the header says that one is a guest', async () => {
+it('shows the guest role in the header', async () => {
   await guest.locator('header').getByText('guest', { exact: true }).waitFor();
   expect(await admin.locator('header').getByText('guest', { exact: true }).count()).toBe(0);
 });
 
-it('no script failed, and nothing broke the Content-Security-Policy', () => expect(faults.flat()).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(faults.flat()).toEqual([]));

@@ -7,7 +7,7 @@ import { imageOf, randomLayer } from '../framework/random-image.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 import { RegistryClient } from '../framework/registry-client.ts';
 
-/** What a person does in the console, on two real hosts. The steps follow each other. */
+/** Tests a new user's first tasks in the console, on two real hosts. The tests depend on each other. */
 
 let cluster: RealCluster;
 let browser: Browser;
@@ -28,7 +28,7 @@ afterAll(async () => {
   await cluster?.down();
 }, 120_000);
 
-it('a wrong token is refused with a reason, the right one opens the mesh', async () => {
+it('rejects a wrong token with a reason, and signs in with the right one', async () => {
   await page.goto(door.url);
   await page.getByLabel('API token').fill('shoal_wrong');
   await page.getByRole('button', { name: 'Sign in' }).click();
@@ -37,31 +37,31 @@ it('a wrong token is refused with a reason, the right one opens the mesh', async
   await page.getByText('2 of 2 members').waitFor();
 });
 
-it('an app is deployed with the form: faults as they are typed, the plan, every step until it is healthy', async () => {
+it('deploys an app with the form, showing validation errors, the plan and each step', async () => {
   await page.getByRole('link', { name: 'Deploy an app' }).click();
   await page.getByLabel('Group').fill('Shop');
-  await page.getByText('1 to 63 of a-z').waitFor();
+  await page.getByText('Use 1 to 63 lowercase letters').waitFor();
   await page.getByLabel('Group').fill('shop');
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Replicas', { exact: true }).fill('2');
   await page.getByLabel('Memory').fill('64m');
-  await page.getByText('New: the group is made too').waitFor();
-  await page.getByText('To be placed now: 2; all have a place').waitFor();
+  await page.getByText('This group will be created').waitFor();
+  await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByText('Placement', { exact: true }).click();
-  await page.getByLabel('Only on hosts with').fill('zone==moon');
-  await page.getByText('To be placed now: 2; room for 0 only').waitFor();
+  await page.getByLabel('Constraints').fill('zone==moon');
+  await page.getByText('Replicas to place: 2. There is capacity for only 0.').waitFor();
   await page.getByText('constraint', { exact: true }).first().waitFor();
-  await page.getByLabel('Only on hosts with').fill('');
+  await page.getByLabel('Constraints').fill('');
   await page.getByLabel('Image').fill('127.0.0.1:5000/shop/none:1');
   await page.getByRole('alert').getByText('image-not-found').waitFor();
   expect(await page.getByLabel('Image').getAttribute('aria-invalid')).toBe('true');
-  // Refused, it leaves nothing behind: no empty group either.
+  // A rejected deployment must not leave an empty group behind.
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await page.getByRole('alert').nth(1).waitFor();
   expect((await cluster.host(1).api('GET', '/v1/groups')).body).toMatchObject({ items: [] });
   await page.getByLabel('Image').fill('shoal-test:1');
-  await page.getByText('To be placed now: 2; all have a place').waitFor();
+  await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByRole('button', { name: 'YAML' }).click();
   expect(await page.getByRole('textbox', { name: 'YAML' }).inputValue()).toContain('image: shoal-test:1');
   await page.getByRole('button', { name: 'Form' }).click();
@@ -69,18 +69,18 @@ it('an app is deployed with the form: faults as they are typed, the plan, every 
   await page.waitForURL(/#\/operations\/op_/);
   await page.getByRole('heading', { level: 1 }).getByText('succeeded').waitFor();
   await expect.poll(() => page.getByRole('region', { name: 'Steps' }).getByText('healthy').count()).toBe(2);
-  await page.getByRole('region', { name: 'Why here, why not there' }).getByText('placed 2 of 2').waitFor();
+  await page.getByRole('region', { name: 'Placement decision' }).getByText('placed 2 of 2').waitFor();
 });
 
-it('garbage is collected on a chosen host, and what is young enough stays', async () => {
+it('collects garbage on a selected host with a grace period', async () => {
   await page.goto(`${door.url}/#/images?tab=upkeep`);
   await page.getByRole('button', { name: 'Collect garbage' }).click();
   const dialog = page.getByRole('dialog');
   const start = dialog.getByRole('button', { name: 'Collect garbage' });
-  await dialog.getByLabel('Keep what was needed within').fill('soon');
+  await dialog.getByLabel('Grace period').fill('soon');
   await expect.poll(() => start.isDisabled()).toBe(true);
-  await dialog.getByLabel('Keep what was needed within').fill('1h');
-  await dialog.getByLabel('On', { exact: true }).selectOption('chosen hosts');
+  await dialog.getByLabel('Grace period').fill('1h');
+  await dialog.getByLabel('Run on', { exact: true }).selectOption('selected hosts');
   await expect.poll(() => start.isDisabled()).toBe(true);
   await dialog.getByLabel('h2').check();
   await start.click();
@@ -91,12 +91,12 @@ it('garbage is collected on a chosen host, and what is young enough stays', asyn
   expect(body.hosts).toHaveLength(1);
 });
 
-it('a layer on its way between hosts is drawn as it moves, and is gone when it is there', async () => {
+it('shows the progress of a layer transfer, and removes it when it completes', async () => {
   const image = imageOf([randomLayer('seen', 12_000_000)]);
   const digest = String(image.layers[0]?.digest);
   await cluster.script('limit', 'h2', '16mbit');
   await page.goto(`${door.url}/#/images`);
-  // A push is answered when the second host has it.
+  // The push completes only when the second host has the layer.
   const pushing = new RegistryClient(await cluster.host(1).tunnel(5_000)).push('team/seen', '1', image);
   const row = page.getByRole('row').filter({ hasText: digest.slice(0, 19) });
   await row.getByRole('link', { name: 'h2' }).waitFor();
@@ -109,14 +109,14 @@ it('a layer on its way between hosts is drawn as it moves, and is gone when it i
   await page.getByRole('link', { name: 'team/seen' }).waitFor();
 });
 
-it('the topology shows a container added by a click on the cluster, and one that another client added, without a reload', async () => {
+it('adds a container from the topology, and shows one added by another client without a reload', async () => {
   await page.keyboard.press('g');
   await page.keyboard.press('t');
   const card = page.getByRole('region', { name: 'shop/web' });
   await card.getByText('healthy 2/2').waitFor();
   await card.getByRole('button', { name: 'default' }).click();
   await page.getByRole('menuitem', { name: 'Add a container' }).click();
-  await page.getByRole('dialog').getByText('To be placed now: 1; all have a place').waitFor();
+  await page.getByRole('dialog').getByText('Replicas to place: 1. All of them fit.').waitFor();
   await page.getByRole('button', { name: 'Add', exact: true }).click();
   await page.getByRole('heading', { level: 1 }).getByText('succeeded').waitFor();
   await page.keyboard.press('g');
@@ -127,7 +127,7 @@ it('the topology shows a container added by a click on the cluster, and one that
   expect(await card.getByRole('button', { name: /^.*#\d/ }).count()).toBe(4);
 });
 
-it('a container is restarted from its menu, and the timeline says so', async () => {
+it('restarts a container from its menu, and shows the event', async () => {
   const card = page.getByRole('region', { name: 'shop/web' });
   await card.getByRole('button', { name: /#0/ }).click();
   await page.getByRole('menuitem', { name: 'Restart' }).click();
@@ -143,7 +143,7 @@ it('a container is restarted from its menu, and the timeline says so', async () 
   await page.getByRole('listitem').filter({ hasText: 'app.deployed' }).first().waitFor();
 });
 
-it('a host is cordoned, labelled and taken back into use', async () => {
+it('cordons, labels and uncordons a host', async () => {
   await page.goto(`${door.url}/#/hosts`);
   await page.getByRole('link', { name: 'h2' }).click();
   await page.getByRole('button', { name: 'Cordon' }).click();
@@ -157,7 +157,7 @@ it('a host is cordoned, labelled and taken back into use', async () => {
   await page.getByRole('button', { name: 'Edit' }).click();
   await labels.fill((await labels.inputValue()).replace(/^arch=.*\n/m, ''));
   await page.getByRole('button', { name: 'Save' }).click();
-  await page.getByRole('alert').getByText('Said by the host itself: arch.').waitFor();
+  await page.getByRole('alert').getByText('The host sets these labels itself: arch.').waitFor();
   expect(await labels.inputValue()).toMatch(/^arch=/m);
   await page.getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'Uncordon' }).click();
@@ -165,22 +165,22 @@ it('a host is cordoned, labelled and taken back into use', async () => {
   await page.getByRole('heading', { level: 1 }).getByText('alive').waitFor();
 });
 
-it('a version is kept without being deployed, and shows what it would change', async () => {
+it('saves a version without deploying it', async () => {
   await page.goto(`${door.url}/#/deploy?group=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:2');
-  await page.getByRole('button', { name: 'Keep as a version' }).click();
+  await page.getByRole('button', { name: 'Save without deploying' }).click();
   await page.waitForURL(/tab=versions&version=2/);
   await page.getByRole('link', { name: 'v2' }).waitFor();
   const { body } = await cluster.host(1).api<App>('GET', '/v1/groups/shop/apps/web');
   expect(body).toMatchObject({ latestVersion: 2, deployments: [{ version: 1, replicas: 4 }] });
 });
 
-it('a guest is let in with a token of its own, looks at what an admin does, and is out when it is revoked', async () => {
+it('creates a guest token that can watch but not change anything, and signs the guest out when it is revoked', async () => {
   await page.goto(`${door.url}/#/access`);
   await page.getByRole('button', { name: 'Create an API token' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill('Wall Screen');
-  await dialog.getByText('1 to 63 of a-z').waitFor();
+  await dialog.getByText('Use 1 to 63 lowercase letters').waitFor();
   await dialog.getByLabel('Name').fill('wall');
   await dialog.getByRole('button', { name: 'Create an API token' }).click();
   const token = await dialog.locator('pre').innerText();
@@ -209,4 +209,4 @@ it('a guest is let in with a token of its own, looks at what an admin does, and 
   await wall.close();
 });
 
-it('no script failed, and nothing broke the Content-Security-Policy', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));

@@ -8,7 +8,7 @@ import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 import { waitFor } from '../framework/wait.ts';
 
-/** What operators and developers do to what runs, in the console, on three real hosts. The steps follow each other. */
+/** Tests rollouts, drains, clusters and images in the console, on three real hosts. The tests depend on each other. */
 
 let cluster: RealCluster;
 let browser: Browser;
@@ -43,20 +43,20 @@ async function press(action: string): Promise<void> {
   await dialog().waitFor({ state: 'hidden' });
 }
 
-/** Numbers of the versions that run of an app, each once. */
+/** Returns the distinct versions of an app's containers. */
 const versionsOf = async (name: string): Promise<readonly number[]> =>
   [...new Set((await containersOf(cluster.host(2), name)).map(({ version }) => version))].sort();
 
-it('a canary takes a new version, waits, and goes on with the others when it is told to', async () => {
+it('deploys a canary, waits for approval, then updates the other replicas', async () => {
   await page.goto(`${door.url}/#/apps/shop/web?tab=versions`);
   await page.getByRole('link', { name: 'Deploy', exact: true }).click();
   await page.getByLabel('Image').fill('shoal-test:2');
   await page.getByText('Rollout', { exact: true }).click();
   await page.getByLabel('Canaries').fill('1');
-  await page.getByLabel('A new replica works for').fill('500ms');
+  await page.getByLabel('Min healthy time').fill('500ms');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await region(/^Rollout: v1 to v2/)
-    .getByText('waits for your decision')
+    .getByText('awaiting approval')
     .waitFor();
   const containers = await containersOf(cluster.host(2), 'shop/web');
   expect(containers.filter(({ version }) => version === 2)).toHaveLength(1);
@@ -65,12 +65,12 @@ it('a canary takes a new version, waits, and goes on with the others when it is 
   await expect.poll(() => versionsOf('shop/web')).toEqual([2]);
 });
 
-it('a rollout is paused, and aborted: what ran before runs again', async () => {
+it('pauses and aborts a rollout, which restores the previous version', async () => {
   await page.goto(`${door.url}/#/deploy?group=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:3');
   await page.getByText('Rollout', { exact: true }).click();
-  await page.getByLabel('Replicas at once').fill('1');
-  await page.getByLabel('A new replica works for').fill('4s');
+  await page.getByLabel('Batch size').fill('1');
+  await page.getByLabel('Min healthy time').fill('4s');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   const panel = region(/^Rollout: v2 to v3/);
   await panel.getByText('rolling out').waitFor();
@@ -83,16 +83,16 @@ it('a rollout is paused, and aborted: what ran before runs again', async () => {
   await waitFor('the old version to run alone', async () => (await versionsOf('shop/web')).join() === '2' || undefined);
 });
 
-it('one step back: the version before the present one', async () => {
+it('rolls back to the previous version', async () => {
   await page.goto(`${door.url}/#/apps/shop/web`);
   await region(/ v2 /).waitFor();
   await page.getByRole('button', { name: 'Roll back' }).click();
   const dialog = page.getByRole('dialog');
   expect(await dialog.getByLabel('Version').locator('option').first().textContent()).toBe('v1');
   await dialog.getByText('Rollout', { exact: true }).click();
-  await dialog.getByLabel('Replicas at once').fill('some');
+  await dialog.getByLabel('Batch size').fill('some');
   await expect.poll(() => dialog.getByRole('button', { name: 'Roll back' }).isDisabled()).toBe(true);
-  await dialog.getByLabel('Replicas at once').fill('1');
+  await dialog.getByLabel('Batch size').fill('1');
   const sent = page.waitForRequest(/\/rollbacks$/);
   await dialog.getByRole('button', { name: 'Roll back' }).click();
   expect((await sent).postDataJSON()).toMatchObject({ to: 1, rollout: { batch: 1 } });
@@ -100,14 +100,14 @@ it('one step back: the version before the present one', async () => {
   await expect.poll(() => versionsOf('shop/web')).toEqual([1]);
 });
 
-it('the topology adds a container of another version beside those that run, until it is given up', async () => {
+it('adds a canary of another version from the topology, and removes it on abort', async () => {
   await page.goto(`${door.url}/#/topology`);
   await region('shop/web').getByRole('button', { name: 'default' }).click();
   await page.getByRole('menuitem', { name: 'Add a container' }).click();
   await dialog().getByLabel('Version').selectOption('v2');
   await dialog().getByRole('button', { name: 'Add', exact: true }).click();
   await region(/^Rollout: v1 to v2/)
-    .getByText('waits for your decision')
+    .getByText('awaiting approval')
     .waitFor();
   const run = async () => (await containersOf(cluster.host(2), 'shop/web')).map(({ version }) => version).sort();
   expect(await run()).toEqual([1, 1, 1, 1, 2]);
@@ -118,7 +118,7 @@ it('the topology adds a container of another version beside those that run, unti
   await expect.poll(run).toEqual([1, 1, 1, 1]);
 });
 
-it('a drain moves what can move, names the volume that holds the rest, and is cancelled', async () => {
+it('drains a host, names the volume that blocks a container, and cancels the drain', async () => {
   await cluster.host(1).api('PATCH', '/v1/hosts/h2', { body: { labels: { data: 'here' } } });
   await shownByAll<Host>(cluster.hosts, '/v1/hosts/h2', ({ body }) => body.labels.data === 'here');
   await deployed(cluster.host(1), 'shop/db', {
@@ -142,30 +142,30 @@ it('a drain moves what can move, names the volume that holds the rest, and is ca
     const left = await containersOf(cluster.host(1), 'shop/web');
     return left.every(({ hostName }) => hostName !== 'h2') || undefined;
   });
-  await press('Cancel the drain');
+  await press('Cancel drain');
   await title().getByText('alive').waitFor();
   await drain.waitFor({ state: 'hidden' });
 });
 
-it('what a drain made uneven is spread again: the plan with its reasons, then the moves', async () => {
+it('previews and runs a rebalance after a drain', async () => {
   await page.goto(`${door.url}/#/hosts?tab=rebalance`);
-  const plan = region(/^Containers that would move: [1-9]/);
+  const plan = region(/^Containers to move: [1-9]/);
   await plan.getByRole('cell').getByText('shop/web').first().waitFor();
   await press('Rebalance');
-  await region('Earlier').getByText('succeeded').first().waitFor();
+  await region('Previous rebalances').getByText('succeeded').first().waitFor();
   await page.getByText('Nothing to move').waitFor();
 });
 
-it('a cluster is made by rules over labels, asked for its room, deployed to, and not deleted while it is used', async () => {
+it('creates a cluster, shows its capacity, deploys to it, and refuses to delete it while it is in use', async () => {
   await page.getByRole('link', { name: 'Clusters', exact: true }).click();
   await page.getByRole('button', { name: 'New cluster' }).click();
   await dialog().getByLabel('Name').fill('disks');
-  await dialog().getByLabel('Rules over labels').fill('data=');
-  await dialog().getByText("This can't be read").waitFor();
-  await dialog().getByLabel('Rules over labels').fill('data==here');
+  await dialog().getByLabel('Label selector').fill('data=');
+  await dialog().getByText('Invalid value').waitFor();
+  await dialog().getByLabel('Label selector').fill('data==here');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByRole('link', { name: 'disks' }).click();
-  await region(/^Room for [1-9]/)
+  await region(/^Capacity for [1-9]/)
     .getByRole('row')
     .filter({ hasText: 'h2' })
     .getByText('memory')
@@ -197,13 +197,13 @@ it('a cluster is made by rules over labels, asked for its room, deployed to, and
   await page.keyboard.press('Escape');
 });
 
-it('the next version begins where the app runs, with the files of the one before, and their contents', async () => {
+it("prefills the next version with the app's cluster and configuration files", async () => {
   await page.goto(`${door.url}/#/apps/shop/cache`);
   await page.getByRole('link', { name: 'Deploy a version' }).click();
   expect(await page.getByLabel('Cluster').inputValue()).toBe('disks');
   await page.getByText('Configuration files').click();
-  await page.getByText('Content as before, 9 B').waitFor();
-  await page.getByRole('button', { name: 'Change', exact: true }).click();
+  await page.getByText('Content unchanged, 9 B').waitFor();
+  await page.getByRole('button', { name: 'Edit', exact: true }).click();
   const content = page.getByLabel('Content', { exact: true });
   await expect.poll(() => content.inputValue()).toBe('size = 1\n');
   await content.fill('size = 2\n');
@@ -216,50 +216,48 @@ it('the next version begins where the app runs, with the files of the one before
   await region('Configuration files').getByText('size = 2').waitFor();
 });
 
-it('an image is seen while it travels to the other hosts', async () => {
+it('shows a pushed image being transferred to the other hosts', async () => {
   await makeImage(cluster.host(1), `${OWN}/team/big:1`, 24 * MB);
   for (const host of cluster.hosts) await cluster.script('limit', host.name, '20mbit');
   await page.goto(`${door.url}/#/images`);
   const pushed = dockerDoes(cluster, cluster.host(1), 'push', `${OWN}/team/big:1`);
-  const moving = region('On the way between hosts').getByRole('row').filter({ hasText: 'MiB/s' });
+  const moving = region('Transfers in progress').getByRole('row').filter({ hasText: 'MiB/s' });
   await moving.first().waitFor();
   await pushed;
   await region('Repositories').getByRole('link', { name: 'team/big' }).click();
   await page.getByRole('link', { name: '1', exact: true }).click();
-  await press('Bring to all hosts');
+  await press('Pre-pull on all hosts');
   await title().getByText('succeeded').waitFor();
   for (const host of cluster.hosts) await cluster.script('limit', host.name, 'none');
 });
 
-it('a quota, a rule of retention, a registry with a login, a bound for layers: each is set and shown', async () => {
+it('sets and shows a quota, an upstream registry, a bandwidth limit and a retention policy', async () => {
   await page.goto(`${door.url}/#/images?tab=namespaces`);
   await region('Namespaces').getByRole('row').filter({ hasText: 'team' }).getByRole('button').click();
   await dialog().getByLabel('Quota').fill('1g');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('of 1 GiB').waitFor();
-  await page.getByRole('link', { name: 'Other registries' }).click();
+  await page.getByRole('link', { name: 'Upstream registries' }).click();
   await page.getByRole('button', { name: 'Add a registry' }).click();
   await dialog().getByLabel('Registry').fill('registry.test:5000');
-  await dialog().getByLabel('User').fill('ci');
+  await dialog().getByLabel('Username').fill('ci');
   await dialog().getByLabel('Password or token').fill('hush');
   await dialog().getByRole('button', { name: 'Save' }).click();
-  await region(/^Registries/)
-    .getByRole('cell', { name: 'ci', exact: true })
-    .waitFor();
-  await page.getByRole('link', { name: 'Stores and limits' }).click();
-  await region(/^How fast/)
+  await region('Configured registries').getByRole('cell', { name: 'ci', exact: true }).waitFor();
+  await page.getByRole('link', { name: 'Storage and limits' }).click();
+  await region(/^Bandwidth limits/)
     .getByRole('button', { name: 'Edit' })
     .click();
-  await dialog().getByLabel('To other hosts').fill('50m');
+  await dialog().getByLabel('Upload to other hosts').fill('50m');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('50 MiB/s').waitFor();
   await press('Verify');
   await title().getByText('succeeded').waitFor();
   await page.goto(`${door.url}/#/images/team%2Fbig`);
   await page.getByRole('button', { name: 'Settings' }).click();
-  await dialog().getByLabel('Keep the newest tags').fill('3');
+  await dialog().getByLabel('Number of newest tags to keep').fill('3');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('keeps the newest 3 tags').waitFor();
 });
 
-it('no script failed, and nothing broke the Content-Security-Policy', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));

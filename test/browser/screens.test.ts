@@ -91,7 +91,7 @@ async function openSignedIn(options: Parameters<typeof openPage>[1] = {}) {
   return { ...opened, visit };
 }
 
-/** What can be opened on a screen: there, the button, and what opens. Everything folded is unfolded. */
+/** The menus and dialogs to check: the screen, the button, and what it opens. */
 const opened: readonly { readonly at: string; readonly button: string | RegExp; readonly opens: 'menu' | 'dialog' }[] =
   [
     { at: 'topology', button: /default/, opens: 'menu' },
@@ -107,7 +107,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'hosts?tab=clusters', button: 'New cluster', opens: 'dialog' },
     { at: 'hosts?tab=rebalance', button: 'Rebalance', opens: 'dialog' },
     { at: 'images?tab=registries', button: 'Add a registry', opens: 'dialog' },
-    { at: 'images?tab=upkeep', button: 'Bring an image', opens: 'dialog' },
+    { at: 'images?tab=upkeep', button: 'Pre-pull an image', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Settings', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Delete repository', opens: 'dialog' },
     { at: 'images/shop%2Fweb/1.4.0', button: 'Remove tag', opens: 'dialog' },
@@ -116,7 +116,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'access', button: 'Evict', opens: 'dialog' },
   ];
 
-/** The rules of WCAG 2.1 AA that what is on the page breaks. */
+/** Returns the page's WCAG 2.1 AA violations. */
 async function brokenRules(page: Page, where: string): Promise<readonly string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe);
   const { violations } = (await page.evaluate(
@@ -125,7 +125,7 @@ async function brokenRules(page: Page, where: string): Promise<readonly string[]
   return violations.map(({ id, nodes }) => `${where}: ${id} ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
 }
 
-/** What is wider than the window, at any of these widths. Leaves the page at the first. */
+/** Returns the widths at which the page overflows the window. It leaves the window at the first width. */
 async function tooWide(page: Page, where: string, widths: readonly number[]): Promise<readonly string[]> {
   const height = page.viewportSize()?.height ?? 0;
   const found: string[] = [];
@@ -138,29 +138,26 @@ async function tooWide(page: Page, where: string, widths: readonly number[]): Pr
 }
 
 /**
- * Shows that every screen can be used with a screen reader, by the keyboard, and by who sees colours badly (WCAG 2.1 AA), and without
- * scrolling sideways. Colours do not depend on the width, nor what is in sight on the colours.
+ * Checks every screen for WCAG 2.1 AA violations and horizontal scrolling. Theme and width are independent of each other, so not
+ * every combination is tested.
  */
 it.each<{ theme: Theme; widths: readonly [number, ...number[]] }>([
   { theme: 'light', widths: [1_280, 768, 2_560] },
   { theme: 'dark', widths: [360] },
-])(
-  'in $theme colours at $widths px no screen breaks a rule of accessibility or is too wide',
-  async ({ theme, widths }) => {
-    const { page, visit, faults } = await openSignedIn({ theme, width: widths[0] });
-    const broken: string[] = [];
-    for (const place of screens) {
-      await visit(place);
-      broken.push(...(await brokenRules(page, place)), ...(await tooWide(page, place, widths)));
-    }
-    expect(broken).toEqual([]);
-    expect(faults).toEqual([]);
-    await page.close();
-  },
-);
+])('every screen is accessible and fits the window in the $theme theme at $widths px', async ({ theme, widths }) => {
+  const { page, visit, faults } = await openSignedIn({ theme, width: widths[0] });
+  const broken: string[] = [];
+  for (const place of screens) {
+    await visit(place);
+    broken.push(...(await brokenRules(page, place)), ...(await tooWide(page, place, widths)));
+  }
+  expect(broken).toEqual([]);
+  expect(faults).toEqual([]);
+  await page.close();
+});
 
 it.each<Theme>(['light', 'dark'])(
-  'no open menu, dialog or fold breaks a rule of accessibility in %s colours',
+  'every menu, dialog and expanded section is accessible in the %s theme',
   async (theme) => {
     const { page, visit, faults } = await openSignedIn({ theme });
     const broken: string[] = [];
@@ -183,7 +180,7 @@ it.each<Theme>(['light', 'dark'])(
   },
 );
 
-it('an app is deployed by the keyboard alone', async () => {
+it('deploys an app with the keyboard only', async () => {
   const { page, visit } = await openSignedIn();
   await visit('apps');
   await page.keyboard.press('g');
@@ -207,7 +204,7 @@ it('an app is deployed by the keyboard alone', async () => {
     await page.keyboard.press('ControlOrMeta+a');
     await page.keyboard.type(text);
   }
-  await tabTo('Placementany host, spread over zones, then hosts');
+  await tabTo('Placementany host, spread across zones and hosts');
   await page.keyboard.press('Enter');
   await tabTo('maxPerHost');
   await page.keyboard.type('2');
@@ -218,7 +215,7 @@ it('an app is deployed by the keyboard alone', async () => {
   await page.close();
 });
 
-it('keys that are typed before it is known who is signed in are not lost', async () => {
+it('handles shortcuts that are pressed before the permissions are loaded', async () => {
   const { page } = await openPage(browser);
   const typed = Promise.withResolvers<void>();
   await page.route('**/v1/me', async (route) => {
@@ -232,7 +229,7 @@ it('keys that are typed before it is known who is signed in are not lost', async
   await page.close();
 });
 
-it('whoever names an app that exists in the form for a new one keeps its replicas, and is led to the version that runs', async () => {
+it('keeps the replica count and links to the deployed version when the new-app form names an existing app', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
   await page.getByLabel('Group').fill('shop');
@@ -241,14 +238,14 @@ it('whoever names an app that exists in the form for a new one keeps its replica
   await expect.poll(() => mesh.plans.at(-1)?.command.spec?.image).toBe('nginx:1.29');
   expect(mesh.plans.at(-1)?.command).toMatchObject({ group: 'shop', app: 'web' });
   expect(mesh.plans.at(-1)?.command.replicas).toBeUndefined();
-  await page.getByRole('link', { name: 'Begin with the version that runs' }).click();
-  await page.getByRole('heading', { name: 'Deploy, beginning with v1' }).waitFor();
+  await page.getByRole('link', { name: 'Start from the deployed version' }).click();
+  await page.getByRole('heading', { name: 'Deploy from v1' }).waitFor();
   const replicas = mesh.app('shop', 'web')?.item.deployments[0]?.replicas;
   expect(await page.getByLabel('Replicas', { exact: true }).inputValue()).toBe(String(replicas));
   await page.close();
 });
 
-it('YAML for the command line fills the form, and YAML that the form could not show stays YAML', async () => {
+it('fills the form from CLI-style YAML, and disables the form view while the YAML is invalid', async () => {
   const { page, visit, faults } = await openSignedIn();
   await visit('deploy');
   const form = page.getByRole('button', { name: 'Form' });
@@ -263,20 +260,20 @@ it('YAML for the command line fills the form, and YAML that the form could not s
   await page.close();
 });
 
-it('speaks Chinese to whose browser does, and English at a click', async () => {
+it('uses Chinese for a Chinese browser, and switches to English on request', async () => {
   const { page } = await openPage(browser, { locale: 'zh-CN' });
   await page.goto(url);
   await page.getByRole('heading', { name: '登录' }).waitFor();
   await page.getByLabel('API 令牌').fill('shoal_wrong');
   await page.getByRole('button', { name: '登录' }).click();
-  await page.getByText('需要有效的令牌').waitFor();
+  await page.getByText('令牌无效').waitFor();
   expect(await page.getByRole('alert').textContent()).not.toMatch(/[a-z]{4,} [a-z]{2,}/);
   await page.getByRole('button', { name: 'English' }).click();
   await page.getByRole('heading', { name: 'Sign in to the mesh' }).waitFor();
   await page.close();
 });
 
-it('is used by keyboard alone: screens by two keys, search by one, menus by arrows, and the focus goes back', async () => {
+it('supports the keyboard for navigation, search and menus, and restores the focus', async () => {
   const { page, visit } = await openSignedIn();
   await visit('overview');
   await page.keyboard.press('g');
@@ -295,11 +292,11 @@ it('is used by keyboard alone: screens by two keys, search by one, menus by arro
   await page.getByRole('menu').waitFor({ state: 'detached' });
   expect(await page.evaluate('document.activeElement.textContent')).toContain('default');
   await page.keyboard.press('?');
-  await page.getByRole('dialog').getByText('Keyboard').first().waitFor();
+  await page.getByRole('dialog').getByText('Keyboard shortcuts').first().waitFor();
   await page.keyboard.press('Escape');
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   await visit('hosts?tab=rebalance');
-  const most = page.getByLabel('Moves at most');
+  const most = page.getByLabel('Max moves');
   await most.focus();
   await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.type('120');
@@ -307,11 +304,11 @@ it('is used by keyboard alone: screens by two keys, search by one, menus by arro
   await page.close();
 });
 
-it('the first link of the page leads to its content, without a reload, also where the address names no screen', async () => {
+it('moves the focus with the skip link without reloading, even when the URL has no fragment', async () => {
   const { page } = await openSignedIn();
   expect(new URL(page.url()).hash).toBe('');
   await page.evaluate('window.isSame = true');
-  await page.getByRole('link', { name: 'Skip to the content' }).focus();
+  await page.getByRole('link', { name: 'Skip to content' }).focus();
   await page.keyboard.press('Enter');
   expect(await page.evaluate('document.activeElement.id')).toBe('main');
   await page.keyboard.press('g');
@@ -321,7 +318,7 @@ it('the first link of the page leads to its content, without a reload, also wher
   await page.close();
 });
 
-it('a dialog whose change is under way can not be closed, and says how that failed', async () => {
+it('keeps a dialog open while its request is in flight, and shows the error', async () => {
   const { page, visit, faults } = await openSignedIn();
   await visit('hosts/h001');
   const held = Promise.withResolvers<void>();
@@ -338,19 +335,19 @@ it('a dialog whose change is under way can not be closed, and says how that fail
   await page.keyboard.press('Escape');
   await page.keyboard.press('Escape');
   held.resolve();
-  await dialog.getByRole('alert').getByText('No connection.').waitFor();
+  await dialog.getByRole('alert').getByText('Could not connect.').waitFor();
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'hidden' });
   expect(faults).toEqual([]);
   await page.close();
 });
 
-it('a dialog that is opened just when another closes stays open', async () => {
+it('keeps a dialog open that is opened just as another one closes', async () => {
   const { page, visit, faults } = await openSignedIn();
   await visit('access');
   await page.getByRole('button', { name: 'Create a join token' }).click();
   await page.getByRole('dialog').waitFor();
-  // Between the close itself and the event that tells of it.
+  // Open the second dialog between close() and the close event.
   await page.evaluate(`(async () => {
     const button = (within, text) =>
       [...document.querySelectorAll(within + ' button')].find((one) => one.textContent.trim() === text);
@@ -371,7 +368,7 @@ it('a dialog that is opened just when another closes stays open', async () => {
   await page.close();
 });
 
-it('text from the mesh is text, whatever it holds', async () => {
+it('renders HTML from the API and the URL as plain text', async () => {
   const hostile = '<img src=x onerror="window.harmed=1"><script>window.harmed=1</script>\u202e';
   mesh.allEvents.push({
     id: 'ev_Z',
@@ -389,16 +386,16 @@ it('text from the mesh is text, whatever it holds', async () => {
   await page.close();
 });
 
-it('the timeline is narrowed by who did it and when, and a container is given the signal that somebody chose', async () => {
+it('filters events by user, time and app, and sends the selected signal to a container', async () => {
   const { page, visit, faults } = await openSignedIn();
   await visit('events');
   await page.getByRole('link', { name: 'by admin' }).first().click();
-  await page.getByRole('button', { name: 'Not only by admin' }).waitFor();
+  await page.getByRole('button', { name: 'Clear user filter: admin' }).waitFor();
   const asked = page.waitForRequest(/\/v1\/events\?.*actor=admin&since=1h/);
   await page.getByRole('combobox', { name: 'Time' }).selectOption('1h');
   await asked;
   await expect.poll(() => page.url()).toMatch(/actor=admin.*since=1h/);
-  await page.getByRole('button', { name: 'Not only by admin' }).click();
+  await page.getByRole('button', { name: 'Clear user filter: admin' }).click();
   await expect.poll(() => page.url()).not.toContain('actor');
   const ofApp = page.waitForRequest(/\/v1\/events\?.*group=shop&app=web/);
   await page.getByRole('combobox', { name: 'App' }).selectOption('shop/web');
@@ -417,7 +414,7 @@ it('the timeline is narrowed by who did it and when, and a container is given th
   await page.close();
 });
 
-it('what lies behind the newest events is a click away, and so is the way back', async () => {
+it('pages to older events and back', async () => {
   for (let index = 100; index < 350; index++)
     mesh.allEvents.push({
       id: `ev_${String(index).padStart(26, '0')}`,
@@ -432,22 +429,22 @@ it('what lies behind the newest events is a click away, and so is the way back',
   expect(await page.getByText('early 100').count()).toBe(0);
   await page.getByRole('link', { name: 'Show older' }).click();
   await page.getByText('early 100').waitFor();
-  await page.getByRole('link', { name: 'Back to the newest' }).click();
+  await page.getByRole('link', { name: 'Show newest' }).click();
   await page.getByText('early 349').waitFor();
   await page.close();
 });
 
-it('a tag says what it was before and is removed alone; an image goes with its tags, and says so', async () => {
+it("shows a tag's history, names the tags that deleting an image removes, and removes a single tag", async () => {
   mesh.world.do({ kind: 'image.push', repository: 'shop/web', tag: 'latest', manifest: factsOf(900) });
   const { page, visit, faults } = await openSignedIn();
   await visit('images/shop%2Fweb');
   await page.getByRole('link', { name: 'latest' }).click();
-  await page.getByRole('region', { name: 'What this tag was before' }).getByText(digestOf(102)).waitFor();
+  await page.getByRole('region', { name: 'Tag history' }).getByText(digestOf(102)).waitFor();
   await page.getByRole('link', { name: digestOf(900) }).click();
   await page.getByRole('button', { name: 'Delete image' }).click();
-  await page.getByRole('dialog').getByText('Tags that go with it: latest.').waitFor();
+  await page.getByRole('dialog').getByText('These tags are deleted too: latest.').waitFor();
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
-  await page.getByRole('region', { name: 'About' }).getByRole('link', { name: 'latest' }).click();
+  await page.getByRole('region', { name: 'Details' }).getByRole('link', { name: 'latest' }).click();
   await page.getByRole('button', { name: 'Remove tag' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Remove tag' }).click();
   await page.waitForURL(/#\/images\/shop%2Fweb$/);
@@ -456,21 +453,21 @@ it('a tag says what it was before and is removed alone; an image goes with its t
   await page.close();
 });
 
-it('the memory that a group gives its apps is taken away by an empty field', async () => {
+it("removes a group's default memory limit when the field is cleared", async () => {
   mesh.world.do({ kind: 'group.put', group: 'media', defaultMemoryBytes: 256 * 1024 ** 2 });
   const { page, visit } = await openSignedIn();
   await visit('apps?tab=groups');
   const row = page.getByRole('row').filter({ hasText: 'media' });
   await row.getByText('256 MiB').waitFor();
   await row.getByRole('button', { name: 'Edit' }).click();
-  await page.getByLabel('Memory unless an app says').fill('');
+  await page.getByLabel('Default memory limit').fill('');
   await page.getByRole('button', { name: 'Save' }).click();
   await row.getByText('256 MiB').waitFor({ state: 'detached' });
   expect(mesh.group('media')?.item.defaultMemoryBytes).toBeUndefined();
   await page.close();
 });
 
-it('what somebody edits does not undo what others changed meanwhile', async () => {
+it('does not overwrite concurrent changes when saving an edit', async () => {
   const rules = (zone: string) => [{ label: 'zone', op: '==' as const, values: [zone] }];
   const edited = () => mesh.clusters().find(({ item }) => item.name === 'edited')?.item;
   mesh.world.do({ kind: 'cluster.put', cluster: 'edited', selector: rules('a') });
@@ -480,51 +477,51 @@ it('what somebody edits does not undo what others changed meanwhile', async () =
   const save = page.getByRole('button', { name: 'Save' });
   await edit.click();
   mesh.world.do({ kind: 'cluster.put', cluster: 'edited', selector: rules('b') });
-  await page.getByLabel('Description').fill('with words');
+  await page.getByLabel('Description').fill('a description');
   await save.click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
-  expect(edited()).toMatchObject({ description: 'with words', selector: rules('b') });
+  expect(edited()).toMatchObject({ description: 'a description', selector: rules('b') });
   await edit.click();
   mesh.world.do({ kind: 'cluster.put', cluster: 'edited', selector: rules('c') });
-  await page.getByLabel('Rules').fill('zone==d');
+  await page.getByLabel('Label selector').fill('zone==d');
   await save.click();
-  await page.getByRole('alert').getByText('Changed by somebody else meanwhile').waitFor();
+  await page.getByRole('alert').getByText('Edit conflict').waitFor();
   expect(edited()?.selector).toEqual(rules('c'));
   await page.close();
 });
 
-it('the next version begins with the one that runs, and says so when somebody else deploys meanwhile', async () => {
+it('starts the form from the deployed version, and warns when another user changes the deployment', async () => {
   const app = { group: 'shop', app: 'steady' } as const;
   const spec = { image: 'nginx:1', memoryBytes: 64 * 1024 ** 2, ports: [{ container: 80, protocol: 'tcp' as const }] };
   mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec, replicas: 2 });
   mesh.world.do({ kind: 'version.create', ...app, spec: { ...spec, image: 'nginx:2' } });
   const { page, visit } = await openSignedIn();
   await visit('deploy?group=shop&app=steady');
-  await page.getByRole('heading', { name: 'Deploy, beginning with v1' }).waitFor();
+  await page.getByRole('heading', { name: 'Deploy from v1' }).waitFor();
   const asked = () => mesh.plans.findLast(({ command }) => command.app === 'steady')?.command;
   await expect.poll(() => asked()?.version).toBe(1);
   expect(asked()?.replicas).toBeUndefined();
   mesh.world.do({ kind: 'app.scale', ...app, cluster: 'default', replicas: 5 });
   mesh.change('apps');
-  await page.getByText('it is to run 5 of v1').waitFor();
-  await page.getByRole('button', { name: 'Begin anew' }).click();
+  await page.getByText('It is now at v1, desired replicas: 5').waitFor();
+  await page.getByRole('button', { name: 'Start over' }).click();
   await expect.poll(() => page.getByLabel('Replicas', { exact: true }).inputValue()).toBe('5');
   await page.close();
 });
 
-it('what was typed into the deploy form is there again after a look elsewhere, until somebody begins anew', async () => {
+it("restores the deploy form's draft after navigation, until it is discarded or the user signs out", async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy?group=shop&app=web');
   const memory = page.locator('[name=memory]');
   const before = await memory.inputValue();
   await memory.fill('77m');
   await visit('hosts');
-  // Back before that is shown would be no look elsewhere.
+  // Wait for the form to unmount, or going back would not test the draft.
   await memory.waitFor({ state: 'detached' });
   await page.goBack();
-  await page.getByText('What you typed is here again').waitFor();
+  await page.getByText('Your draft was restored').waitFor();
   expect(await memory.inputValue()).toBe('77m');
-  await page.getByRole('button', { name: 'Begin anew' }).click();
+  await page.getByRole('button', { name: 'Start over' }).click();
   await expect.poll(() => memory.inputValue()).toBe(before);
   await memory.fill('77m');
   await page.getByRole('button', { name: 'Sign out' }).click();
@@ -534,7 +531,7 @@ it('what was typed into the deploy form is there again after a look elsewhere, u
   await page.close();
 });
 
-it('what keeps a deploy back is named and gets the focus, also where it was folded away', async () => {
+it('shows and focuses an invalid field on submit, even in a collapsed section', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy?group=shop&app=web');
   const fold = page.locator('summary').filter({ hasText: 'Environment' });
@@ -551,7 +548,7 @@ it('what keeps a deploy back is named and gets the focus, also where it was fold
   await page.close();
 });
 
-it('any number of tabs that follow logs leave a connection for the next one', async () => {
+it('closes the streams of hidden tabs, so that a new tab always gets a connection', async () => {
   const context = await browser.newContext();
   await context.addInitScript(`sessionStorage.setItem('shoal-token', '${ADMIN_TOKEN}')`);
   await context.clock.install();
@@ -559,7 +556,7 @@ it('any number of tabs that follow logs leave a connection for the next one', as
     const page = await context.newPage();
     await page.goto(`${url}/#/apps/shop/web/logs`);
     await page.locator('.log-row').first().waitFor();
-    // A browser without a window shows all its tabs.
+    // A headless browser reports every tab as visible.
     await page.evaluate(`Object.defineProperty(document, 'hidden', { value: true });
       document.dispatchEvent(new Event('visibilitychange'));`);
     await context.clock.fastForward('01:00');
@@ -567,7 +564,7 @@ it('any number of tabs that follow logs leave a connection for the next one', as
   await context.close();
 });
 
-it('a browser that slept for an hour is live again, and shows what happened meanwhile', async () => {
+it('reconnects and catches up after the browser slept for an hour', async () => {
   const { page, faults } = await openPage(browser);
   await page.clock.install();
   await signIn(page, url, ADMIN_TOKEN);
@@ -584,7 +581,7 @@ it('a browser that slept for an hour is live again, and shows what happened mean
   await page.close();
 });
 
-it('a link opened in a new tab finds its reader signed in, and whoever signs out is signed out in all tabs', async () => {
+it('shares the sign-in with new tabs, and signs out of all tabs together', async () => {
   const context = await browser.newContext();
   const page = await context.newPage();
   await signIn(page, url, ADMIN_TOKEN);
@@ -598,11 +595,11 @@ it('a link opened in a new tab finds its reader signed in, and whoever signs out
   await context.close();
 });
 
-it('a token that is no longer accepted leads to the sign-in, with a reason', async () => {
+it('returns to the sign-in form with a reason when the token is no longer valid', async () => {
   const { page, visit } = await openSignedIn();
   await page.evaluate("sessionStorage.setItem('shoal-token', 'shoal_old')");
   await page.reload();
-  await page.getByText('The token is no longer accepted').waitFor();
+  await page.getByText('Your token is no longer valid').waitFor();
   await page.getByLabel('API token').fill(ADMIN_TOKEN);
   await page.getByRole('button', { name: 'Sign in' }).click();
   await visit('hosts');
@@ -610,7 +607,7 @@ it('a token that is no longer accepted leads to the sign-in, with a reason', asy
   await page.close();
 });
 
-it('300 hosts with 3,000 containers are all on the map, and a change of one is seen', async () => {
+it('shows 300 hosts with 3,000 containers on the map, and updates when one changes', async () => {
   const large = new SyntheticMesh({ hosts: 300, containersPerHost: 10, apps: 60 });
   const largeApi = await createApi({ platform: large, log: silentLog, console: await readConsoleFiles() });
   const largeUrl = await largeApi.listen({ host: '127.0.0.1', port: 0 });

@@ -7,7 +7,7 @@ import { containersOf, deployed } from '../framework/deploys.ts';
 import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 
-/** Logs, shells and metrics as a person sees them, on two real hosts. The page is served by h1; shells run on h2. */
+/** Tests logs, shells and metrics in the console, on two real hosts. h1 serves the page, and the shells run on h2. */
 
 const MiB = 1024 ** 2;
 const sh = (script: string) => ({ entrypoint: ['sh', '-c'], command: [script], memoryBytes: 32 * MiB });
@@ -48,7 +48,7 @@ const rows = (): ReturnType<Page['locator']> => page.locator('.log-row:not(.note
 const texts = (): Promise<string[]> => page.locator('.log-text').allTextContents();
 const screenText = (on: Page): Promise<string> => on.locator('.xterm-rows').innerText();
 
-it("an app's log is that of both hosts, merged, as text, and goes on by itself", async () => {
+it("merges and follows an app's logs from both hosts, as plain text", async () => {
   await page.goto(`${url(1)}/#/apps/team/talk`);
   await page.getByRole('link', { name: 'Logs' }).click();
   await rows().filter({ hasText: 'h1' }).first().waitFor();
@@ -59,8 +59,8 @@ it("an app's log is that of both hosts, merged, as text, and goes on by itself",
   await page.getByText('following').waitFor();
 });
 
-it('the filter is asked of the hosts, and a link with it shows the same', async () => {
-  await page.getByRole('searchbox', { name: 'Only lines with this text' }).fill('error');
+it('filters logs on the hosts, and keeps the filter in the URL', async () => {
+  await page.getByRole('searchbox', { name: 'Filter lines' }).fill('error');
   await expect
     .poll(async () => (await texts()).every((text) => text.startsWith('error')) && (await texts()).length)
     .toBeGreaterThan(1);
@@ -72,7 +72,7 @@ it('the filter is asked of the hosts, and a link with it shows the same', async 
   await page.goto(`${url(1)}/#/apps/team/talk/logs`);
 });
 
-it('following stops when somebody scrolls up, says how much came since, and goes on at a click', async () => {
+it('pauses following when the user scrolls up, counts new lines, and resumes on click', async () => {
   await expect.poll(() => rows().count()).toBeGreaterThan(40);
   await page.locator('.log').hover();
   await page.mouse.wheel(0, -300);
@@ -84,7 +84,7 @@ it('following stops when somebody scrolls up, says how much came since, and goes
   await page.getByText('following').waitFor();
 });
 
-it('a line of JSON opens into one field a line', async () => {
+it('pretty-prints a JSON line when it is expanded', async () => {
   await page.locator('.log').hover();
   await page.mouse.wheel(0, -200);
   await rows().filter({ hasText: '{"line"' }).first().getByRole('button').click();
@@ -94,7 +94,7 @@ it('a line of JSON opens into one field a line', async () => {
     .waitFor();
 });
 
-it('the whole log is a file', async () => {
+it('downloads the log as a file', async () => {
   const [download] = await Promise.all([
     page.waitForEvent('download'),
     page.getByRole('button', { name: 'Download' }).click(),
@@ -103,8 +103,8 @@ it('the whole log is a file', async () => {
 });
 
 /**
- * A busy machine's flood may be slower than a tab, so the first 5 MB of a log reach this one all at once, and heartbeats until then.
- * Slowing the tab by a made-up clock will not do: under load its timers come half a minute late.
+ * On a busy machine the container may write more slowly than the tab renders. This script holds back the first 5 MB of the log,
+ * sending heartbeats meanwhile, and then delivers it at once. A fake clock does not work: under load its timers fire 30 s late.
  */
 const LOG_IN_A_BURST = `{
   const plainFetch = fetch;
@@ -124,7 +124,7 @@ const LOG_IN_A_BURST = `{
   };
 }`;
 
-it('a container that floods its log says how much was left out, and the tab goes on working', async () => {
+it('reports skipped lines and stays responsive when a container floods its log', async () => {
   const first = cluster.host(1);
   await deployed(first, 'team/loud', { spec: sh(loud) });
   const { page: tab } = await openPage(browser);
@@ -135,14 +135,14 @@ it('a container that floods its log says how much was left out, and the tab goes
   await tab.addInitScript(LOG_IN_A_BURST);
   await signIn(tab, url(1), await first.token());
   await tab.goto(`${url(1)}/#/apps/team/loud/logs`);
-  await tab.getByRole('status').getByText('lines left out').waitFor();
+  await tab.getByRole('status').getByText('lines skipped').waitFor();
   expect(await tab.locator('.log-row').count()).toBeLessThan(150);
-  await tab.getByText('older ones no longer kept here').waitFor();
-  await tab.getByRole('searchbox', { name: 'Only lines with this text' }).fill('nothing like it');
-  await tab.getByText('No line has this text').waitFor();
+  await tab.getByText('older lines not shown').waitFor();
+  await tab.getByRole('searchbox', { name: 'Filter lines' }).fill('nothing like it');
+  await tab.getByText('No matching lines').waitFor();
 });
 
-it('a shell runs in a container of another host: typed into, resized, left by the keyboard', async () => {
+it('opens a shell on another host, and supports typing, resizing and leaving by keyboard', async () => {
   await page.goto(`${url(1)}/#/apps/team/talk`);
   await page.getByRole('button', { name: `Actions for ${onSecond.name}` }).click();
   await page.getByRole('menuitem', { name: 'Shell' }).click();
@@ -154,7 +154,7 @@ it('a shell runs in a container of another host: typed into, resized, left by th
   await page.keyboard.type('stty size\n');
   await expect.poll(() => screenText(page)).toMatch(/\d+ \d{3}/);
   await page.setViewportSize({ width: 700, height: 600 });
-  // The terminal may learn of its new size after it was asked: it is asked again.
+  // The resize may reach the shell after the command, so run the command until it reports the new size.
   const sizeNow = async () => {
     await page.keyboard.type('clear; stty size\n');
     return screenText(page);
@@ -162,17 +162,17 @@ it('a shell runs in a container of another host: typed into, resized, left by th
   await expect.poll(sizeNow, { interval: 500 }).toMatch(/\d+ \d{2}\s/);
   await page.setViewportSize({ width: 1_280, height: 900 });
   await page.keyboard.press('Control+F6');
-  expect(await page.evaluate('document.activeElement.textContent')).toBe('Leave');
+  expect(await page.evaluate('document.activeElement.textContent')).toBe('Detach');
 });
 
-it('comes back to the same shell when the serving agent was killed, and another member shows it too', async () => {
+it('resumes a shell after the serving agent restarts, and shows the same session on another member', async () => {
   await page.locator('.xterm-helper-textarea').focus();
   await page.keyboard.type('echo kept-$((1+1))\n');
   await expect.poll(() => screenText(page)).toContain('kept-2');
   await cluster.script('kill', 'h1', 'agent');
   await page.getByText('reconnecting', { exact: true }).first().waitFor();
   await page.keyboard.type('lost');
-  await page.getByText('What you typed was not sent').waitFor();
+  await page.getByText('Your input was not sent').waitFor();
   const other = await openPage(browser);
   const [, hash = ''] = page.url().split('#');
   await signIn(other.page, `${url(2)}/#${hash}`, await cluster.host(2).token());
@@ -188,17 +188,17 @@ it('comes back to the same shell when the serving agent was killed, and another 
   await other.page.close();
 });
 
-it('3 MB of output pass through, and the shell goes on; its exit code is shown', async () => {
+it('keeps a shell working after 3 MB of output, and shows its exit code', async () => {
   await page.locator('.xterm-helper-textarea').focus();
   await page.keyboard.type('yes | head -c 3000000; echo done-$((1+1))\n');
   await expect.poll(() => screenText(page), { timeout: 120_000 }).toContain('done-2');
   await page.keyboard.type('exit 3\n');
-  await page.getByText('ended with exit code 3').waitFor();
-  await page.getByRole('button', { name: 'Another shell' }).click();
-  await page.getByRole('region', { name: 'Sessions in this container' }).getByText('ended with exit code 3').waitFor();
+  await page.getByText('exited with code 3').waitFor();
+  await page.getByRole('button', { name: 'Back to sessions' }).click();
+  await page.getByRole('region', { name: 'Sessions in this container' }).getByText('exited with code 3').waitFor();
 });
 
-it('what somebody saw in that shell is played again', async () => {
+it('plays back the recording of that shell', async () => {
   const recordings = page.getByRole('region', { name: 'Recordings' });
   await recordings.getByRole('button', { name: 'Play' }).first().click();
   await page.getByRole('button', { name: 'Pause' }).waitFor();
@@ -212,10 +212,10 @@ it('what somebody saw in that shell is played again', async () => {
   expect(download.suggestedFilename()).toMatch(/^sh_\w+\.cast$/);
   await page.getByLabel('Position').fill('0');
   await expect.poll(() => screenText(page)).not.toContain('done-2');
-  await page.getByRole('button', { name: 'Another shell' }).click();
+  await page.getByRole('button', { name: 'Back to sessions' }).click();
 });
 
-it('a recording is deleted after a question, and whether shells are recorded is said for the mesh and for a group', async () => {
+it('deletes a recording after confirmation, and sets the recording policy of the mesh and a group', async () => {
   const first = cluster.host(1);
   await page.goto(`${url(1)}/#/apps?tab=recordings`);
   const recordings = page.getByRole('region', { name: 'Recordings' });
@@ -223,39 +223,39 @@ it('a recording is deleted after a question, and whether shells are recorded is 
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
   await page.getByText('No recordings').waitFor();
   expect((await first.api('GET', '/v1/recordings')).body).toMatchObject({ items: [] });
-  await page.getByRole('region', { name: 'Recording of shells' }).getByRole('button', { name: 'Edit' }).click();
-  await page.getByRole('combobox', { name: 'Where a group says nothing' }).selectOption('off');
+  await page.getByRole('region', { name: 'Shell recording' }).getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('combobox', { name: 'Mesh default' }).selectOption('off');
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect((await first.api('GET', '/v1/shell-settings')).body).toMatchObject({ recordShells: 'off' });
   await page.getByRole('link', { name: 'Groups' }).first().click();
   const team = page.getByRole('row').filter({ hasText: 'team' });
-  await team.getByText('As the mesh does: off').waitFor();
+  await team.getByText('Mesh default: off').waitFor();
   await team.getByRole('button', { name: 'Edit' }).click();
-  await page.getByRole('combobox', { name: 'Recording of shells' }).selectOption('on');
+  await page.getByRole('combobox', { name: 'Shell recording' }).selectOption('on');
   await page.getByRole('button', { name: 'Save' }).click();
   await team.getByText('on', { exact: true }).waitFor();
   expect((await first.api('GET', '/v1/groups/team')).body).toMatchObject({ recordShells: 'on' });
 });
 
-it('logs are forwarded, what fails is said host by host, and it is ended after a question', async () => {
+it('creates, edits and deletes a log forward, and shows its errors per host', async () => {
   const first = cluster.host(1);
   await page.goto(`${url(1)}/#/apps?tab=forwarding`);
-  await page.getByText('Logs go nowhere else').waitFor();
+  await page.getByText('No log forwarding configured').waitFor();
   await page.getByRole('button', { name: 'Forward logs' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByRole('textbox', { name: 'Name' }).fill('siem');
-  await dialog.getByRole('textbox', { name: 'To', exact: true }).fill('http://127.0.0.1:9/in');
+  await dialog.getByRole('textbox', { name: 'Destination', exact: true }).fill('http://127.0.0.1:9/in');
   await dialog.getByRole('combobox', { name: 'Logs' }).selectOption('team/talk');
   await dialog.getByRole('textbox', { name: 'HTTP header' }).fill('Authorization');
-  await dialog.getByLabel('Value of the header').fill('Bearer abc');
+  await dialog.getByLabel('Header value').fill('Bearer abc');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  const hosts = page.getByRole('region', { name: 'siem, host by host' });
+  const hosts = page.getByRole('region', { name: 'siem: status by host' });
   for (const name of ['h1', 'h2'])
     await hosts
       .getByRole('row')
       .filter({ hasText: name })
-      .filter({ hasText: 'behind' })
+      .filter({ hasText: 'lagging' })
       .getByText('ECONNREFUSED')
       .waitFor();
   const made = await first.api<LogForward>('GET', '/v1/log-forwards/siem');
@@ -267,11 +267,11 @@ it('logs are forwarded, what fails is said host by host, and it is ended after a
   expect((await first.api('GET', '/v1/log-forwards/siem')).body).toMatchObject({ scope: {}, hasSecret: true });
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Delete' }).click();
-  await page.getByText('Logs go nowhere else').waitFor();
+  await page.getByText('No log forwarding configured').waitFor();
   expect(await first.api('GET', '/v1/log-forwards/siem')).toMatchObject({ status: 404 });
 });
 
-it('what a container used is drawn, in numbers too, and small in tables', async () => {
+it("shows a container's usage as charts and a table, and host usage as sparklines", async () => {
   await page.goto(`${url(1)}/#/containers/${onSecond.id}/metrics`);
   await expect.poll(() => page.locator('.chart canvas').count()).toBe(4);
   const isDrawn = `(() => {
@@ -289,12 +289,12 @@ it('what a container used is drawn, in numbers too, and small in tables', async 
     .waitFor();
 });
 
-it('what an app used is a line for each replica, and each in numbers beside all together', async () => {
+it("shows an app's usage as one line per replica, and a table with the total", async () => {
   await page.goto(`${url(1)}/#/apps/team/talk`);
   await page.getByRole('link', { name: 'Metrics' }).click();
   await expect.poll(() => page.locator('.chart canvas').count()).toBe(2);
   const replicas = await containersOf(cluster.host(1), 'team/talk');
-  const numbers = page.getByRole('region', { name: 'In numbers' });
+  const numbers = page.getByRole('region', { name: 'Summary' });
   for (const { name, hostName } of replicas) {
     await numbers
       .getByRole('row')
@@ -310,7 +310,7 @@ it('what an app used is a line for each replica, and each in numbers beside all 
   await page.getByRole('heading', { name: onSecond.name }).waitFor();
 });
 
-it('the only replica of an app is a line too, also after a look at its own charts', async () => {
+it("shows the charts of a single-replica app after its container's charts were opened", async () => {
   await deployed(cluster.host(1), 'team/one', { spec: sh(talk) });
   const [one] = await containersOf(cluster.host(1), 'team/one');
   await page.goto(`${url(1)}/#/containers/${one?.id}/metrics`);
@@ -323,4 +323,4 @@ it('the only replica of an app is a line too, also after a look at its own chart
     .waitFor();
 });
 
-it('no script failed, and nothing broke the Content-Security-Policy', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));

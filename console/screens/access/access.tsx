@@ -24,7 +24,7 @@ const HOURS_MAX = 8_760;
 const USES_MAX = 1_000;
 const path = '/v1/tokens';
 
-/** Which hosts are in the mesh, what lets others in, and who may do what through the API. */
+/** Lists the members of the mesh, the API tokens and the join tokens. */
 export function AccessScreen() {
   const members = useList<Member>('/v1/members', ['members', 'hosts'], ({ hostId }) => hostId);
   const tokens = useList<Token>(path, ['members', 'events'], ({ id }) => id);
@@ -123,7 +123,7 @@ const tokenColumns = (): readonly Column<Token>[] => [
   },
 ];
 
-/** There is no way back: the name is to be typed. */
+/** Eviction is permanent, so the user must type the host's name. */
 function Evict({ member: { hostId, name } }: { readonly member: Member }) {
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
@@ -153,7 +153,7 @@ const Revoke = ({ id }: { readonly id: string }) => (
   </ActionDialog>
 );
 
-/** Asks how long and how often, then shows the token, this once. */
+/** Creates a join token and shows it once. */
 function NewToken() {
   const [hours, setHours] = useState('1');
   const [uses, setUses] = useState('1');

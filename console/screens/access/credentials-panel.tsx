@@ -19,7 +19,7 @@ import { showSecret } from './show-secret.tsx';
 const path = '/v1/credentials';
 const roles: readonly Role[] = ['guest', 'admin'];
 
-/** Whom API tokens were made for, and what each may do. */
+/** Lists the API tokens and their roles. */
 export function CredentialsPanel() {
   const credentials = useList<Credential>(path, ['members'], ({ id }) => id);
   return (
@@ -88,7 +88,7 @@ const Revoke = ({ id }: { readonly id: string }) => (
   />
 );
 
-/** Asks for whom and what for, then shows the token, this once. */
+/** Creates an API token and shows it once. */
 function NewCredential() {
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>('guest');

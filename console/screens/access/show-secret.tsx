@@ -7,7 +7,7 @@ interface Secret {
   readonly secret: string;
 }
 
-/** Shows what is shown once, in place of the dialog that asked for it. */
+/** Replaces the open dialog with one that shows a newly created secret. */
 export function showSecret(title: string, what: string, secret: string): void {
   openDialog(() => <SecretView title={title} what={what} secret={secret} />);
 }

@@ -12,7 +12,7 @@ import { PolicyFields } from '../deploy/policy-fields.tsx';
 
 type Loss = '' | HostLossPolicy['replace'];
 
-/** What holds for an app whatever its version: its words, what a lost host means, and the pace of its rollouts. */
+/** Edits the settings that apply to all versions of an app: description, host loss policy and rollout policy. */
 export function AppSettings({ app }: { readonly app: App }) {
   const { rollout = {}, onHostLoss } = app;
   const [description, setDescription] = useState(app.description ?? '');

@@ -26,13 +26,13 @@ const VersionsPanel = later(async () => (await import('./versions-panel.tsx')).V
 interface AppScreenProps {
   readonly group: string;
   readonly app: string;
-  /** A part of the app with an address of its own: `logs`, `metrics`. */
+  /** The tab from the URL path: `logs` or `metrics`. The other tabs are in the query. */
   readonly place?: string | undefined;
 }
 
 const tabs = ['replicas', 'logs', 'metrics', 'versions', 'operations', 'events'] as const;
 
-/** One app: what runs of it where, what it writes and uses, its versions, what was done and what happened. */
+/** Shows one app, with tabs for its replicas, logs, metrics, versions, operations and events. */
 export function AppScreen({ group, app, place }: AppScreenProps) {
   const { value: found, problem } = useItem<App>(appPath({ group, app }), ['apps']);
   const { value: containers, problem: ofContainers } = useContainersOf({ group, app });

@@ -30,10 +30,10 @@ const tabs = {
 type Tab = keyof typeof tabs;
 const names = Object.keys(tabs) as readonly Tab[];
 
-/** What people typed in shells is not for everybody. */
+/** Recordings can contain secrets, so their tab needs its own permission. */
 const isShown = (tab: Tab): boolean => tab !== 'recordings' || may('recording.read');
 
-/** The apps, the groups that they are in, where their logs go, and what is kept of shells in their containers. */
+/** Lists the apps, with tabs for groups, log forwarding and shell recordings. */
 export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab') && isShown(name)) ?? 'apps';
@@ -77,7 +77,7 @@ function AppList({ search }: { readonly search: string }) {
   const { value: containers, problem } = useContainers();
   const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
   return (
-    // Without its containers every app would look as if it were down.
+    // Wait for the containers too, or every app would appear to be down.
     <ReadingView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
       {(apps) => {
         const found = apps.filter((app) => nameOf(app).includes(search));

@@ -15,11 +15,11 @@ import { containerMenu } from '../topology/menus.tsx';
 
 interface ContainerTableProps {
   readonly containers: readonly Container[];
-  /** On a host's screen apps matter, on an app's hosts do. */
+  /** Shows an app column instead of a host column. */
   readonly isOnHost?: boolean;
 }
 
-/** Containers with what they do, where, and since when. */
+/** Lists containers with their status, location, usage and actions. */
 export function ContainerTable({ containers, isOnHost = false }: ContainerTableProps) {
   const trails = useUsageTrails();
   usePasts(

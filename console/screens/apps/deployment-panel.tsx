@@ -24,7 +24,7 @@ interface DeploymentPanelProps {
   readonly containers: readonly Container[];
 }
 
-/** What runs of an app in one cluster, what it is changing to, and why its replicas are where they are. */
+/** Shows an app's deployment in one cluster: its containers, the current operation and the placement decisions. */
 export function DeploymentPanel({ name, deployment, containers }: DeploymentPanelProps) {
   const { cluster, version, replicas, operationId, reached = [] } = deployment;
   const { value: operation } = useOperation(operationId);

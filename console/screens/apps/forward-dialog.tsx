@@ -11,7 +11,7 @@ import { changeOf, draftOf, type ForwardDraft, faultsOf, hasHeaders, isEncrypted
 
 export const forwardsPath = '/v1/log-forwards';
 
-/** Says where logs go. The value of the header goes in and never comes out. */
+/** Creates or edits a log forward. The header value is write-only. */
 export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
   const [draft, setDraft] = useState(() => draftOf(forward));
   const set =
@@ -19,7 +19,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
     (value: ForwardDraft[Field]): void =>
       setDraft((before) => ({ ...before, [field]: value }));
   const faults = faultsOf(draft, forward);
-  /** Whoever has typed nothing yet has done nothing wrong. */
+  /** An empty field shows no error. */
   const fault = (field: 'name' | 'url' | 'headerName' | 'caPem', words: string): string | undefined =>
     draft[field] !== '' && faults.has(field) ? words : undefined;
   return (
@@ -94,7 +94,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
   );
 }
 
-/** All, a group, or an app; one that is gone stays chosen until somebody chooses another. */
+/** Selects all apps, a group or one app. A deleted group or app stays selected until the user changes it. */
 function ScopeField({ scope, onScope }: { readonly scope: string; readonly onScope: (scope: string) => void }) {
   const { value: groups = [] } = useGroups();
   const { value: apps = [] } = useApps();

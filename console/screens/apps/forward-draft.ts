@@ -2,20 +2,20 @@ import type { ForwardScope, LogForward } from '../../../protocol/schemas/log-for
 import { isName } from '../../format/name.ts';
 import type { Shown } from '../../format/state.ts';
 
-/** Where logs go, as somebody types it. */
+/** The form values of a log forward. */
 export interface ForwardDraft {
   readonly name: string;
   readonly url: string;
-  /** Empty: all; `shop`, `shop/web`. */
+  /** A group (`shop`), an app (`shop/web`), or empty for all apps. */
   readonly scope: string;
   readonly headerName: string;
-  /** It never comes out: empty keeps the one that there is. */
+  /** The API never returns this value. Leaving it empty keeps the stored one. */
   readonly headerValue: string;
   readonly caPem: string;
   readonly isVerified: boolean;
 }
 
-/** As `ForwardUrl` and `HeaderName` of the protocol's schemas say. */
+/** These mirror the `ForwardUrl` and `HeaderName` schemas. */
 const URL_SHAPE = /^(syslog\+(tcp|tls):\/\/[^/?#@\s]+|https?:\/\/[^#@\s]+)$/;
 const HEADER = /^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$/;
 const PEM = /^\s*-----BEGIN CERTIFICATE-----/;
@@ -23,7 +23,7 @@ const PEM = /^\s*-----BEGIN CERTIFICATE-----/;
 export const hasHeaders = (url: string): boolean => /^https?:/.test(url.trim());
 export const isEncrypted = (url: string): boolean => /^(https|syslog\+tls):/.test(url.trim());
 
-/** `shop/web`, `shop`, or empty for all. */
+/** Formats a scope as `shop/web`, `shop`, or an empty string for all apps. */
 export const scopeText = ({ group = '', app }: ForwardScope): string => (app === undefined ? group : `${group}/${app}`);
 
 export function draftOf(forward: LogForward | undefined): ForwardDraft {
@@ -38,7 +38,7 @@ export function draftOf(forward: LogForward | undefined): ForwardDraft {
   };
 }
 
-/** Fields that can't be sent as they are. What does not matter for the address is not looked at. */
+/** Returns the invalid fields. Fields that do not apply to the URL's scheme are ignored. */
 export function faultsOf(draft: ForwardDraft, before: LogForward | undefined): ReadonlySet<keyof ForwardDraft> {
   const { name, url, headerName, headerValue, caPem } = draft;
   const faults = new Set<keyof ForwardDraft>();
@@ -53,7 +53,7 @@ export function faultsOf(draft: ForwardDraft, before: LogForward | undefined): R
   return faults;
 }
 
-/** The change that makes it so. Syslog has no headers, so one goes with the change to it. */
+/** Builds the request body. Syslog has no headers, so switching to it removes the stored header. */
 export function changeOf(draft: ForwardDraft, before: LogForward | undefined): object {
   const { url, scope, headerName, headerValue, caPem, isVerified } = draft;
   const [group = '', app] = scope.split('/');
@@ -82,7 +82,7 @@ const states = {
 
 export const hostForwardState = ({ state }: LogForward['hosts'][number]): Shown => states[state];
 
-/** That of the host which is worst off. */
+/** Returns the worst status among the hosts. */
 export function forwardState({ hosts, missing }: Pick<LogForward, 'hosts' | 'missing'>): Shown {
   const has = (wanted: keyof typeof states): boolean => hosts.some(({ state }) => state === wanted);
   if (has('dropped')) return states.dropped;

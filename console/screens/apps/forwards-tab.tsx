@@ -16,12 +16,12 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { ForwardDialog, forwardsPath } from './forward-dialog.tsx';
 import { forwardState, hostForwardState, scopeText } from './forward-draft.ts';
 
-/** Nobody announces how far a host is, and all are asked. Milliseconds. */
+/** Forwarding progress has no change notifications, so it is polled. Each request queries every host. */
 const POLL_MS = 3_000;
 
 type HostState = LogForward['hosts'][number];
 
-/** Where logs go besides, how far each host is with that, and what failed. The one that is looked at is in the address. */
+/** Lists the log forwards, and the per-host status of the one that the URL selects. */
 export function ForwardsTab() {
   const reading = useList<LogForward>(forwardsPath, [], ({ name }) => name);
   usePolling(forwardsPath, POLL_MS);

@@ -21,7 +21,7 @@ import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 
 const path = '/v1/groups';
 
-/** Groups of apps, and what holds for all apps of each. */
+/** Lists the groups and the defaults that they set for their apps. */
 export function GroupsTab() {
   const reading = useGroups();
   const { value: apps = [] } = useApps();
@@ -56,7 +56,7 @@ export function GroupsTab() {
   );
 }
 
-/** What holds where a group says nothing; unknown until it was read. */
+/** Labels the mesh-wide recording policy, which is undefined until it is loaded. */
 const asMesh = (policy: OnOff | undefined): string =>
   t('recording.asMesh', { policy: policy === undefined ? '–' : t(`recording.${policy}`) });
 
@@ -98,7 +98,7 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
   },
 ];
 
-/** As the dialog shows it; null: nothing of its own. */
+/** Returns the fields that the dialog edits. Null means that the group sets no value. */
 const shownOf = (group: Group) => ({
   description: group.description ?? '',
   defaultMemoryBytes: group.defaultMemoryBytes ?? null,

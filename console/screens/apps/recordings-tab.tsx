@@ -21,7 +21,7 @@ interface Missing {
   readonly missing: readonly { readonly hostId: string; readonly hostName: string; readonly code: string }[];
 }
 
-/** All recordings of shells, also of containers that are gone, and whether there will be more. The one played is in the address. */
+/** Shows the recording policy and all shell recordings, including those of removed containers. The URL selects one to play. */
 export function RecordingsTab() {
   const playing = route.value.query.get('recording');
   if (playing !== null) {
@@ -103,7 +103,7 @@ function MeshPolicy({ policy }: { readonly policy: OnOff }) {
   );
 }
 
-/** Newest first. Every host is asked, so it is read again when the timeline grows: shells tell there that they open and end. */
+/** Lists recordings, newest first. The list is reloaded on new events, because opening or closing a shell creates an event. */
 function RecordingList() {
   const search = route.value.query.get('q') ?? '';
   const reading = useList<Recording>(recordingsPath, ['events'], ({ id }) => id);
@@ -137,7 +137,7 @@ function RecordingList() {
   );
 }
 
-/** What a search looks at. */
+/** Returns the text that the search box matches. */
 const wordsOf = ({ container, group, app, hostName, openedBy, command }: Recording): string =>
   [container, `${group}/${app}`, hostName, openedBy, ...command].join(' ').toLowerCase();
 

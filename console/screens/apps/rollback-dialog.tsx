@@ -12,11 +12,11 @@ import { PolicyFields } from '../deploy/policy-fields.tsx';
 interface Props {
   readonly name: { readonly group: string; readonly app: string };
   readonly cluster: string;
-  /** Versions that worked there before, the last one first. */
+  /** The versions that were previously healthy in this cluster, most recent first. */
   readonly earlier: readonly number[];
 }
 
-/** To which version an app goes back, and at which pace. */
+/** Asks for the version to roll back to, and for an optional rollout policy. */
 export function RollbackDialog({ name, cluster, earlier }: Props) {
   const [to, setTo] = useState(String(earlier[0]));
   const [form, setForm] = useState(() => formOf({}));

@@ -13,13 +13,13 @@ import { usePlan } from '../deploy/use-plan.ts';
 interface ScaleDialogProps {
   readonly name: { readonly group: string; readonly app: string };
   readonly deployment: Deployment;
-  /** What is proposed. */
+  /** The initial value of the field. */
   readonly replicas: number;
 }
 
 const REPLICAS_MAX = 1_000;
 
-/** Asks for the number of replicas, and says before it is done where more of them would go. */
+/** Asks for the replica count, and previews where new replicas would be placed. */
 export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogProps) {
   const { value: app } = useItem<App>(appPath(name), ['apps']);
   const deployment = app?.deployments.find(({ cluster }) => cluster === shown.cluster) ?? shown;
@@ -27,7 +27,7 @@ export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogPr
   const wanted = /^\d{1,4}$/.test(text) && Number(text) <= REPLICAS_MAX ? Number(text) : undefined;
   const more = (wanted ?? deployment.replicas) - deployment.replicas;
   const { cluster, version, rollout } = deployment;
-  // A rollout under way is scaled by itself, not as a deployment is.
+  // Scaling during a rollout follows different rules than a deployment, so the plan would be wrong.
   const isPlanned = more > 0 && rollout === undefined;
   const planned = usePlan(name, isPlanned ? { cluster, version, replicas: wanted } : undefined);
   return (

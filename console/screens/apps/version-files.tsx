@@ -9,10 +9,10 @@ import { Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 
 type AppName = Parameters<typeof fileText>[0];
-/** The SHA-256 of a file's content; undefined where there is no such file. */
+/** The SHA-256 of a file's content, or undefined if the file does not exist in that version. */
 type Content = string | undefined;
 
-/** What is in files: nothing where there is none, undefined where it is no text. */
+/** Loads the content of files. A missing file is an empty string, and a binary file is undefined. */
 const useTexts = (app: AppName, contents: readonly Content[]) =>
   useOnce(contents.join(' '), () =>
     Promise.all(contents.map((sha256) => (sha256 === undefined ? '' : fileText(app, sha256)))),
@@ -23,7 +23,7 @@ interface VersionFilesProps {
   readonly files: readonly StoredFile[];
 }
 
-/** The configuration files of a version. What is in one is fetched when it is opened. */
+/** Lists the configuration files of a version. A file's content is loaded when it is expanded. */
 export const VersionFiles = ({ app, files }: VersionFilesProps) => (
   <Panel title={t('deploy.files')} isFlush>
     {files.map((file) => (
@@ -60,18 +60,18 @@ function FileText({ app, sha256 }: { readonly app: AppName; readonly sha256: str
 
 interface FileChangeProps {
   readonly app: AppName;
-  /** The sides of a change, as `VersionDiff` has them. */
+  /** The old and new value of a `VersionDiff` change. */
   readonly from: unknown;
   readonly to: unknown;
 }
 
-/** The lines in which a file differs between two versions; nothing for a change of anything else. */
+/** Shows the line diff of a changed file. It renders nothing for other kinds of change. */
 export function FileChange({ app, from, to }: FileChangeProps) {
   const [before, after] = [from, to].map((side) => (side as Partial<StoredFile> | undefined)?.sha256);
   return before === after ? null : <Lines key={`${before} ${after}`} app={app} contents={[before, after]} />;
 }
 
-/** More are better read with the command line client. */
+/** Longer diffs are truncated. */
 const LINES_MAX = 500;
 
 function Lines({ app, contents }: { readonly app: AppName; readonly contents: readonly Content[] }) {

@@ -15,7 +15,7 @@ import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { FileChange, VersionFiles } from './version-files.tsx';
 
-/** The versions of an app, and of the chosen one all of it and what it changed. */
+/** Lists the versions of an app, and shows the spec and diff of the selected one. */
 export function VersionsPanel({ app }: { readonly app: App }) {
   const name = { group: app.group, app: app.name };
   const reading = useList<Version>(`${appPath(name)}/versions`, ['apps'], ({ number }) => String(number));
@@ -111,7 +111,7 @@ interface DiffProps {
   readonly others: readonly number[];
 }
 
-/** What a version changed against another: the one before, unless another is chosen. */
+/** Compares a version with another one, by default the previous version. */
 function Diff({ name, to, others }: DiffProps) {
   const chosen = Number(route.value.query.get('against') ?? to - 1);
   const from = others.find((number) => number === chosen) ?? others[0] ?? to;

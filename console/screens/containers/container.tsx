@@ -25,7 +25,7 @@ interface ContainerScreenProps {
 
 const places = ['logs', 'shell', 'metrics', 'events', 'about'] as const;
 
-/** One container: what it writes, a shell in it, what it uses, what happened to it, what it was made from. */
+/** Shows one container, with tabs for its logs, shell, metrics, events and details. */
 export function ContainerScreen({ id, place }: ContainerScreenProps) {
   const reading = useItem<Container>(containerPath(id), ['containers', 'hosts']);
   const { value, problem } = reading;
@@ -42,7 +42,7 @@ const containerPath = (id: string): string => `/v1/containers/${encodeURICompone
 interface ContainerViewProps {
   readonly container: Container;
   readonly place: string | undefined;
-  /** It was there when it was first shown. What was read of it stays. */
+  /** The container was removed while it was displayed. Its last loaded data stays visible. */
   readonly isRemoved: boolean;
 }
 
@@ -51,7 +51,7 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
   const { tone, word }: Shown = isRemoved ? { tone: 'idle', word: 'container.removed' } : containerState(container);
   const shown = places.filter((one) => one !== 'shell' || may('shell.open'));
   const tab = shown.find((one) => one === place) ?? 'logs';
-  // Of one that is gone, its host knows nothing any more; the mesh still knows what happened.
+  // The host discards a removed container's logs and metrics, but its events remain in the mesh.
   const readable = shown.filter((one) => !isRemoved || one === tab || one === 'events' || one === 'about');
   const path = containerPath(id);
   return (

@@ -3,14 +3,14 @@ import type { Detail } from '../../../protocol/messages/message.ts';
 import { Name, type Problem } from '../../../protocol/schemas/common.ts';
 import { DeployRequest } from '../../../protocol/schemas/requests.ts';
 
-/** What is wrong, by JSON pointer into the request; the names of group and app stand beside it. */
+/** Validation errors by JSON pointer into the request. The group and app names use `/group` and `/app`. */
 export type Faults = ReadonlyMap<string, string>;
 
 const FAULTS_MAX = 20;
 
 type Fault = ReturnType<typeof Errors>[number];
 
-/** The API's own schema, so the form refuses what the API would. What only the mesh knows comes with its answer. */
+/** Validates a request with the API's own schema. Errors that depend on the state of the mesh come from the plan request. */
 export function faultsOf(
   group: string,
   app: string,
@@ -24,13 +24,13 @@ export function faultsOf(
   for (const fault of Errors(Name, group)) add('/group', wordsOf(fault));
   for (const fault of Errors(Name, app)) add('/app', wordsOf(fault));
   for (const fault of Errors(DeployRequest, request)) {
-    // The field that is too much is named by a fault of its own.
+    // Each unknown field is also reported by an error of its own.
     if (fault.keyword !== 'additionalProperties') add(fault.instancePath, wordsOf(fault));
   }
   return found;
 }
 
-/** Whether the request itself is in order, whatever it is for. */
+/** Returns whether the request body is valid, ignoring the group and app names. */
 export const isRequest = (faults: Faults): boolean =>
   [...faults.keys()].every((at) => at === '/group' || at === '/app');
 

@@ -22,15 +22,15 @@ interface DeployFormProps {
   readonly title: string;
   readonly group: string;
   readonly app: string;
-  /** Where what is typed is kept until it is deployed. */
+  /** The key under which the draft is saved until it is deployed. */
   readonly place: string;
   readonly onAnew: () => void;
   readonly request: Request;
-  /** The version that the request's spec is of: it is deployed itself as long as nothing is changed. */
+  /** The version that the spec came from. If the spec is unchanged, this version is deployed instead of a new one. */
   readonly version?: number;
 }
 
-/** What is to run, as a form or as YAML, beside what the mesh would make of it. Checked as it is typed. */
+/** Edits a deployment as a form or as YAML. It validates while the user types, and previews the plan. */
 export function DeployForm({ title, place, onAnew, request: given, version, ...names }: DeployFormProps) {
   const isAgain = version !== undefined || names.app !== '';
   const { typed, request, unread, broken, faults, isValid, view, ...more } = useTyped({
@@ -42,7 +42,7 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
   const [isBusy, setBusy] = useState(false);
   const [wasTried, setTried] = useState(false);
   const [problem, setProblem] = useState<Problem>();
-  /** How often it could not be sent as it was. */
+  /** Counts submissions that failed validation. Each one moves the focus to the first invalid field. */
   const [refusals, setRefusals] = useState(0);
   const element = useRef<HTMLFormElement>(null);
   useEffect(() => {
@@ -55,7 +55,7 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
   const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup);
   const shownFaults = useMemo(() => withRefusal(faults, planned.problem, detailText), [faults, planned.problem]);
 
-  /** Does it when all is well, and goes where it can be seen. */
+  /** Runs the action if the form is valid, then navigates to the link that it returns. */
   const act = async (work: () => Promise<string>): Promise<void> => {
     setTried(true);
     if (!isValid) {
@@ -82,7 +82,7 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
         keepDraft(placeOfOperation(id), typed);
         return linkTo(['operations', id]);
       } catch (error) {
-        // A deploy whose answer did not come may be under way. Somebody else's app may be in the group by now: then it stays.
+        // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
         const { status } = problemOf(error);
         if (isNewGroup && status >= 400 && status < 500) await deleteGroup(group).catch(() => undefined);
         throw error;
@@ -226,8 +226,8 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
 }
 
 /**
- * What is sent of a request that began with a version. One that was not changed is deployed as itself: the same spec would make a new
- * version of it. A number of replicas that nobody typed here is left out: others may change it meanwhile.
+ * Builds the body for a form that started from an existing version. An unchanged spec is sent as that version's number, so that no
+ * duplicate version is created. The replica count is omitted unless the user set it, because others may have scaled the app.
  */
 function bodyOf(request: Request, given: Request, version: number | undefined, hasOwnReplicas: boolean): Request {
   if (version === undefined) return request;

@@ -10,8 +10,8 @@ import { DeployForm } from './deploy-form.tsx';
 import { dropDraft, isOfOperation, placeOfOperation } from './drafts.ts';
 
 /**
- * A new app, or the next version of one: `#/deploy?group=…&app=…&version=…`; with `after=OPERATION` what was asked for by that
- * operation, to change it and try again. What was typed stays until it is deployed.
+ * Deploys a new app, or a new version of an app with `#/deploy?group=…&app=…&version=…`. With `after=OPERATION`, the form starts
+ * from the input of that operation, so that the user can fix it and retry. Input is saved as a draft until it is deployed.
  */
 export function DeployScreen() {
   const { query } = route.value;
@@ -30,16 +30,16 @@ const blank = { spec: { image: '', memoryBytes: 128 * 1024 ** 2 } };
 interface AppProps {
   readonly group: string;
   readonly app: string;
-  /** Where what is typed is kept. */
+  /** The key under which the draft is saved. */
   readonly place: string;
-  /** Reads again what there is, once what was typed is dropped. */
+  /** Reloads the form from the API after the draft was discarded. */
   readonly onAnew: () => void;
 }
 
 interface AgainProps extends AppProps {
-  /** Null: where it runs. */
+  /** Null selects a cluster that the app is deployed in. */
   readonly cluster: string | null;
-  /** Which one to begin with; null: the one that runs there, else the latest. */
+  /** The version to start from. Null selects the deployed version, or else the latest one. */
   readonly version: string | null;
 }
 
@@ -47,7 +47,7 @@ function Again({ cluster, version, ...props }: AgainProps) {
   const path = appPath(props);
   const reading = useOnce<App>(path);
   const { value: now } = useItem<App>(path, ['apps']);
-  // Its first deploy failed, and it went with that.
+  // The app was removed when its first deployment failed.
   if (reading.problem?.code === 'not-found') return <DeployForm title={t('deploy.title')} {...props} request={blank} />;
   return (
     <ReadingView of={reading}>
@@ -56,7 +56,7 @@ function Again({ cluster, version, ...props }: AgainProps) {
           cluster === null ? (runsIn(deployments, 'default') ?? deployments[0]) : runsIn(deployments, cluster);
         const into = cluster ?? running?.cluster ?? 'default';
         const number = version === null ? running?.version : Number(version);
-        // What was typed into one version is not for another that somebody deployed meanwhile.
+        // Drafts are saved per version, because another user may deploy a different version in the meantime.
         const place = isOfOperation(props.place) ? props.place : `${props.place} ${number}`;
         const wanted = { ...props, place, cluster: into, replicas: running?.replicas ?? 1 };
         const other = now && runsIn(now.deployments, into);
@@ -94,7 +94,7 @@ interface FromLatestProps extends AppProps {
   readonly replicas: number;
 }
 
-/** The newest version that there is: a deploy that failed takes its version back, and may have been the only one. */
+/** Starts from the latest version. There may be none, because a failed deployment deletes the version that it created. */
 function FromLatest(props: FromLatestProps) {
   const reading = useOnce<{ readonly items: readonly Version[] }>(`${appPath(props)}/versions?limit=1`);
   return (

@@ -20,11 +20,11 @@ import {
 } from '../../format/rules.ts';
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
 
-/** Body of a deployment, as far as it is there. What the form has no field for is kept as it is. */
+/** The body of a deployment request, possibly incomplete. Properties that have no form field are preserved. */
 export type Request = Type.Static<typeof DeployRequest>;
 type Policy = NonNullable<Request['rollout']>;
 
-/** What the fields of the form hold, as it was typed. */
+/** The raw values of the form's fields. */
 export interface Form {
   readonly image: string;
   readonly cluster: string;
@@ -64,7 +64,7 @@ export interface Form {
 
 export type Field = Exclude<keyof Form, 'files'>;
 
-/** A field whose text can't be read. Its value in the request stays what it was. */
+/** The fields whose text cannot be parsed. The request keeps their previous values. */
 export type Unread = ReadonlySet<Field>;
 
 const text = (value: number | undefined): string => (value === undefined ? '' : String(value));
@@ -114,16 +114,16 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: 
   };
 }
 
-/** `kept`: the value before, which stays as long as nobody types into the field, or what is typed can't be read. */
+/** Parses a field. The previous value, `kept`, is returned if the field is unchanged or cannot be parsed. */
 type Read = <T>(field: Field, parse: (text: string) => T | undefined, kept?: T) => T | undefined;
 
-/** Fields of one thing a line can't show values that have lines of their own: those are changed as YAML. */
+/** A field with one value per line cannot represent multi-line values, so those must be edited as YAML. */
 const unlessSplit =
   <T>(values: readonly string[] = [], parse: (text: string) => T | undefined) =>
   (text: string): T | undefined =>
     values.some((value) => value.includes('\n')) ? undefined : parse(text);
 
-/** The request that a form stands for, and the fields that can't be read. */
+/** Converts the form to a request, and also returns the fields that cannot be parsed. */
 export function requestOf(form: Form, before: Request): { readonly request: Request; readonly unread: Unread } {
   const unread = new Set<Field>();
   const untouched = formOf(before);
@@ -163,7 +163,7 @@ const policyOf = (form: Form, read: Read): Policy => ({
   ...defined('onFailure', form.onFailure || undefined),
 });
 
-/** Parts of a spec that the form writes anew; whatever else it has stays. */
+/** The spec properties that the form writes. All others are preserved. */
 const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health'] as const),

@@ -1,24 +1,24 @@
 import { token } from '../../store/session.ts';
 import type { Form, Request } from './draft.ts';
 
-/** What somebody has typed into a deploy form. */
+/** Unsubmitted input of the deploy form. */
 export interface Draft {
   readonly group: string;
   readonly app: string;
   readonly form: Form;
-  /** What the form was made from: it holds what has no field. */
+  /** The request that the form started from. It holds the properties that have no form field. */
   readonly base: Request;
   readonly hasOwnReplicas: boolean;
 }
 
 const DRAFTS_MAX = 20;
-/** No name of a group has such a sign. */
+/** A group name cannot contain `=`, so these keys never collide with those of apps. */
 const AFTER = 'after=';
 
-/** By place, until the page is left; the one that was touched longest ago first. */
+/** Drafts by key, least recently saved first. They are kept in memory only. */
 const drafts = new Map<string, Draft>();
 
-// What one person typed is not for the next.
+// Discard the drafts on sign-out, so that the next user does not see them.
 token.subscribe((own) => {
   if (own === undefined) drafts.clear();
 });
@@ -36,7 +36,7 @@ export function dropDraft(place: string): void {
   drafts.delete(place);
 }
 
-/** Where what an operation was asked for stays: the version of a first deploy that failed is gone, and nobody types it all again. */
+/** Returns the key for an operation's input. A failed first deployment deletes its version, so the draft is the only copy. */
 export const placeOfOperation = (operationId: string): string => `${AFTER}${operationId}`;
 
 export const isOfOperation = (place: string): boolean => place.startsWith(AFTER);

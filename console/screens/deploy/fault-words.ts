@@ -6,7 +6,7 @@ import { language, t } from '../../text/text.ts';
 
 type Fault = ReturnType<typeof Errors>[number];
 
-/** What the schema finds wrong, in the language of the page and in the units of the fields. */
+/** Describes a schema error in the current language, with limits in the units that the form uses. */
 export function wordsOf(fault: Fault): string {
   const { keyword, instancePath } = fault;
   if (keyword === 'boolean')

@@ -1,13 +1,13 @@
 import type { FileSpec } from '../../../protocol/schemas/file.ts';
 
-/** A configuration file as the form shows it. */
+/** The form values of a configuration file. */
 export interface FileDraft {
-  /** Tells it from others while paths are typed. */
+  /** Identifies the file while its path is being edited. */
   readonly key: string;
   readonly path: string;
-  /** Octal; empty: what is usual. */
+  /** The mode in octal, or empty for the default. */
   readonly mode: string;
-  /** Undefined: the content that the version has, which is not at hand here, or no text. */
+  /** Undefined keeps the stored content, which is either not loaded or binary. */
   readonly content: string | undefined;
   readonly before: FileSpec | undefined;
 }
@@ -22,7 +22,7 @@ export const fileDraftOf = (file: FileSpec, index: number): FileDraft => ({
 
 export const newFile = (key: string): FileDraft => ({ key, path: '', mode: '', content: '', before: undefined });
 
-/** The file as the API takes it. The owner stays, and the content where none was typed. */
+/** Converts a draft to a file spec. It keeps the owner, and keeps the content unless it was edited. */
 export function fileOf({ path, mode, content, before }: FileDraft): FileSpec {
   const { path: _p, mode: _m, ...kept } = before ?? { path };
   const { content: _c, contentBase64: _b, sha256: _s, sizeBytes: _z, ...owner } = kept;

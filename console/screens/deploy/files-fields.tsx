@@ -14,7 +14,7 @@ interface FilesFieldsProps extends FieldsProps {
   readonly app: { readonly group: string; readonly app: string };
 }
 
-/** Configuration files that are mounted into the container. */
+/** Edits the configuration files that are mounted into the container. */
 export function FilesFields({ app, form: { files }, faults, wasTried, onChange }: FilesFieldsProps) {
   const change = (key: string, to: Partial<FileDraft>): void =>
     onChange({ files: files.map((file) => (file.key === key ? { ...file, ...to } : file)) });
@@ -117,7 +117,7 @@ interface KeptContentProps {
   readonly onText: (text: string) => void;
 }
 
-/** The content of an earlier version; it is fetched when somebody wants to change it. */
+/** Stands in for a file's stored content, which is loaded when the user clicks Edit. */
 function KeptContent({ app, sha256, sizeBytes, onText }: KeptContentProps) {
   const [problem, setProblem] = useState<Problem>();
   const [isBinary, setBinary] = useState(false);

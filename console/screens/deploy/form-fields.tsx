@@ -8,12 +8,12 @@ export interface FieldsProps {
   readonly form: Form;
   readonly faults: Faults;
   readonly unread: Unread;
-  /** Whether empty fields are to be marked too. */
+  /** Set after the first submit. From then on, empty fields show their errors too. */
   readonly wasTried: boolean;
   readonly onChange: (change: Partial<Form>) => void;
 }
 
-/** Where in the request a field stands. */
+/** The JSON pointer of each field in the request. */
 const pointers: Partial<Record<FieldName, string>> = {
   image: '/spec/image',
   cluster: '/cluster',
@@ -45,15 +45,15 @@ const pointers: Partial<Record<FieldName, string>> = {
   progressDeadline: '/rollout/progressDeadlineMs',
 };
 
-/** Where in the request a field stands; its own name for one that has no place there. */
+/** Returns a field's JSON pointer, or `/name` for a field that has none. */
 export const pointerOf = (field: FieldName): string => pointers[field] ?? `/${field}`;
 
-/** What is wrong with the first thing at or below one of these places. */
+/** Returns the first error at or below one of the pointers. */
 export function faultAt(faults: Faults, ...places: readonly string[]): string | undefined {
   return [...faults].find(([at]) => places.some((place) => at === place || at.startsWith(`${place}/`)))?.[1];
 }
 
-/** Makes the inputs of a form's fields, each with its label, hint and fault. */
+/** Returns functions that render the form's inputs, each with its label, hint and error. */
 export function fieldsOf({ form, faults, unread, wasTried, onChange }: FieldsProps) {
   const faultOf = (field: FieldName): string | undefined => {
     if (unread.has(field)) return t('form.unreadable');
@@ -61,7 +61,7 @@ export function fieldsOf({ form, faults, unread, wasTried, onChange }: FieldsPro
     return pointer === undefined || (form[field] === '' && !wasTried) ? undefined : faultAt(faults, pointer);
   };
   return {
-    /** Whether one of these can't stay folded away. */
+    /** Returns whether any of the fields has an error. */
     isFaulty: (...fields: readonly FieldName[]): boolean => fields.some((field) => faultOf(field) !== undefined),
     input: (field: FieldName, label: MessageKey, hint: MessageKey, placeholder = '') => (
       <Field label={t(label)} hint={t(hint)} fault={faultOf(field)}>

@@ -5,7 +5,7 @@ import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
 const kinds = ['image', 'http', 'tcp', 'command', 'none'] as const;
 
-/** How it is known that a replica works. */
+/** Edits the health check. */
 export function HealthFields(props: FieldsProps) {
   const { form } = props;
   const { input, area, choice, isFaulty } = fieldsOf(props);

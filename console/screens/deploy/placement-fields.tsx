@@ -3,7 +3,7 @@ import { Fold } from '../../ui/fold.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
-/** On which hosts replicas may be, and how they are spread. */
+/** Edits the placement rules: constraints, affinity, spread and the limit per host. */
 export function PlacementFields(props: FieldsProps) {
   const { input, area, isFaulty } = fieldsOf(props);
   return (

@@ -10,13 +10,13 @@ import type { Planned } from './use-plan.ts';
 interface PlanPanelProps {
   readonly planned: Planned;
   readonly faults: Faults;
-  /** Why the YAML is none. */
+  /** The YAML syntax error, if there is one. */
   readonly broken: string | undefined;
   readonly unread: Unread;
   readonly wasTried: boolean;
 }
 
-/** Before anything is done: what is wrong with the request, or what the mesh would make of it. */
+/** Shows the request's validation errors, or its deployment plan if it is valid. */
 export function PlanPanel({ planned, faults, broken, unread, wasTried }: PlanPanelProps) {
   const isFaulty = broken !== undefined || unread.size > 0 || faults.size > 0;
   const unreadable = [...unread].map((field) => [pointerOf(field), t('form.unreadable')] as const);

@@ -7,7 +7,7 @@ import type { Planned } from './use-plan.ts';
 
 const HOSTS_MAX = 30;
 
-/** Before anything is done: what would run where, what is refused by which rule, or why all of it would be refused. */
+/** Shows a deployment plan: where replicas would run and why other hosts refuse them, or the error for the whole request. */
 export function PlanView({ planned: { plan, isOld, problem } }: { readonly planned: Planned }) {
   if (problem !== undefined) return <ProblemBox problem={problem} />;
   if (plan === undefined) return <p class="muted">{t('state.loading')}</p>;
@@ -62,7 +62,7 @@ function RolloutOrder({
   );
 }
 
-/** Hosts that get something first, then why others do not. */
+/** Lists the hosts that get replicas, followed by the refusals. */
 function Places({ auction: { placed, offers, refusals } }: { readonly auction: PlannedAuction }) {
   const isPlaced = placed.length > 0;
   const shown = offers

@@ -2,11 +2,11 @@ import { t } from '../../text/text.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
 interface Props extends FieldsProps {
-  /** What empty choices stand for. */
+  /** The labels of the default options. */
   readonly usual: { readonly strategy: string; readonly onFailure: string };
 }
 
-/** How containers of an app are exchanged: by one deploy, or by all that say nothing else. */
+/** Edits a rollout policy, either for one deployment or as an app's default. */
 export function PolicyFields({ usual, ...props }: Props) {
   const { input, choice } = fieldsOf(props);
   return (

@@ -4,7 +4,7 @@ import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 import { PolicyFields } from './policy-fields.tsx';
 
-/** How running replicas are exchanged for this version. */
+/** Edits how this version replaces the running replicas. */
 export function RolloutFields(props: FieldsProps) {
   const { form } = props;
   const { input, choice, isFaulty } = fieldsOf(props);

@@ -13,7 +13,7 @@ interface SpecFieldsProps extends FieldsProps {
   readonly app: { readonly group: string; readonly app: string };
 }
 
-/** What nearly everybody says at the top; the rest folded, each part with a word on what it holds. */
+/** The form view. Common fields come first, and the rest are in collapsed sections with a summary. */
 export function SpecFields({ app, ...props }: SpecFieldsProps) {
   const { value: clusters = [] } = useClusters();
   const { form } = props;

@@ -4,15 +4,15 @@ import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import { planDeployment } from '../../api/actions.ts';
 import { problemOf } from '../../api/problem.ts';
 
-/** Typing goes on; the last word is asked about. Milliseconds. */
+/** The debounce delay of the plan request. */
 const PAUSE_MS = 300;
 
-/** What the mesh says of a deployment before it is made. */
+/** The result of a deployment's dry run. */
 export interface Planned {
-  /** The newest there is; of an earlier request while `isOld`. */
+  /** The latest plan. While `isStale` is set, it belongs to an earlier request. */
   readonly plan: DeploymentPlan | undefined;
   readonly isOld: boolean;
-  /** Why this request would be refused. */
+  /** The reason why the API would reject the current request. */
   readonly problem: Problem | undefined;
 }
 
@@ -22,7 +22,7 @@ interface Answer {
   readonly problem?: Problem;
 }
 
-/** Asks what a deployment would do, a moment after the last change of it; answers to earlier requests are dropped. */
+/** Requests the plan shortly after the body last changed. Responses to earlier requests are discarded. */
 export function usePlan(
   app: { readonly group: string; readonly app: string },
   body: object | undefined,

@@ -9,7 +9,7 @@ import { parseYaml, writeYaml } from './yaml.ts';
 type View = 'form' | 'yaml';
 
 interface Begin {
-  /** Where what is typed is kept. What is there goes before the rest. */
+  /** The key of the saved draft. If that draft exists, it overrides the other options. */
   readonly place: string;
   readonly group: string;
   readonly app: string;
@@ -18,7 +18,7 @@ interface Begin {
 
 const nothingUnread: Unread = new Set();
 
-/** One request as a form and as YAML, with what is wrong with it: what is typed into one is in the other. */
+/** Holds the state of the deploy form. It keeps the form and YAML views in sync, validates them and saves the draft. */
 export function useTyped({ place, group, app, request: given }: Begin) {
   const [kept] = useState(() => draftAt(place));
   const [begun] = useState<Draft>(
@@ -27,7 +27,7 @@ export function useTyped({ place, group, app, request: given }: Begin) {
   const [draft, setDraft] = useState(begun);
   const [view, setView] = useState<View>('form');
   const [yaml, setYaml] = useState('');
-  /** The YAML as the form wrote it. */
+  /** The YAML that was generated from the form, used to detect edits. */
   const [written, setWritten] = useState('');
 
   const { form, base } = draft;
@@ -43,13 +43,13 @@ export function useTyped({ place, group, app, request: given }: Begin) {
     [draft.group, draft.app, request, language.value],
   );
   const isOwnYaml = view === 'yaml' && yaml !== written;
-  // Fields could not show what is no request, and would lose it.
+  // The form cannot represent an invalid request, so switching to it would lose input.
   const canShowForm = !isOwnYaml || (broken === undefined && isRequest(faults));
   const typed = useMemo<Draft>(
     () => (isOwnYaml && canShowForm ? { ...draft, form: formOf(request), base: request, hasOwnReplicas: true } : draft),
     [draft, request, isOwnYaml, canShowForm],
   );
-  // Not after the next paint, as other effects: who leaves at once, or whose browser is busy, would lose the last word.
+  // A normal effect runs after the next paint, which would lose the last keystroke if the user navigates away immediately.
   useLayoutEffect(() => {
     if (typed !== begun) keepDraft(place, typed);
   }, [typed]);
@@ -57,7 +57,7 @@ export function useTyped({ place, group, app, request: given }: Begin) {
   return {
     ...{ typed, request, unread, broken, faults, view, yaml, setYaml, canShowForm },
     isValid: faults.size === 0 && unread.size === 0 && broken === undefined,
-    /** Whether it was typed before the last visit elsewhere. */
+    /** True if the form was restored from a saved draft. */
     wasKept: kept !== undefined,
     change: (part: Partial<Draft>): void => setDraft({ ...draft, ...part }),
     show: (next: View): void => {

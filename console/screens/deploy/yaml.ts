@@ -2,16 +2,16 @@ import { parse, stringify, YAMLError } from 'yaml';
 import { readWrittenSpec } from '../../../protocol/written-spec.ts';
 import { parseBytes, parseCores, parseDuration } from '../../format/quantity.ts';
 
-/** What a text stands for, or the line and reason why it is nothing. */
+/** The parsed value, or a description of the error. */
 export type Parsed = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly detail: string };
 
-/** Where a text stops being YAML. */
+/** A YAML syntax error and its position. */
 type YamlFault = { readonly why: string; readonly line: number; readonly column: number };
 
-/** Aliases may multiply a short text into a huge one; nobody needs them here. */
+/** Aliases are disabled, because they can expand a short text into a huge document. */
 const ALIASES_MAX = 0;
 
-/** What can't be read stays as it was written, and the schema refuses it by its place. */
+/** Passes an unparsable value through unchanged, so that schema validation reports it with its pointer. */
 const orAsWritten = (read: (text: string) => number | undefined) => (text: string) => read(text) ?? text;
 const readers = {
   memory: orAsWritten(parseBytes),
@@ -19,7 +19,7 @@ const readers = {
   stopGrace: orAsWritten(parseDuration),
 };
 
-/** Reads a request for a deployment, or what `shoal deploy -f` reads: fields of the spec with `replicas` and `cluster` beside them. */
+/** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas` and `cluster`. */
 export function parseYaml(text: string, wordsOf: (fault: YamlFault) => string = ({ why }) => why): Parsed {
   let document: unknown;
   try {

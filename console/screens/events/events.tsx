@@ -7,7 +7,7 @@ import { PageHead, Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 import { SearchChoice, SearchField } from '../../ui/search-field.tsx';
 
-/** How kinds begin; those of shells and images have several words. */
+/** Prefixes of event kinds. Shells and images have several top-level names, so their patterns have no dot. */
 const kinds = [
   ...['app.*', 'version.*', 'group.*', 'cluster.*', 'container.*', 'shell*', 'recording.*', 'log-forward.*'],
   ...['host.*', 'engine.*', 'rebalance.*', 'member.*', 'token.*', 'credential.*', 'operation.*'],
@@ -16,7 +16,7 @@ const kinds = [
 const spans = ['1h', '6h', '24h'];
 const SHOWN = 200;
 
-/** What happened in the mesh, newest first, live. All that is chosen is in the address. */
+/** Shows the live timeline of the mesh, newest first. The filters are stored in the URL. */
 export function EventsScreen() {
   const chosen = Object.fromEntries(route.value.query);
   const { kind = '', text = '', host = '', app = '', actor = '', since = '', before = '' } = chosen;

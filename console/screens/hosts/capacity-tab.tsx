@@ -13,7 +13,7 @@ import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 
-/** How many more replicas of a size, or of an app, would fit, where, and what limits each host. Live, and nothing is reserved. */
+/** Estimates how many more replicas of a size or an app fit on each host, and what limits it. Nothing is reserved. */
 export function CapacityTab() {
   const { query } = route.value;
   const cluster = query.get('cluster') ?? 'default';

@@ -19,7 +19,7 @@ import { TextField } from '../../ui/text-field.tsx';
 
 const path = '/v1/clusters';
 
-/** Named sets of hosts, by rules over their labels. */
+/** Lists the clusters, which are named sets of hosts selected by labels. */
 export function ClustersTab() {
   const reading = useClusters();
   return (

@@ -10,7 +10,7 @@ import { IfMay } from '../../ui/if-may.tsx';
 
 const MINUTE_MS = 60_000;
 
-/** Cordon, drain, remove: what takes a host out of use, step by step. */
+/** The buttons that take a host out of service: cordon, drain and remove. */
 export function HostActions({ host }: { readonly host: Host }) {
   const { id, name, cordoned, drainedBy, drainedAt } = host;
   if (drainedBy !== undefined) {
@@ -96,7 +96,7 @@ const CancelDrain = ({ host: { id, name } }: { readonly host: Host }) => (
   </ActionDialog>
 );
 
-/** Typing the name is the only way: what runs there is lost. */
+/** Removal is permanent and can lose containers, so the user must type the host's name. */
 function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
   const [typed, setTyped] = useState('');
   const onAct = async (): Promise<void> => {

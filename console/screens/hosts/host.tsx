@@ -22,7 +22,7 @@ import { CpuMeter, MemoryMeter } from './hosts.tsx';
 import { InventoryPanel } from './inventory-panel.tsx';
 import { LabelsPanel } from './labels-panel.tsx';
 
-/** One host: what it carries, what is left, what is wanted of it. */
+/** Shows one host: its capacity, details, labels, containers, metrics and events. */
 export function HostScreen({ id }: { readonly id: string }) {
   const reading = useItem<Host>(`/v1/hosts/${encodeURIComponent(id)}`, ['hosts', 'containers', 'members']);
   return <ReadingView of={reading}>{(host) => <HostView host={host} />}</ReadingView>;
@@ -171,7 +171,7 @@ function AboutHost({ host }: { readonly host: Host }) {
   );
 }
 
-/** How far a drain is, and what keeps containers where they are. */
+/** Shows the progress of a drain, and what blocks containers from moving. */
 function DrainPanel({ id }: { readonly id: string }) {
   const { value: operation } = useOperation(id);
   if (operation === undefined) return null;

@@ -23,7 +23,7 @@ const ClustersTab = later(() => import('./clusters-tab.tsx').then((part) => part
 const CapacityTab = later(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
 const RebalanceTab = later(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
 
-/** The hosts, the sets that they form, what they have room for, and how evenly they are used. */
+/** Lists the hosts, with tabs for clusters, free capacity and rebalancing. */
 export function HostsScreen() {
   const { query } = route.value;
   const tab = tabs.find((one) => one === query.get('tab')) ?? 'hosts';

@@ -1,13 +1,13 @@
 type Labels = Readonly<Record<string, string>>;
 
-/** What to send so that labels become those of the text, or the first line that is none. */
+/** The label patch to send, or the first invalid line. */
 export type LabelChanges =
   | { readonly ok: true; readonly labels: Readonly<Record<string, string | null>> }
   | { readonly ok: false; readonly line: string };
 
 const LINE = /^([a-zA-Z0-9](?:[a-zA-Z0-9._/-]{0,126}[a-zA-Z0-9])?)(?:=(.{0,1024}))?$/;
 
-/** Compares labels with lines of `key=value`: lines that are gone take their label away. */
+/** Compares the labels with `key=value` lines and returns a patch. A label without a line is set to null, which removes it. */
 export function labelChanges(before: Labels, text: string): LabelChanges {
   const after: Record<string, string> = {};
   for (const line of text.split('\n').map((one) => one.trim())) {

@@ -8,7 +8,7 @@ import { IfMay } from '../../ui/if-may.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { labelChanges } from './label-changes.ts';
 
-/** What rules of clusters and versions look at. */
+/** Shows and edits a host's labels, which cluster selectors and placement constraints match. */
 export function LabelsPanel({ host }: { readonly host: Host }) {
   return (
     <Panel
@@ -34,7 +34,7 @@ export function LabelsPanel({ host }: { readonly host: Host }) {
 
 interface EditLabelsProps {
   readonly host: Host;
-  /** Labels that somebody has just tried to take away, and that are still there. */
+  /** Labels that the user tried to remove, but that the host sets itself. */
   readonly kept?: readonly string[];
 }
 

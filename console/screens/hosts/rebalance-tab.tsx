@@ -17,12 +17,12 @@ import { TextField } from '../../ui/text-field.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
 import { Steps } from '../operations/steps.tsx';
 
-/** As many as one operation takes. */
+/** The API's limit on the moves of one operation. */
 const MOVES_MAX = 500;
-/** Unless asked otherwise, as the API has it. */
+/** The API's default. */
 const MOVES = '50';
 
-/** What would move so that apps are spread and hosts evenly used, and why; then does it, live. */
+/** Previews the moves that would spread apps and even out the load, then runs them and shows the progress. */
 export function RebalanceTab() {
   const { value: operations = [] } = useOperations({ kind: 'rebalance', limit: '5' });
   const running = operations.find(({ state }) => state === 'running');

@@ -6,12 +6,12 @@ interface Props {
   readonly title: string;
   readonly action: string;
   readonly what: string;
-  /** To be typed first, where much goes. */
+  /** A name that the user must type to confirm. */
   readonly name?: string;
   readonly onDelete: (isForced: boolean) => Promise<unknown>;
 }
 
-/** Asks before images go; those that a version of an app or another image needs go only when that is said. */
+/** Confirms the deletion of images. Images that an app version or another image references are deleted only if forced. */
 export function DeleteDialog({ onDelete, ...asked }: Props) {
   const [isForced, setForced] = useState(false);
   return (

@@ -10,11 +10,11 @@ import { DeleteDialog } from './delete-dialog.tsx';
 
 interface ImageActionsProps {
   readonly image: ImageDetail;
-  /** The tag that is looked at; undefined: the image itself. */
+  /** The displayed tag, or undefined if the image was opened by digest. */
   readonly tag: string | undefined;
 }
 
-/** Brings an image to all hosts, and takes away what is looked at: the tag alone, or the image with all its tags. */
+/** The buttons to pre-pull an image, and to remove the displayed tag or delete the image with all its tags. */
 export function ImageActions({ image, tag }: ImageActionsProps) {
   return (
     <>

@@ -14,11 +14,11 @@ import { Tags } from './tags.tsx';
 
 interface ImageScreenProps {
   readonly repository: string;
-  /** A tag, or the digest of an image. */
+  /** A tag or a digest. */
   readonly reference: string;
 }
 
-/** One image: its layers, and which hosts hold each of them. Of a tag also what it stood for before. */
+/** Shows one image, its layers and the hosts that store each layer. For a tag, it also shows the tag's history. */
 export function ImageScreen({ repository, reference }: ImageScreenProps) {
   const path = `/v1/repositories/${encodeURIComponent(repository)}/images/${encodeURIComponent(reference)}`;
   const image = useItem<ImageDetail>(path, ['images']);

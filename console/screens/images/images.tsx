@@ -18,7 +18,7 @@ const NamespacesTab = later(() => import('./namespaces-tab.tsx').then((part) => 
 const RegistriesTab = later(() => import('./registries-tab.tsx').then((part) => part.RegistriesTab));
 const UpkeepTab = later(() => import('./upkeep-tab.tsx').then((part) => part.UpkeepTab));
 
-/** What is stored in the mesh's registry, where else images come from, and what is on its way between hosts. */
+/** Shows the repositories and current transfers, with tabs for namespaces, upstream registries and storage. */
 export function ImagesScreen() {
   const { query } = route.value;
   const tab = tabs.find((one) => one === query.get('tab')) ?? 'repositories';

@@ -16,7 +16,7 @@ import { TextField } from '../../ui/text-field.tsx';
 const path = '/v1/namespaces';
 const NAMESPACE = /^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$/;
 
-/** Namespaces of the mesh's own repositories, and how much each may take. */
+/** Lists the namespaces of the mesh's registry and their quotas. */
 export function NamespacesTab() {
   const reading = useList<Namespace>(path, ['images'], ({ name }) => name);
   return (

@@ -17,7 +17,7 @@ const path = '/v1/upstreams';
 const HOST = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$/;
 const URL = /^https?:\/\/[^/?#@]+$/;
 
-/** Other registries that need an address or a login. Passwords go in and never come out. */
+/** Lists the upstream registries that have a custom URL or credentials. Passwords are write-only. */
 export function RegistriesTab() {
   const reading = useList<Upstream>(path, ['images'], ({ host }) => host);
   return (
@@ -89,7 +89,7 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
         const typed = { url: url.trim() || null, username: username.trim() || null };
         await putUpstream(host, {
           ...changesOf({ url: upstream?.url ?? null, username: upstream?.username ?? null }, typed),
-          // A password that is not typed stays, unless its user goes.
+          // An empty password keeps the stored one, unless the username is cleared too.
           ...(password === '' ? (username.trim() === '' ? { password: null } : {}) : { password }),
         });
         refresh(path);

@@ -14,7 +14,7 @@ import { DeleteDialog } from './delete-dialog.tsx';
 
 const KEEP_MAX = 10_000;
 
-/** Which tags of a repository stay, and the end of it. */
+/** The buttons to edit a repository's settings and to delete it. */
 export function RepositoryActions({ repository }: { readonly repository: Repository }) {
   const { name } = repository;
   return (
@@ -50,7 +50,7 @@ export function RepositoryActions({ repository }: { readonly repository: Reposit
   );
 }
 
-/** What is kept, in a few words. */
+/** Summarizes a repository's retention policy. */
 export function retentionWords({ retention }: Repository): string {
   if (retention === undefined) return t('repository.keepsAll');
   const { keepLast, keepTags = [] } = retention;

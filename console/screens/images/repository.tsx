@@ -10,7 +10,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { RepositoryActions, retentionWords } from './repository-actions.tsx';
 import { Tags } from './tags.tsx';
 
-/** One repository: its tags, and what has none. */
+/** Lists the tagged and untagged images of one repository. */
 export function RepositoryScreen({ name }: { readonly name: string }) {
   const path = `/v1/repositories/${encodeURIComponent(name)}`;
   const repository = useItem<Repository>(path, ['images']);

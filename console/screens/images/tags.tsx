@@ -6,7 +6,7 @@ interface TagsProps {
   readonly tags: readonly string[];
 }
 
-/** Tags of an image. Each leads to what it was before, and to a way to take it away alone. */
+/** Lists an image's tags. Each links to the tag's page, which shows its history and can remove it. */
 export const Tags = ({ repository, tags }: TagsProps) => (
   <span class="row wrap">
     {tags.length === 0 && t('images.untagged')}

@@ -8,7 +8,7 @@ import { Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
-/** Layers that travel now: to whom, from whom, how fast. */
+/** Lists the layer transfers in progress, with their destination, sources and speed. */
 export function TransfersPanel() {
   const reading = useTransfers();
   return (

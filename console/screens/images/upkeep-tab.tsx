@@ -22,7 +22,7 @@ const works = [
 ] as const;
 const rates = ['uploadBytesPerS', 'downloadBytesPerS', 'originBytesPerS'] as const;
 
-/** What stores of hosts take, how fast they may move layers, and the work on them that people start. */
+/** Shows the bandwidth limits and each host's image storage, with buttons to pre-pull, verify and collect garbage. */
 export function UpkeepTab() {
   const settings = useItem<ImageSettings>(settingsPath, ['images']);
   const usage = useList<HostImageUsage>('/v1/image-usage', ['images', 'hosts'], ({ hostId }) => hostId);

@@ -17,7 +17,7 @@ const words: Readonly<Record<Work, MessageKey>> = {
   collect: 'upkeep.collectWhat',
 };
 
-/** Asks for which hosts, and goes to the operation. */
+/** Starts an image operation on the selected hosts, then opens that operation. */
 export function WorkDialog({ work }: { readonly work: Work }) {
   const [image, setImage] = useState('');
   const [grace, setGrace] = useState('');

@@ -1,9 +1,9 @@
 import { partsOf } from '../../../protocol/escapes.ts';
 
-/** A part of a line that looks the same all through. */
+/** A run of text with one style. */
 export interface Segment {
   readonly text: string;
-  /** Classes of `style/logs.css`; empty for plain text. */
+  /** Class names from `style/logs.css`, or empty for plain text. */
   readonly classes: string;
 }
 
@@ -13,10 +13,10 @@ interface Look {
   readonly flags: Set<string>;
 }
 
-/** A gray stands for bright black; other bright colours look like their dark ones, so that all can be read on both themes. */
+/** Bright black is shown as gray. The other bright colours use their normal variant, which is readable in both themes. */
 const GRAY = 8;
 
-/** A line with its colours as segments. Nothing else in it is obeyed, and control characters are drawn as signs. */
+/** Splits a line into styled segments. Only SGR sequences are applied, and control characters are shown as symbols. */
 export function segmentsOf(line: string): readonly Segment[] {
   const segments: Segment[] = [];
   const look: Look = { fg: undefined, bg: undefined, flags: new Set() };
@@ -69,7 +69,7 @@ function applySgr(parameters: string, look: Look): void {
   }
 }
 
-/** `5;N` of 256 colours or `2;R;G;B`, as the nearest of ours. */
+/** Maps a 256-colour (`5;N`) or true-colour (`2;R;G;B`) value to the nearest palette colour. */
 function extended([kind, a = 0, b = 0, c = 0]: readonly number[]): { index: number | undefined; used: number } {
   if (kind === 2) return { index: nearest(a, b, c), used: 4 };
   if (kind !== 5) return { index: undefined, used: kind === undefined ? 0 : 1 };
@@ -80,7 +80,7 @@ function extended([kind, a = 0, b = 0, c = 0]: readonly number[]): { index: numb
   return { index: nearest(level(Math.floor(cube / 36)), level(Math.floor(cube / 6)), level(cube)), used: 2 };
 }
 
-/** The bit of each part that is strong: the eight colours are the corners of a cube. */
+/** The eight ANSI colours are the corners of the RGB cube, so each strong channel sets one bit of the index. */
 function nearest(red: number, green: number, blue: number): number {
   const most = Math.max(red, green, blue);
   const least = Math.min(red, green, blue);
@@ -96,7 +96,7 @@ function classesOf({ fg, bg, flags }: Look): string {
 
 const CONTROL = /\p{Cc}/gu;
 
-/** Control characters as the signs that Unicode has for them; tabs stay. */
+/** Replaces control characters, except tabs, with their Unicode control pictures. */
 const visible = (text: string): string =>
   text.replace(CONTROL, (char) => {
     const code = char.charCodeAt(0);
@@ -105,7 +105,7 @@ const visible = (text: string): string =>
     return code === 0x7f ? '\u2421' : '\ufffd';
   });
 
-/** The same without any colours: for a file, or for what reads JSON. */
+/** Returns the line without styles, for downloads and JSON parsing. */
 export const plain = (line: string): string =>
   segmentsOf(line)
     .map(({ text }) => text)

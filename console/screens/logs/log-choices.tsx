@@ -3,7 +3,7 @@ import { setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { type LogChoice, sinceChoices, tailChoices } from './query-of.ts';
 
-/** A filter is asked for once nobody types any more. Milliseconds. */
+/** The debounce delay of the text filter. */
 const TYPING_MS = 350;
 
 interface LogChoicesProps {
@@ -13,7 +13,7 @@ interface LogChoicesProps {
   readonly onDownload: () => Promise<void>;
 }
 
-/** What of the log is shown; all of it is in the address, so that it can be passed on. */
+/** The log filters. They are stored in the URL, so that the view can be shared. */
 export function LogChoices({ choice, replicas, hasTimes, onDownload }: LogChoicesProps) {
   const [isBusy, setBusy] = useState(false);
   return (

@@ -4,9 +4,9 @@ import { language, t } from '../../text/text.ts';
 import { LogRowView } from './log-row.tsx';
 import { type TallRow, windowOf } from './window-of.ts';
 
-/** As `style/logs.css` has it. */
+/** Must match the row height in `style/logs.css`. */
 const ROW_PX = 20;
-/** So near to the end counts as being there. Pixels. */
+/** A scroll position within this distance of the end counts as the end. */
 const END_PX = 30;
 
 interface LogListProps {
@@ -17,7 +17,7 @@ interface LogListProps {
   readonly onFollow: (isFollowed: boolean) => void;
 }
 
-/** The rows in sight of a log. It stays at its end until somebody scrolls up, and says how many have come since. */
+/** A virtualized log list. It follows the end until the user scrolls up, and then counts the new lines. */
 export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: LogListProps) {
   void stream.version.value;
   const { rows, gone, total } = stream.buffer;
@@ -33,7 +33,7 @@ export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: Lo
     .sort((a, b) => a.index - b.index);
   const { start, end, topPx, totalPx } = windowOf({ rows: rows.length, rowPx: ROW_PX, tall, ...view });
 
-  // Before it is painted: the end stays in sight, or what somebody reads stays where it is while the oldest go.
+  // Before painting, scroll to the end, or keep the visible rows in place while old rows are evicted.
   useLayoutEffect(() => {
     const place = ref.current;
     if (place === null) return;
@@ -53,7 +53,7 @@ export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: Lo
     const look = (): void => {
       const { scrollTop, clientHeight, scrollHeight } = place;
       const isAtEnd = scrollTop + clientHeight >= scrollHeight - END_PX;
-      // Upwards only a person scrolls; what is added below moves nothing up.
+      // Appending rows never scrolls up, so scrolling up must be the user.
       if (scrollTop < seen.current.scrollPx - 1 && !isAtEnd) onFollow(false);
       else if (isAtEnd) onFollow(true);
       seen.current.scrollPx = scrollTop;
@@ -105,7 +105,7 @@ export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: Lo
   );
 }
 
-/** Tells the style sheet how far down the page an element begins: banners and long titles come and go above it. */
+/** Sets `--above` to the element's offset from the top of the page, which changes as banners appear and titles wrap. */
 function useRoomAbove(ref: { readonly current: HTMLElement | null }): void {
   useLayoutEffect(() => {
     const measure = (): void => {
@@ -118,7 +118,7 @@ function useRoomAbove(ref: { readonly current: HTMLElement | null }): void {
   }, []);
 }
 
-/** The rows whose details are shown, and how high those are. Pixels by `seq`. */
+/** Tracks the expanded rows, and the height of their details in pixels by `seq`. */
 function useOpened() {
   const [, redraw] = useReducer<number, void>((count) => count + 1, 0);
   const px = useRef(new Map<number, number>()).current;

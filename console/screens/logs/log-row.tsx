@@ -9,11 +9,11 @@ import { asJson, clockTime, looksLikeJson, rowPart, whoColour } from './row-text
 interface LogRowProps {
   readonly row: LogRow;
   readonly hasTimes: boolean;
-  /** Several containers: each line says whose it is. */
+  /** Prefixes each line with its replica and host, for logs of several containers. */
   readonly hasNames: boolean;
   readonly isOpen: boolean;
   readonly onToggle: (seq: number) => void;
-  /** How high the details of an open row are. Pixels. */
+  /** Reports the height of an expanded row's details. */
   readonly onMeasure: (seq: number, px: number) => void;
 }
 
@@ -82,7 +82,7 @@ function Coloured({ text }: { readonly text: string }) {
         classes === '' ? (
           part
         ) : (
-          // Parts of one line never change places.
+          // Segments are never reordered, so the index is a stable key.
           <span key={index} class={classes}>
             {part}
           </span>
@@ -92,7 +92,7 @@ function Coloured({ text }: { readonly text: string }) {
   );
 }
 
-/** All of a line: JSON on lines of its own, and where it is from. */
+/** Shows the whole line, pretty-printed if it is JSON, with its time and source. */
 function Details({ line, onMeasure }: { readonly line: LogLine; readonly onMeasure: (px: number) => void }) {
   const ref = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {

@@ -1,4 +1,4 @@
 import { later } from '../../ui/later.tsx';
 
-/** The log, with all that draws it, is loaded when one is opened. */
+/** The log view is loaded on first use. */
 export const LogsLater = later(async () => (await import('./logs.tsx')).LogsView);

@@ -16,13 +16,13 @@ import { fileLine } from './row-text.ts';
 export interface LogsViewProps {
   /** The log's path in the API. */
   readonly path: string;
-  /** What a file of it is called, without its ending. */
+  /** The name of the downloaded file, without an extension. */
   readonly name: string;
-  /** Replicas to choose from; absent for one container. */
+  /** The replicas that the user can filter by. Omit it for a single container. */
   readonly replicas?: readonly number[];
 }
 
-/** The log of one container, or of all of an app merged by time. */
+/** Shows the log of one container, or the logs of all containers of an app merged by time. */
 export function LogsView({ path, name, replicas }: LogsViewProps) {
   const choice = choiceOf(route.value.query);
   const asked = logQueryOf(choice).toString();
@@ -76,7 +76,7 @@ interface LogFootProps {
   readonly hasFilter: boolean;
 }
 
-/** Whether it goes on, and what of it is here. */
+/** Shows the stream's state, the line count, and any lines that are missing. */
 function LogFoot({ stream, isFollowed, hasFilter }: LogFootProps) {
   void stream.version.value;
   const { rows, gone, leftOut } = stream.buffer;

@@ -1,4 +1,4 @@
-/** What of a log is asked for, as the address of the screen has it: texts, absent unless chosen. */
+/** The log filters as they are stored in the URL. An unset filter is an empty string. */
 export interface LogChoice {
   readonly q: string;
   readonly since: string;
@@ -7,7 +7,7 @@ export interface LogChoice {
   readonly tail: string;
   readonly stream: string;
   readonly replica: string;
-  /** `true`: of containers that were removed within the last hour, what they wrote last. */
+  /** `true` shows the last output of containers that were removed in the past hour. */
   readonly previous: string;
 }
 
@@ -22,7 +22,7 @@ const names = [
   'previous',
 ] as const satisfies readonly (keyof LogChoice)[];
 
-/** `custom`: between two moments that are chosen. */
+/** `custom` selects the range between `from` and `to`. */
 export const sinceChoices = ['', '5m', '15m', '1h', '6h', '24h', 'custom'] as const;
 export const tailChoices = ['100', '1000', '5000'] as const;
 const TAIL_DEFAULT = '1000';
@@ -33,7 +33,7 @@ export const choiceOf = (query: URLSearchParams): LogChoice =>
     string
   >;
 
-/** The query of the API. A file gets all lines, the screen the newest of each container. */
+/** Converts the filters to the API's query. A download gets all lines, and the screen gets the last lines of each container. */
 export function logQueryOf(
   { q, since, from, to, tail, stream, replica, previous }: LogChoice,
   isFile = false,
@@ -52,7 +52,7 @@ export function logQueryOf(
   return query;
 }
 
-/** A `datetime-local`, in the time of the reader, as RFC 3339 UTC. */
+/** Converts a `datetime-local` value in the user's time zone to RFC 3339 in UTC. */
 function momentOf(local: string): string | undefined {
   const at = new Date(local);
   return local === '' || Number.isNaN(at.getTime()) ? undefined : at.toISOString();

@@ -1,24 +1,24 @@
 import type { LogEntry, LogLine } from '../../../protocol/schemas/logs.ts';
 import { plain } from './ansi.ts';
 
-/** Colours of replicas; `style/logs.css` has as many. */
+/** The number of replica colours in `style/logs.css`. */
 const COLOURS = 6;
 
-/** The same container has the same colour, on every screen and every day; siblings differ as long as there are few. */
+/** Returns a stable colour for a replica. The first six replicas all get different colours. */
 export const whoColour = ({ replica }: Pick<LogLine, 'replica'>): number => (replica % COLOURS) + 1;
 
-/** A line in a file. */
+/** Formats a log entry for a downloaded file. */
 export const fileLine = (entry: LogEntry): string =>
   entry.type === 'line'
     ? `${entry.at} ${entry.container} ${entry.stream === 'stderr' ? 'E' : 'O'} ${plain(entry.text)}${entry.isCut ? ' …' : ''}`
     : `# ${entry.container} on ${entry.hostName}: ${entry.code} ${entry.detail}`;
 
-/** What a row draws at most; the rest is a click away. Characters. */
+/** A row is truncated at this length. Expanding it shows the whole line. */
 const ROW_CHARS_MAX = 1_000;
 export const rowPart = (text: string): string =>
   text.length > ROW_CHARS_MAX ? `${text.slice(0, ROW_CHARS_MAX)} …` : text;
 
-/** A line that is an object or a list in JSON, written over several lines; undefined for any other. */
+/** Pretty-prints a line that is a JSON object or array. It returns undefined for any other line. */
 export function asJson(text: string): string | undefined {
   const trimmed = plain(text).trim();
   if (!/^[{[]/.test(trimmed)) return undefined;
@@ -29,10 +29,10 @@ export function asJson(text: string): string | undefined {
   }
 }
 
-/** Whether a row says that a click shows JSON, without parsing it. */
+/** Guesses whether a line is JSON, without parsing it. */
 export const looksLikeJson = (text: string): boolean => /^\s*[{[].*[}\]]\s*$/s.test(text);
 
-/** `12:34:56.789` in the time of the reader; the day is in the line's details. */
+/** Formats a timestamp as `12:34:56.789` in the user's time zone. */
 export function clockTime(at: string): string {
   const date = new Date(at);
   if (Number.isNaN(date.getTime())) return at;

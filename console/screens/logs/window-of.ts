@@ -1,32 +1,32 @@
 /** A row that is taller than the others. */
 export interface TallRow {
   readonly index: number;
-  /** On top of the height of every row. Pixels. */
+  /** The height in addition to the normal row height. */
   readonly extraPx: number;
 }
 
 export interface ListWindow {
-  /** First row drawn, and the one after the last. */
+  /** The range of rows to render. `end` is exclusive. */
   readonly start: number;
   readonly end: number;
-  /** Where the first row drawn is. Pixels. */
+  /** The offset of the first rendered row. */
   readonly topPx: number;
   readonly totalPx: number;
 }
 
-/** Rows drawn beyond each edge, so that a fast scroll shows no gap. */
+/** Extra rows rendered beyond each edge, so that fast scrolling shows no gap. */
 const SPARE_ROWS = 12;
 
 interface View {
   readonly rows: number;
   readonly rowPx: number;
-  /** Few, by index. */
+  /** Sorted by index. There are expected to be few of them. */
   readonly tall: readonly TallRow[];
   readonly scrollPx: number;
   readonly heightPx: number;
 }
 
-/** Which rows of a long list are in sight. Rows are of one height but for a few. */
+/** Returns the visible range of a virtualized list in which most rows have the same height. */
 export function windowOf({ rows, rowPx, tall, scrollPx, heightPx }: View): ListWindow {
   const start = Math.max(0, rowAt(rowPx, tall, scrollPx) - SPARE_ROWS);
   const end = Math.min(rows, rowAt(rowPx, tall, scrollPx + heightPx) + 1 + SPARE_ROWS);

@@ -14,11 +14,11 @@ import { chosenRange, POLL_MS, RANGE_MS, RangeChoice } from './range-choice.tsx'
 import { type Measure, type Summary, summaryOf } from './series-of.ts';
 import { sideBySide, summed } from './together.ts';
 
-/** A line each up to here: more can't be told apart. */
+/** With more replicas than this, the chart shows their sum instead of one line each. */
 const LINES_MAX = 6;
-/** Each is a request of its own. */
+/** Each replica needs its own request. */
 const REPLICAS_MAX = 64;
-/** Every so many replicas are read as often as one is alone. */
+/** The polling interval is multiplied by the number of groups of this many replicas. */
 const READ_AT_ONCE = 8;
 
 interface Replica {
@@ -41,7 +41,7 @@ const memory: Kind = {
 
 const order = (a: Container, b: Container): number => a.replica - b.replica || (a.name < b.name ? -1 : 1);
 
-/** What the replicas of an app used: a line each, or their sum when they are many, and each in numbers. */
+/** Shows the CPU and memory usage of an app's replicas as charts and as a table. */
 export function AppMetricsView({ containers }: { readonly containers: readonly Container[] }) {
   const range = chosenRange();
   const shown = containers.toSorted(order).slice(0, REPLICAS_MAX);
@@ -110,7 +110,7 @@ function ReplicasChart({ kind: { measure, title, format }, replicas, spanMs }: R
   );
 }
 
-/** What all have; 0 when they differ, as while a rollout changes it. */
+/** Returns the value that all items share, or 0 if they differ, as they can during a rollout. */
 const commonOf = ([first = 0, ...others]: readonly number[]): number =>
   others.every((one) => one === first) ? first : 0;
 
@@ -119,7 +119,7 @@ const wordsOf = (label: string, { now, mean, most }: Summary, format: Kind['form
 
 interface Row {
   readonly name: string;
-  /** Absent: all of them. */
+  /** Omitted in the row for the total. */
   readonly container?: Container;
   readonly cpu: Summary;
   readonly memory: Summary;
@@ -127,7 +127,7 @@ interface Row {
 
 const nothing: Summary = { now: 0, mean: 0, most: 0 };
 
-/** All together first, unless there is only one. */
+/** Returns one row per replica, preceded by the total if there are several. */
 function rowsOf(replicas: readonly Replica[]): readonly Row[] {
   const histories = replicas.map(({ history }) => history);
   const sumOf = (measure: Measure): Summary =>

@@ -10,17 +10,17 @@ interface ChartProps {
   readonly columns: ChartColumns;
   readonly labels: readonly string[];
   readonly format: (value: number) => string;
-  /** Steps of the axis are powers of two, as bytes are counted. */
+  /** Uses powers of two for the ticks of the y-axis. */
   readonly isBytes: boolean;
-  /** What the chart shows, in words. */
+  /** A text alternative for screen readers. */
   readonly words: string;
   readonly spanMs: number;
-  /** A line that values must stay below. */
+  /** A limit, drawn as a horizontal line. */
   readonly limit?: { readonly value: number; readonly label: string };
 }
 
 const HEIGHT_PX = 180;
-/** Lines of one chart differ by dashes too. */
+/** Lines also differ in their dash pattern, so that colour is not the only cue. */
 const colours = ['--accent', '--warn', '--ok', '--ansi-5', '--idle', '--text'] as const;
 const dashes = [[], [6, 3], [2, 2], [10, 4, 2, 4], [14, 4], [4, 8]] as const;
 const binary = Array.from({ length: 50 }, (_, power) => 2 ** power);
@@ -31,7 +31,7 @@ const decimal = Array.from(
 );
 const LIMIT_DASH = [2, 4];
 
-/** Lines over time by uPlot. The legend follows the pointer; dragging looks closer, a double click back. */
+/** A time series chart drawn by uPlot. The legend follows the pointer. Dragging zooms in, and a double click resets the zoom. */
 export function Chart(props: ChartProps) {
   const { columns, words, labels, limit } = props;
   const place = useRef<HTMLDivElement>(null);
@@ -92,7 +92,7 @@ function optionsOf(latest: Latest, width: number): uPlot.Options {
     cursor: { points: { size: 6 } },
     scales: {
       x: { range: () => rangeOf(latest.current.spanMs) },
-      // A thousandth of a core or a byte at least: less would be noise, and steps without a name.
+      // The axis spans at least one millicore or one byte. A smaller range would show noise and unlabelled ticks.
       y: { range: (_, __, most) => [0, Math.max(1, most * 1.1)] },
     },
     axes: [

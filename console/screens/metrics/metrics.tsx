@@ -14,7 +14,7 @@ import { type Measure, type Summary, seriesOf, summaryOf } from './series-of.ts'
 interface MetricsViewProps {
   /** The history's path in the API. */
   readonly path: string;
-  /** Drawn as a line that memory must stay below; absent or 0: none. */
+  /** Drawn as a line in the memory chart, unless it is omitted or 0. */
   readonly memoryLimitBytes?: number;
 }
 
@@ -48,7 +48,7 @@ const kinds: readonly ChartKind[] = [
   },
 ];
 
-/** What a host or a container used, as charts and as numbers. */
+/** Shows the usage of a host or container as charts and as a table. */
 export function MetricsView({ path, memoryLimitBytes = 0 }: MetricsViewProps) {
   const range = chosenRange();
   const whole = `${path}?since=${range}`;
@@ -92,7 +92,7 @@ export function MetricsView({ path, memoryLimitBytes = 0 }: MetricsViewProps) {
   );
 }
 
-/** A chart in words, for who does not see it. */
+/** Describes a chart for screen readers. */
 function wordsOf({ title, lines, format }: ChartKind, history: UsageHistory): string {
   const parts = lines.map(({ measure, label }) => {
     const summary = summaryOf(history[measure]);
@@ -109,7 +109,7 @@ interface NumbersRow {
   readonly summary: Summary;
 }
 
-/** The same as a table. */
+/** Shows the current, average and maximum value of each metric. */
 function Numbers({ history }: { readonly history: UsageHistory }) {
   const rows = kinds.flatMap(({ title, lines, format }) =>
     lines.flatMap(({ measure, label }): readonly NumbersRow[] => {

@@ -1,15 +1,15 @@
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
 
-/** Numbers of a history that are drawn. */
+/** A metric of a usage history. */
 export type Measure = Exclude<keyof UsageHistory, 'stepMs' | 'atMs'>;
 
-/** Columns of a chart: seconds since the epoch, then a column a measure. null is a gap. */
+/** Chart data: a column of seconds since the epoch, then one column per series. Null is a gap. */
 export type ChartColumns = readonly [readonly number[], ...(readonly (number | null)[])[]];
 
-/** Points further apart than this many steps have a gap between them. */
+/** Points that are more than this many steps apart are not connected. */
 const GAP_STEPS = 1.75;
 
-/** What was measured, with a hole wherever nothing was: a line over an agent's absence would be an invention. */
+/** Converts a history to chart columns. It inserts gaps where nothing was measured, such as while the agent was down. */
 export function seriesOf(history: UsageHistory, measures: readonly Measure[]): ChartColumns {
   const atS: number[] = [];
   const columns: (number | null)[][] = measures.map(() => []);
@@ -31,7 +31,7 @@ export interface Summary {
   readonly most: number;
 }
 
-/** A column in three numbers; undefined when nothing was measured. */
+/** Returns the latest, mean and maximum value, or undefined if there are no values. */
 export function summaryOf(values: readonly number[]): Summary | undefined {
   const now = values.at(-1);
   if (now === undefined) return undefined;

@@ -2,15 +2,15 @@ import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
 import type { ChartColumns, Measure } from './series-of.ts';
 
 /**
- * Histories of several containers on one axis of time. Each host measures at moments of its own, so points are put into slots as long
- * as a step; a slot that the moments just skip gets the value before it, a longer absence stays a hole.
+ * Aligns the histories of several containers on one time axis. Hosts sample at different times, so the points are put into slots of
+ * one step. A single empty slot repeats the previous value, and a longer gap stays empty.
  */
 export function sideBySide(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
   const stepMs = Math.max(1, ...histories.map((history) => history.stepMs));
   const columns = histories.map((history) => slotsOf(history, measure, stepMs));
   const slots = columns.flatMap((column) => [...column.keys()]);
   if (slots.length === 0) return [[], ...histories.map(() => [])];
-  // One by one: there may be too many for the arguments of a call.
+  // Use reduce, because spreading this many values into Math.min could exceed the argument limit.
   const [first, last] = slots.reduce(([least, most], slot) => [Math.min(least, slot), Math.max(most, slot)], [
     Number.POSITIVE_INFINITY,
     Number.NEGATIVE_INFINITY,
@@ -22,21 +22,21 @@ export function sideBySide(histories: readonly UsageHistory[], measure: Measure)
   ];
 }
 
-/** All of them together: what was measured at each moment, a hole where nothing was. */
+/** Sums the histories per slot. A slot without any sample is a gap. */
 export function summed(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
   const [atS, ...columns] = sideBySide(histories, measure);
   const sums = atS.map((_, index) => {
     const values = columns.flatMap((column) => column[index] ?? []);
     return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0);
   });
-  // The newest slots fill one host after the other: a sum of the first few would look like a fall.
+  // Drop the newest slots until every host has reported, because a partial sum would look like a drop in usage.
   const ends = columns.map((column) => column.findLastIndex((value) => value !== null));
   const current = ends.filter((end) => end >= atS.length - 1 - FILLING_SLOTS);
   const length = current.length === 0 ? atS.length : Math.min(...current) + 1;
   return [atS.slice(0, length), sums.slice(0, length)];
 }
 
-/** A container without a value for longer than this has gone, or its host has. */
+/** A container with no sample for more than this many slots is treated as gone, and the sum does not wait for it. */
 const FILLING_SLOTS = 2;
 
 function slotsOf(history: UsageHistory, measure: Measure, stepMs: number): ReadonlyMap<number, number> {

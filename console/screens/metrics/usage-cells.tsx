@@ -5,7 +5,7 @@ import { Sparkline } from '../../ui/sparkline.tsx';
 
 interface UsageCellProps {
   readonly trail: Trail | undefined;
-  /** What the upper edge of the line stands for at least; 0: whatever was most. */
+  /** The minimum value of the top edge. With 0, the line is scaled to its own maximum. */
   readonly most: number;
 }
 

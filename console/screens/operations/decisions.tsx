@@ -8,7 +8,7 @@ import { Panel } from '../../ui/panel.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
-/** Why here, why not there: what each host offered or refused in each auction. The last one is open; a rollout has many. */
+/** Shows each host's bid or refusal in an operation's auctions. Only the latest auction is expanded. */
 export function Decisions({ operation }: { readonly operation: Pick<AppOperation, 'decisions'> }) {
   const [last, ...earlier] = operation.decisions.toReversed();
   return (

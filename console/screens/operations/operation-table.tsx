@@ -8,7 +8,7 @@ import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Subject } from './subject.tsx';
 
-/** Operations, each with how far it is. */
+/** Lists operations with their state and progress. */
 export function OperationTable({ operations }: { readonly operations: readonly Operation[] }) {
   const columns: readonly Column<Operation>[] = [
     {

@@ -19,13 +19,13 @@ import { RolloutPanel } from './rollout-panel.tsx';
 import { Steps } from './steps.tsx';
 import { isOfApp, Subject } from './subject.tsx';
 
-/** One operation, live: how far each of its parts is, why things were placed where they are, and how it ended. */
+/** Shows one operation live: its steps, placement decisions and result. */
 export function OperationScreen({ id }: { readonly id: string }) {
   const reading = useOperation(id);
   return <ReadingView of={reading}>{(operation) => <OperationView operation={operation} />}</ReadingView>;
 }
 
-/** Of containers that did not work, and are gone by now. */
+/** For these errors the failed containers are already removed, so the screen links to their last logs. */
 const exits: readonly string[] = ['container-exited', 'container-unhealthy'];
 
 function OperationView({ operation }: { readonly operation: Operation }) {
@@ -102,12 +102,12 @@ function OperationView({ operation }: { readonly operation: Operation }) {
   );
 }
 
-/** What a deploy that failed was asked for, to change and to send again. */
+/** Links to the deploy form with the input of a failed or cancelled deployment. */
 function TryAgain({ operation }: { readonly operation: Operation }) {
   const { state, kind } = operation;
   if (!isOfApp(operation) || state === 'succeeded' || (kind !== 'deploy' && kind !== 'upgrade')) return null;
   const { group, app, cluster, version, id } = operation;
-  // A version that was rolled out stays; that of a first deploy went with it.
+  // A failed upgrade keeps its version, but a failed first deployment deletes it.
   const from = kind === 'upgrade' && version !== undefined ? { version: String(version) } : {};
   return (
     <IfMay does="app.deploy">

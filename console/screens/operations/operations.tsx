@@ -13,10 +13,10 @@ const kinds = [
 ] as const satisfies readonly Operation['kind'][];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;
 
-/** The newest so many. */
+/** Only this many of the newest operations are listed. */
 const SHOWN = '200';
 
-/** What takes long: now, and in the last week. */
+/** Lists the running operations and those of the past week. */
 export function OperationsScreen() {
   const state = route.value.query.get('state') ?? '';
   const kind = route.value.query.get('kind') ?? '';

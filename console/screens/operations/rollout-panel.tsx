@@ -24,7 +24,7 @@ interface RolloutPanelProps {
   readonly rollout: RolloutView;
 }
 
-/** A version that takes over from another: how far it is, what it waits for, and what can be done. */
+/** Shows a rollout's phase and progress, with buttons to pause, resume, continue or abort it. */
 export function RolloutPanel({ group, app, cluster, operationId, rollout }: RolloutPanelProps) {
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, reverting } = rollout;
   const actions: readonly RolloutAction[] =

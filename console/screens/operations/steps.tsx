@@ -29,7 +29,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
   stayed: 'idle',
 };
 
-/** A line for each replica, container or host that the operation works on, and what a drained host has yet to hand over. */
+/** Lists an operation's steps per replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
   const leftBytes = (isMoves(operation) && operation.blobsLeftBytes) || 0;
   return (

@@ -10,7 +10,7 @@ export const isImages = (operation: Operation): operation is ImageOperation => i
 export const isMoves = (operation: Operation): operation is MoveOperation => moveKinds.has(operation.kind);
 export const isOfApp = (operation: Operation): operation is AppOperation => !isImages(operation) && !isMoves(operation);
 
-/** What an operation is about, as a link to it. */
+/** Shows the app, image or host that an operation targets. */
 export function Subject({ operation }: { readonly operation: Operation }) {
   if (isOfApp(operation)) {
     return <AppSubject operation={operation} />;
@@ -24,7 +24,7 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   );
 }
 
-/** An app that was deleted, or whose first deploy failed, has no page. */
+/** Links to the app, unless it was deleted or its first deployment failed. */
 function AppSubject({ operation: { group, app, cluster, version } }: { readonly operation: AppOperation }) {
   const { value: apps } = useApps();
   const name = `${group}/${app}`;

@@ -6,7 +6,7 @@ import { t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
 
-/** What hosts that live can carry, have promised, hold for open auctions, and really use. */
+/** Shows the total, reserved and used capacity of the alive hosts. */
 export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
   const all = hosts.filter(({ status }) => status === 'alive').map(({ capacity }) => capacity);
   const sum = (of: (capacity: Host['capacity']) => number): number => all.reduce((total, one) => total + of(one), 0);

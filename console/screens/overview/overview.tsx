@@ -11,7 +11,7 @@ import { OperationTable } from '../operations/operation-table.tsx';
 import { CapacityPanel } from './capacity-panel.tsx';
 import { warningsOf } from './warnings.ts';
 
-/** The mesh at a glance: is all well, what is going on, and what needs somebody. */
+/** The dashboard: health counts, warnings, running operations, capacity and recent events. */
 export function OverviewScreen() {
   const { value: hosts, problem: ofHosts } = useHosts();
   const { value: apps, problem: ofApps } = useApps();

@@ -3,7 +3,7 @@ import type { App } from '../../../protocol/schemas/model.ts';
 import { appState, containerState, hostState, type Shown } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 
-/** Something that needs a person, or soon may. */
+/** A host or app that needs attention. */
 export interface Warning {
   readonly key: string;
   readonly name: string;
@@ -15,7 +15,7 @@ export interface Warning {
 const WARNINGS_MAX = 20;
 const order = { bad: 0, warn: 1, busy: 2, idle: 3, ok: 4 } as const;
 
-/** What is wrong, worst first. A host that somebody cordoned is meant to be so, and yet easily forgotten. */
+/** Returns the warnings, most severe first. Cordoned hosts are included because they are easy to forget. */
 export function warningsOf(
   hosts: readonly Host[],
   apps: readonly App[],

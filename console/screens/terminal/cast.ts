@@ -1,8 +1,8 @@
-/** Something that happened in a recorded shell. */
+/** An event of a shell recording. */
 export interface CastEvent {
-  /** After its beginning. Seconds. */
+  /** The time since the start of the recording. */
   readonly atS: number;
-  /** Output, a size like `80x24`, or a mark. */
+  /** `o` is output, `r` is a resize such as `80x24`, and `m` is a marker. */
   readonly kind: 'o' | 'r' | 'm';
   readonly data: string;
 }
@@ -16,7 +16,7 @@ export interface Cast {
 
 const SIZE_MAX = 1_000;
 
-/** Reads a recording (asciicast v2, docs.asciinema.org/manual/asciicast/v2). Lines that are none of it are left out. */
+/** Parses a recording in asciicast v2 format (docs.asciinema.org/manual/asciicast/v2). Invalid lines are skipped. */
 export function parseCast(text: string): Cast {
   const [first = '', ...lines] = text.split('\n');
   const header = parsed(first);
@@ -36,14 +36,14 @@ export function parseCast(text: string): Cast {
   };
 }
 
-/** `80x24`; undefined for anything else. */
+/** Parses a terminal size such as `80x24`. It returns undefined for anything else. */
 export function parseSize(data: string): { readonly cols: number; readonly rows: number } | undefined {
   const [, cols, rows] = /^(\d{1,4})x(\d{1,4})$/.exec(data) ?? [];
   if (cols === undefined || rows === undefined) return undefined;
   return { cols: sizeOf(Number(cols), 80), rows: sizeOf(Number(rows), 24) };
 }
 
-/** Events after one moment and up to another, in order. */
+/** Returns the events after `afterS`, up to and including `untilS`. */
 export const eventsBetween = ({ events }: Cast, afterS: number, untilS: number): readonly CastEvent[] =>
   events.filter(({ atS }) => atS > afterS && atS <= untilS);
 

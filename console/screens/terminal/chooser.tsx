@@ -23,11 +23,11 @@ interface ChooserProps {
   readonly onPlay: (recordingId: string) => void;
 }
 
-/** Nobody announces that sessions come and go. Milliseconds. */
+/** Shell sessions have no change notifications, so they are polled. */
 const POLL_MS = 3_000;
 const USER = /^([a-zA-Z0-9_][a-zA-Z0-9_.:-]{0,63})?$/;
 
-/** What a shell is to run, as whom; and the sessions that there are. */
+/** Lists a container's shell sessions and recordings, next to a form that opens a new shell. */
 export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserProps) {
   const [command, setCommand] = useState('');
   const [user, setUser] = useState('');

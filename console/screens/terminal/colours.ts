@@ -4,7 +4,7 @@ import { colourOf } from '../../ui/colour-of.ts';
 const names = ['black', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white'] as const;
 const bright = ['Red', 'Green', 'Yellow', 'Blue', 'Magenta', 'Cyan', 'White'] as const;
 
-/** The colours of the console, as they are now: xterm.js takes values only. */
+/** Builds an xterm.js theme from the current colours. xterm.js does not accept CSS variables. */
 export function terminalColours(): ITheme {
   const ansi = (index: number): string => colourOf(`--ansi-${index}`);
   return {

@@ -1,17 +1,17 @@
 import { signal } from '@preact/signals';
 import { type Cast, eventsBetween, parseSize } from './cast.ts';
 
-/** What a recording is played on. */
+/** The terminal that a recording is played on. */
 export interface PlayerScreen {
   clear(cols: number, rows: number): void;
   resize(cols: number, rows: number): void;
   write(text: string): void;
 }
 
-/** A recording is moved on so often while it plays. Milliseconds. */
+/** The interval at which playback advances. */
 const STEP_MS = 50;
 
-/** Plays a recording at the times it was recorded at, or faster. */
+/** Plays a recording at its original speed or faster. */
 export class Player {
   readonly atS = signal(0);
   readonly isPlaying = signal(false);
@@ -40,7 +40,7 @@ export class Player {
     this.isPlaying.value = false;
   }
 
-  /** Shows what was to be seen at that moment: a screen has no way back, so it is drawn from the beginning. */
+  /** Jumps to a position. A terminal cannot be rewound, so the output is replayed from the start. */
   seek(toS: number): void {
     this.#screen.clear(this.cast.cols, this.cast.rows);
     this.#show(-1, toS);

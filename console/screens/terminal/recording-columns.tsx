@@ -13,7 +13,7 @@ import type { Column } from '../../ui/table.tsx';
 
 export const recordingsPath = '/v1/recordings';
 
-/** What is shown of a recording wherever it is listed, and what can be done with it. */
+/** Returns the table columns that all lists of recordings share. */
 export const recordingColumns = (onPlay: (id: string) => void): readonly Column<Recording>[] => [
   { label: t('deploy.command'), cell: ({ command }) => <code class="wrap">{command.join(' ')}</code> },
   { label: t('column.by'), cell: ({ openedBy }) => openedBy },

@@ -10,7 +10,7 @@ interface RecordingsPanelProps {
   readonly onPlay: (recordingId: string) => void;
 }
 
-/** What was recorded of shells in a container; absent when nothing was, or who looks may not see it. */
+/** Lists a container's shell recordings. It renders nothing if there are none or the user may not read them. */
 export function RecordingsPanel({ containerId, onPlay }: RecordingsPanelProps) {
   const path = `${recordingsPath}?container=${encodeURIComponent(containerId)}`;
   const { value: recordings = [] } = useList<Recording>(path, ['containers', 'events'], ({ id }) => id);

@@ -15,12 +15,12 @@ const speeds = [1, 2, 5, 20] as const;
 
 interface ReplayViewProps {
   readonly recordingId: string;
-  /** Where leaving leads to, in words. */
+  /** The label of the button that closes the player. */
   readonly leave: string;
   readonly onLeave: () => void;
 }
 
-/** What somebody saw in a shell, played again. */
+/** Plays back a shell recording. */
 export function ReplayView({ recordingId, leave, onLeave }: ReplayViewProps) {
   const place = useRef<HTMLDivElement>(null);
   const [player, setPlayer] = useState<Player>();

@@ -13,7 +13,7 @@ import { TerminalView } from './terminal.ts';
 
 interface SessionViewProps {
   readonly containerId: string;
-  /** The container is being stopped or removed, or is gone: that is why the shell ends, and nothing to mend. */
+  /** The container is stopping or was removed, so the end of the shell is expected and is not shown as an error. */
   readonly isGoing: boolean;
   readonly sessionId: string;
   readonly first: ShellTicket | undefined;
@@ -28,7 +28,7 @@ const shown: Readonly<Record<ShellState['type'], { readonly tone: Tone; readonly
   failed: { tone: 'bad', word: 'terminal.failed' },
 };
 
-/** One session in a terminal. Leaving it lets it go on; closing it ends the process. */
+/** Shows one shell session. Detaching leaves it running, and ending it stops the process. */
 export function SessionView({ containerId, isGoing, sessionId, first, onLeave }: SessionViewProps) {
   const place = useRef<HTMLDivElement>(null);
   const exit = useRef<HTMLButtonElement>(null);

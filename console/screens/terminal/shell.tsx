@@ -8,7 +8,7 @@ import { ShellChooser } from './chooser.tsx';
 import { ReplayView } from './replay.tsx';
 import { SessionView } from './session.tsx';
 
-/** A shell in a container: first which, then the terminal. The session is in the address, on every member the same. */
+/** The Shell tab of a container. The URL holds the session id, so the same link works on every member. */
 export function ShellView({ container, isRemoved }: { readonly container: Container; readonly isRemoved: boolean }) {
   const sessionId = route.value.query.get('session');
   const [opened, setOpened] = useState<ShellTicket>();

@@ -1,13 +1,12 @@
 /**
- * xterm.js writes `style` elements and `style` attributes, and the Content-Security-Policy of the console forbids both: with
- * `'unsafe-inline'` an injected element could restyle any screen. A nonce would need a new index.html for every visit, and xterm.js takes
- * none. What a script sets through the CSSOM is allowed, so the same is set there: the text of a `style` element becomes a constructed
- * style sheet, and a `style` attribute becomes declarations.
+ * Lets xterm.js work under the console's Content-Security-Policy, which forbids the `style` elements and attributes that it writes.
+ * `'unsafe-inline'` would let an injected element restyle any screen, and xterm.js does not support nonces. The policy allows the
+ * CSSOM, so `style` elements are redirected to constructed style sheets, and `style` attributes to `style.cssText`.
  */
 export class StrictStyles {
   readonly #sheets = new Set<CSSStyleSheet>();
 
-  /** Runs what opens the terminal: all its style elements are made meanwhile, and are changed later. */
+  /** Runs `open` with `createElement('style')` intercepted. xterm.js creates all its style elements while it opens. */
   whileOpening(open: () => void): void {
     const createElement = (tag: string, options?: ElementCreationOptions): HTMLElement => {
       if (tag === 'style') return this.#styleElement();
@@ -21,13 +20,13 @@ export class StrictStyles {
     }
   }
 
-  /** Takes the style sheets from the page. */
+  /** Removes the style sheets from the page. */
   release(): void {
     document.adoptedStyleSheets = document.adoptedStyleSheets.filter((sheet) => !this.#sheets.has(sheet));
     this.#sheets.clear();
   }
 
-  /** Stands for one: even an empty real one is refused. */
+  /** Creates a substitute for a `style` element, because the policy rejects even an empty one. */
   #styleElement(): HTMLElement {
     const sheet = new CSSStyleSheet();
     this.#sheets.add(sheet);
@@ -37,7 +36,7 @@ export class StrictStyles {
   }
 }
 
-/** Cells in colours beyond the palette; the console itself writes no `style` attributes. */
+/** xterm.js sets `style` attributes on cells whose colour is not in the palette. The console itself sets none. */
 HTMLSpanElement.prototype.setAttribute = function setAttribute(name: string, value: string): void {
   if (name === 'style') this.style.cssText = value;
   else Element.prototype.setAttribute.call(this, name, value);

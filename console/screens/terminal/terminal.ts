@@ -8,17 +8,17 @@ import { StrictStyles } from './strict-styles.ts';
 
 export interface TerminalEvents {
   input(bytes: Uint8Array): void;
-  /** There is room for so much. It is drawn in the size that it is told. */
+  /** Reports the size that fits the available space. The terminal changes size only when `resize` is called. */
   fit(cols: number, rows: number): void;
-  /** Somebody wants to leave it with the keyboard: `Ctrl+F6`, as all other keys belong to what runs. */
+  /** The user pressed `Ctrl+F6` to move the focus out of the terminal. All other keys go to the shell. */
   leave(): void;
 }
 
 const SCROLLBACK_ROWS = 5_000;
-/** A replay is over after so long without output. Milliseconds. */
+/** A replay is considered finished after this long without output. */
 const QUIET_MS = 400;
 
-/** What a shell is shown in: xterm.js in a place of the page. */
+/** Wraps an xterm.js terminal in an element of the page. */
 export class TerminalView implements ShellDisplay {
   readonly #styles = new StrictStyles();
   readonly #terminal: XTerm;
@@ -26,7 +26,7 @@ export class TerminalView implements ShellDisplay {
   #isReplay = false;
   #quiet: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param events what it says; absent: it only shows */
+  /** @param events handlers for user input; without them the terminal is read-only */
   constructor(place: HTMLElement, events?: TerminalEvents) {
     this.#terminal = new XTerm({
       allowProposedApi: false,
@@ -35,9 +35,9 @@ export class TerminalView implements ShellDisplay {
       fontSize: 13,
       scrollback: SCROLLBACK_ROWS,
       theme: terminalColours(),
-      // Programs choose colours for dark terminals; ours may be light.
+      // Programs choose colours for dark backgrounds, but the theme may be light.
       minimumContrastRatio: 4.5,
-      // A link in the output is text: nothing that a container writes can be followed by a click.
+      // Links in the output are not clickable, because a container's output is untrusted.
       linkHandler: { activate: () => {} },
     });
     const terminal = this.#terminal;
@@ -53,7 +53,7 @@ export class TerminalView implements ShellDisplay {
   #listen(place: HTMLElement, events: TerminalEvents): void {
     const terminal = this.#terminal;
     terminal.attachCustomKeyEventHandler((event) => {
-      // Once nothing runs, Tab moves on as everywhere else.
+      // After the shell has ended, Tab moves the focus as usual.
       if (event.key === 'Tab' && terminal.options.disableStdin === true) return false;
       if (!(event.key === 'F6' && event.ctrlKey)) return true;
       event.preventDefault();
@@ -68,7 +68,7 @@ export class TerminalView implements ShellDisplay {
     terminal.loadAddon(fit);
     const observer = new ResizeObserver(() => {
       const room = fit.proposeDimensions();
-      // A place that is not shown has none.
+      // A hidden element has no size.
       if (room !== undefined && room.cols > 0 && room.rows > 0) events.fit(room.cols, room.rows);
     });
     observer.observe(place);
@@ -89,7 +89,7 @@ export class TerminalView implements ShellDisplay {
   attached(isReplay: boolean, lost: number): void {
     this.#isReplay = isReplay;
     this.#endReplaySoon();
-    // Half of an escape sequence may have been lost with what is no longer kept.
+    // The lost output may have ended in the middle of an escape sequence.
     if (lost > 0) this.#terminal.reset();
   }
 
@@ -98,7 +98,7 @@ export class TerminalView implements ShellDisplay {
   }
 
   resize(cols: number, rows: number): void {
-    // Behind what was written before: a size belongs to a moment.
+    // Queue the resize behind pending output, which was produced for the old size.
     this.#terminal.write('', () => this.#terminal.resize(cols, rows));
   }
 
@@ -113,12 +113,12 @@ export class TerminalView implements ShellDisplay {
     this.#terminal.focus();
   }
 
-  /** Nothing reads what is typed any more. */
+  /** Disables input after the shell has ended. */
   end(): void {
     this.#terminal.options.disableStdin = true;
   }
 
-  /** For people who do not see the screen: rows are read out as they come, which costs time with much output. */
+  /** Turns screen reader mode on or off. It is slow when there is a lot of output. */
   set isReadOut(isReadOut: boolean) {
     this.#terminal.options.screenReaderMode = isReadOut;
   }
@@ -130,7 +130,7 @@ export class TerminalView implements ShellDisplay {
     this.#styles.release();
   }
 
-  /** Nobody says where a replay ends, but it comes without a pause. */
+  /** The protocol does not mark the end of a replay, so the first pause in the output is used. */
   #endReplaySoon(): void {
     clearTimeout(this.#quiet);
     this.#quiet = setTimeout(() => {
@@ -138,7 +138,7 @@ export class TerminalView implements ShellDisplay {
     }, QUIET_MS);
   }
 
-  /** Programs ask a terminal what it is and where its cursor is. In a replay they had their answer; another would be typed text. */
+  /** Ignores terminal queries, such as for the cursor position, during a replay. A second reply would reach the shell as input. */
   #ignoreOldQuestions(): void {
     const { parser } = this.#terminal;
     const isOld = (): boolean => this.#isReplay;

@@ -1,6 +1,6 @@
 /**
- * A typed command as words: split at blanks, quotes and backslashes as a shell has them, nothing expanded. undefined when a quote does
- * not end.
+ * Splits a command line into arguments, with a shell's rules for spaces, quotes and backslashes but without expansion. It returns
+ * undefined if a quote is not closed.
  */
 export function wordsOf(text: string): readonly string[] | undefined {
   const words: string[] = [];

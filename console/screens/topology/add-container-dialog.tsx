@@ -19,8 +19,8 @@ interface Props {
 }
 
 /**
- * Adds one container to those in a cluster: of the version there, or of another one. That is a canary beside the others, and
- * what becomes of it is decided when it has shown itself.
+ * Adds one container to a deployment. If the user selects a different version, the container is a canary, and the rollout waits
+ * for approval once it is healthy.
  */
 export function AddContainerDialog({ name, deployment }: Props) {
   const { cluster, version, replicas, rollout } = deployment;
@@ -30,7 +30,7 @@ export function AddContainerDialog({ name, deployment }: Props) {
   const { value: containers } = useContainersOf(name);
   const [chosen, setChosen] = useState(version);
   const isCanary = chosen !== version;
-  // While versions change, another one would end that.
+  // Offer no other versions during a rollout, because deploying one would supersede it.
   const others =
     rollout === undefined ? versions.map(({ number }) => number).filter((number) => number !== version) : [];
   const target = { cluster, version: chosen, replicas: replicas + 1 };
@@ -61,7 +61,7 @@ export function AddContainerDialog({ name, deployment }: Props) {
   );
 }
 
-/** The number that the next replica gets. */
+/** Returns the lowest unused replica number. */
 function freeNumber(containers: readonly Container[], cluster: string): number {
   const taken = new Set(containers.filter((container) => container.cluster === cluster).map(({ replica }) => replica));
   let number = 0;

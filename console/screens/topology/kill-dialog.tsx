@@ -5,10 +5,10 @@ import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
-/** As `KillRequest` of the protocol's schemas says. */
+/** Mirrors the `KillRequest` schema. */
 const SIGNAL = /^(SIG)?[A-Z0-9+-]{1,16}$/;
 
-/** Asks which signal a container is to get. */
+/** Asks which signal to send to a container. */
 export function KillDialog({ container: { id, name } }: { readonly container: Container }) {
   const [signal, setSignal] = useState('SIGKILL');
   const wanted = signal.trim().toUpperCase();

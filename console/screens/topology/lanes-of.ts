@@ -1,17 +1,17 @@
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 
-/** A host and what lies in its lanes. */
+/** A host and its containers, as one row of the placement map. */
 export interface HostLanes {
   readonly host: Host;
   readonly containers: readonly Container[];
-  /** All that a search may find it by, in lower case. */
+  /** The lowercase text that the search box matches. */
   readonly words: string;
 }
 
 /**
- * The lanes of each host, hosts and containers by name. A host for which nothing changed keeps the object it had.
+ * Groups containers by host, both sorted by name. An unchanged host keeps its previous object, so that it is not rendered again.
  *
- * @param known lanes by host id; brought up to date
+ * @param known the previous result by host id, which is updated in place
  */
 export function lanesOf(
   hosts: readonly Host[],
@@ -38,7 +38,7 @@ const wordsOf = (host: Host, containers: readonly Container[]): string =>
     .join(' ')
     .toLowerCase();
 
-/** The colour of an app, one of six, the same everywhere: its FNV-1a hash. */
+/** Returns a stable colour from 1 to 6 for an app, from the FNV-1a hash of its name. */
 export function colourOf(app: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < app.length; index++) hash = Math.imul(hash ^ app.charCodeAt(index), 0x01000193);

@@ -13,7 +13,7 @@ import { containerMenu } from './menus.tsx';
 interface MapHostProps {
   readonly lanes: HostLanes;
   readonly isDense: boolean;
-  /** The app whose containers are marked everywhere. */
+  /** The app whose containers are highlighted on all hosts. */
   readonly picked: Signal<string | undefined>;
 }
 
@@ -79,7 +79,7 @@ interface BlockProps {
   readonly picked: Signal<string | undefined>;
 }
 
-/** What belongs to another app than the marked one steps back. */
+/** Dims the containers of other apps while one app is highlighted. */
 function blockClass(app: string, picked: Signal<string | undefined>): string {
   const isDim = picked.value !== undefined && picked.value !== app;
   return `block block-${colourOf(app)}${isDim ? ' dim' : ''}`;

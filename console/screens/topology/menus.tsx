@@ -17,10 +17,10 @@ interface GuardedItem extends MenuItem {
   readonly does: AccessAction;
 }
 
-/** Those for whoever is signed in. */
+/** Keeps the items that the signed-in user has permission for. */
 const allowed = (items: readonly GuardedItem[]): readonly MenuItem[] => items.filter(({ does }) => may(does));
 
-/** What can be done with an app in one cluster. */
+/** Returns the menu for an app's deployment in one cluster. */
 export function clusterMenu(app: App, cluster: string, deployment: Deployment | undefined): readonly MenuItem[] {
   const name = { group: app.group, app: app.name };
   const ask = (dialog: (deployment: Deployment) => ComponentChildren): void => {
@@ -49,7 +49,7 @@ export function clusterMenu(app: App, cluster: string, deployment: Deployment | 
   ]);
 }
 
-/** What can be done with one container. */
+/** Returns the menu for a container. */
 export function containerMenu(container: Container): readonly MenuItem[] {
   const { id, name, group, app, hostId, wanted } = container;
   const isReachable = container.hostStatus === 'alive';

@@ -6,7 +6,7 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { type HostLanes, lanesOf } from './lanes-of.ts';
 import { MapHost } from './map-host.tsx';
 
-/** Above this many hosts a row is one thin lane. */
+/** With more hosts than this, each host is drawn as one thin memory bar. */
 const DENSE = 50;
 
 interface PlacementMapProps {
@@ -15,10 +15,10 @@ interface PlacementMapProps {
   readonly search: string;
 }
 
-/** Zone -> host -> a lane for memory and one for CPU, with a block for each container, as wide as its share. */
+/** Shows the hosts by zone. Each has a memory bar and a CPU bar, with one block per container sized by its reservation. */
 export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
   const picked = useSignal<string | undefined>(undefined);
-  // What did not change is the same object as before: its host is not drawn again.
+  // Unchanged hosts keep their objects, so they are not rendered again.
   const known = useMemo(() => new Map<string, HostLanes>(), []);
   const zones = useMemo(() => {
     const wanted = search.trim().toLowerCase();

@@ -11,7 +11,7 @@ import { PlacementMap } from './placement-map.tsx';
 import { AppTree } from './tree.tsx';
 import { treeOf } from './tree-of.ts';
 
-/** Two views of the same: what teams think in, and where it is. Live. */
+/** Shows all containers live, either as a tree of apps or as a map of hosts. */
 export function TopologyScreen() {
   const { query } = route.value;
   const view = query.get('view') === 'hosts' ? 'hosts' : 'apps';

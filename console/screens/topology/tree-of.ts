@@ -1,7 +1,7 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 
-/** App -> cluster -> version -> containers, as teams think of what runs. */
+/** The root of the tree app > cluster > version > containers. */
 export interface AppNode {
   readonly app: App;
   readonly containers: readonly Container[];
@@ -10,7 +10,7 @@ export interface AppNode {
 
 export interface ClusterNode {
   readonly name: string;
-  /** Absent for containers of what is no longer wanted there. */
+  /** Undefined if the app was undeployed from the cluster but still has containers there. */
   readonly deployment: Deployment | undefined;
   readonly versions: readonly VersionNode[];
 }
@@ -22,7 +22,7 @@ export interface VersionNode {
 
 const nameOf = ({ group, name }: App): string => `${group}/${name}`;
 
-/** The tree of the apps that fit the search: by name, cluster, host or container. */
+/** Builds the trees of the apps that match the search by app, cluster, host or container name. */
 export function treeOf(apps: readonly App[], containers: readonly Container[], search: string): readonly AppNode[] {
   const byApp = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
   const wanted = search.trim().toLowerCase();

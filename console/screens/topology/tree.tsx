@@ -13,7 +13,7 @@ import { Badge, Shape } from '../../ui/status.tsx';
 import { clusterMenu, containerMenu } from './menus.tsx';
 import type { AppNode, ClusterNode, VersionNode } from './tree-of.ts';
 
-/** Containers of one version that are drawn at once; there is a table for the rest. */
+/** The limit on containers shown per version. A link leads to the full table. */
 const CHIPS_MAX = 60;
 
 export function AppTree({ apps, isFiltered }: { readonly apps: readonly AppNode[]; readonly isFiltered: boolean }) {

@@ -24,8 +24,8 @@ const stored: LogForward = {
 };
 const fresh: ForwardDraft = { ...draftOf(undefined), name: 'siem', url: 'syslog+tcp://logs.corp:514' };
 
-/** Shows what is sent for what somebody types: nothing that is not theirs to change, and no secret that stays. */
-describe('a change of where logs go', () => {
+/** Checks that the request changes only what the user edited, and omits a secret that is unchanged. */
+describe('the request for a log forward', () => {
   it.each<{ name: string; draft: ForwardDraft; before?: LogForward; expected: object }>([
     { name: 'a new one for all logs', draft: fresh, expected: { url: 'syslog+tcp://logs.corp:514', scope: {} } },
     {
@@ -34,7 +34,7 @@ describe('a change of where logs go', () => {
       expected: { url: 'syslog+tls://logs.corp:6514', scope: { group: 'shop' }, verify: true },
     },
     {
-      name: 'saved as it was',
+      name: 'saved unchanged',
       draft: draftOf(stored),
       before: stored,
       expected: {
@@ -46,44 +46,44 @@ describe('a change of where logs go', () => {
       },
     },
     {
-      name: 'another secret',
+      name: 'a new secret',
       draft: { ...draftOf(stored), headerValue: 'Bearer b' },
       before: stored,
       expected: { headerName: 'Authorization', headerValue: 'Bearer b' },
     },
     {
-      name: 'header and authority taken away',
+      name: 'header and CA removed',
       draft: { ...draftOf(stored), headerName: '', caPem: ' ' },
       before: stored,
       expected: { headerName: null, headerValue: null, caPem: null },
     },
     {
-      name: 'syslog from now on',
+      name: 'switched to syslog',
       draft: { ...draftOf(stored), url: 'syslog+tcp://logs.corp:514' },
       before: stored,
       expected: { url: 'syslog+tcp://logs.corp:514', headerName: null, headerValue: null },
     },
   ])('$name', ({ draft, before, expected }) => expect(changeOf(draft, before)).toMatchObject(expected));
 
-  it('names no header and no certificate that there was not', () => {
+  it('does not clear a header or certificate that was never set', () => {
     expect(Object.keys(changeOf(fresh, undefined))).toEqual(['url', 'scope']);
   });
 });
 
-/** Shows what can't be sent. */
+/** Checks which fields are reported as invalid. */
 it.each<{ name: string; draft: Partial<ForwardDraft>; before?: LogForward; expected: (keyof ForwardDraft)[] }>([
   { name: 'fine', draft: {}, expected: [] },
-  { name: 'no name, no address', draft: { name: 'No', url: 'ftp://x' }, expected: ['name', 'url'] },
+  { name: 'invalid name and URL', draft: { name: 'No', url: 'ftp://x' }, expected: ['name', 'url'] },
   { name: 'a header without a value', draft: { url: 'http://x', headerName: 'A' }, expected: ['headerValue'] },
   { name: 'a kept value', draft: { url: 'http://x', headerName: 'A' }, before: stored, expected: [] },
   { name: 'a value without a header', draft: { url: 'http://x', headerValue: 'v' }, expected: ['headerName'] },
-  { name: 'no PEM', draft: { url: 'https://x', caPem: 'x' }, expected: ['caPem'] },
-  { name: 'what syslog has not', draft: { headerName: 'a b', caPem: 'x' }, expected: [] },
+  { name: 'invalid PEM', draft: { url: 'https://x', caPem: 'x' }, expected: ['caPem'] },
+  { name: 'fields that syslog ignores', draft: { headerName: 'a b', caPem: 'x' }, expected: [] },
 ])('a draft: $name', ({ draft, before, expected }) =>
   expect([...faultsOf({ ...fresh, ...draft }, before)]).toEqual(expected),
 );
 
-/** Shows that one host in trouble is not hidden by those that are well. */
+/** Checks that healthy hosts do not hide a failing one. */
 it.each<{ states: LogForward['hosts'][number]['state'][]; missing: number; expected: string }>([
   { states: [], missing: 0, expected: 'forward.idle' },
   { states: ['idle', 'idle'], missing: 0, expected: 'forward.idle' },

@@ -19,18 +19,22 @@ const line = (text: string): LogLine => ({
   text,
 });
 
-/** Shows that a log line can say what it likes, and only its colours are taken from it. */
+/** Checks that only styles are applied from a log line, whatever escape sequences it contains. */
 describe('escape sequences', () => {
   const table: readonly { readonly name: string; readonly input: string; readonly expected: readonly string[] }[] = [
     { name: 'plain text', input: 'all is well', expected: ['all is well|'] },
-    { name: 'a colour and its end', input: `${ESC}[31mbad${ESC}[0m ok`, expected: ['bad|ansi-fg-1', ' ok|'] },
+    { name: 'a colour and a reset', input: `${ESC}[31mbad${ESC}[0m ok`, expected: ['bad|ansi-fg-1', ' ok|'] },
     { name: 'no parameter is a reset', input: `${ESC}[1mA${ESC}[mB`, expected: ['A|ansi-bold', 'B|'] },
     {
       name: 'several at once',
       input: `${ESC}[1;4;92;44mA`,
       expected: ['A|ansi-fg-2 ansi-bg-4 ansi-bold ansi-underline'],
     },
-    { name: 'single attributes end', input: `${ESC}[1;31mA${ESC}[22;39mB`, expected: ['A|ansi-fg-1 ansi-bold', 'B|'] },
+    {
+      name: 'single attributes are reset',
+      input: `${ESC}[1;31mA${ESC}[22;39mB`,
+      expected: ['A|ansi-fg-1 ansi-bold', 'B|'],
+    },
     {
       name: '256 colours',
       input: `${ESC}[38;5;196mA${ESC}[38;5;9mB${ESC}[48;5;238mC`,
@@ -47,8 +51,8 @@ describe('escape sequences', () => {
       input: `a${ESC}]0;owned\u0007b${ESC}]8;;http://x${ESC}\\c`,
       expected: ['a|', 'b|', 'c|'],
     },
-    { name: 'what never ends', input: `a${ESC}]0;open`, expected: ['a|'] },
-    { name: 'a lonely escape', input: `a${ESC}`, expected: ['a|'] },
+    { name: 'an unterminated sequence', input: `a${ESC}]0;open`, expected: ['a|'] },
+    { name: 'a trailing escape', input: `a${ESC}`, expected: ['a|'] },
     { name: 'unknown sequences', input: `a${ESC}(Bb${ESC}c${ESC}[99mc`, expected: ['a|', 'b|', 'c|'] },
     {
       name: 'control characters are drawn',
@@ -64,13 +68,13 @@ describe('escape sequences', () => {
   });
 });
 
-/** Shows that few of ten thousand rows are drawn, and the right ones. */
-describe('the window of a long list', () => {
+/** Checks that only the visible rows of a long list are rendered. */
+describe('the visible range of a long list', () => {
   const view = { rows: 10_000, rowPx: 20, tall: [], scrollPx: 0, heightPx: 400 };
-  it('begins at the top', () => {
+  it('starts at the top', () => {
     expect(windowOf(view)).toEqual({ start: 0, end: 33, topPx: 0, totalPx: 200_000 });
   });
-  it('is where it was scrolled to', () => {
+  it('follows the scroll position', () => {
     expect(windowOf({ ...view, scrollPx: 100_000 })).toEqual({
       start: 4_988,
       end: 5_033,
@@ -78,12 +82,12 @@ describe('the window of a long list', () => {
       totalPx: 200_000,
     });
   });
-  it('ends with the list, also when the list became shorter', () => {
+  it('ends with the list, even after the list got shorter', () => {
     expect(windowOf({ ...view, scrollPx: 199_600 }).end).toBe(10_000);
     expect(windowOf({ ...view, rows: 3, scrollPx: 199_600 })).toEqual({ start: 3, end: 3, topPx: 60, totalPx: 60 });
     expect(windowOf({ ...view, rows: 0 })).toEqual({ start: 0, end: 0, topPx: 0, totalPx: 0 });
   });
-  it('knows rows whose details are open', () => {
+  it('accounts for expanded rows', () => {
     const tall = [
       { index: 2, extraPx: 1_000 },
       { index: 50, extraPx: 300 },
@@ -91,14 +95,14 @@ describe('the window of a long list', () => {
     expect(windowOf({ ...view, tall }).totalPx).toBe(201_300);
     // Within the details of row 2.
     expect(windowOf({ ...view, tall, scrollPx: 500 }).start).toBe(0);
-    // Row 20 stands 1,000 px lower.
+    // Row 20 is pushed down by 1,000 px.
     expect(windowOf({ ...view, tall, scrollPx: 1_400 })).toMatchObject({ start: 8, topPx: 1_160 });
   });
 });
 
-/** Shows that a log of any length and speed costs a tab a bounded part, and that what is missing is counted. */
-describe('what is kept', () => {
-  it('is the newest rows', () => {
+/** Checks that memory use is limited for a log of any length and rate, and that dropped lines are counted. */
+describe('the log buffer', () => {
+  it('keeps the newest rows', () => {
     const buffer = new LogBuffer();
     buffer.push(
       Array.from({ length: LOG_ROWS_MAX + 500 }, (_, index) => line(String(index))),
@@ -108,7 +112,7 @@ describe('what is kept', () => {
     expect(buffer.rows[0]).toMatchObject({ seq: 500, entry: { text: '500' } });
   });
 
-  it('is bounded by characters too', () => {
+  it('also limits the number of characters', () => {
     const buffer = new LogBuffer();
     for (let round = 0; round < 20; round++)
       buffer.push(
@@ -119,7 +123,7 @@ describe('what is kept', () => {
     expect(buffer.total).toBe(2_000);
   });
 
-  it('says where lines were left out, once a place', () => {
+  it('merges adjacent markers for skipped lines', () => {
     const buffer = new LogBuffer();
     buffer.push([line('a')], 0);
     buffer.push([], 5);
@@ -127,7 +131,7 @@ describe('what is kept', () => {
     expect(buffer.rows.map((row) => ('leftOut' in row ? row.leftOut : 'line'))).toEqual(['line', 12, 'line']);
   });
 
-  it('what comes faster than it is taken pushes out the oldest, and their number is told', () => {
+  it('drops and counts the oldest messages when the queue overflows', () => {
     const queue = new LogQueue();
     queue.push(Array.from({ length: LOG_ROWS_MAX }, (_, index) => String(index)));
     queue.push(['x', 'y']);
@@ -137,7 +141,7 @@ describe('what is kept', () => {
   });
 });
 
-it('the address of the screen becomes the query of the API', () => {
+it('converts the filters in the URL to the API query', () => {
   const choice = choiceOf(new URLSearchParams('q=error&since=15m&stream=stderr&replica=2&from=2030-01-01T00:00'));
   expect(logQueryOf(choice).toString()).toBe('grep=error&since=15m&tail=1000&stream=stderr&replica=2');
   expect(logQueryOf(choice, true).has('tail')).toBe(false);
@@ -146,12 +150,12 @@ it('the address of the screen becomes the query of the API', () => {
   expect(custom.has('until')).toBe(false);
 });
 
-it('JSON is written over several lines, in colours or not; anything else is left alone', () => {
+it('pretty-prints JSON, with or without colours, and leaves other lines unchanged', () => {
   expect(asJson(`${ESC}[32m{"a":[1]}${ESC}[0m`)).toBe('{\n  "a": [\n    1\n  ]\n}');
   expect([asJson('{broken'), asJson('7'), asJson('[ok] done')]).toEqual([undefined, undefined, undefined]);
 });
 
-it('a row draws the beginning of a long line, a file has all of it without colours', () => {
+it('truncates a long line in a row, and writes all of it without colours to a file', () => {
   expect(rowPart('x'.repeat(5_000)).length).toBeLessThan(1_010);
   expect(fileLine(line(`${ESC}[1mbold${ESC}[0m`))).toBe('2030-01-01T00:00:00.5Z shop-web-0 O bold');
 });

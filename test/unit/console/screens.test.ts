@@ -40,7 +40,7 @@ describe('states', () => {
     [{ engine: { state: 'unreachable', version: '' } }, 'host.noEngine'],
   ])('a host with %o is %s', (change, word) => expect(hostState({ ...host, ...change }).word).toBe(word));
 
-  it('an app without a working replica is down, with some of them degraded', () => {
+  it('an app is down with no ready replicas, and degraded with only some', () => {
     const [app] = apps;
     if (app === undefined) throw new Error('there is no app');
     const own = mesh
@@ -55,9 +55,9 @@ describe('states', () => {
   });
 
   it.each<[string, Partial<Rollout>, string, boolean]>([
-    ['on its way', { open: 1, proven: 0 }, 'app.rollingOut', false],
-    ['whose canary has not proven itself', { open: 1, proven: 0, holdAt: 1 }, 'app.rollingOut', false],
-    ['whose canary works', { open: 1, proven: 1, holdAt: 1 }, 'app.rolloutWaits', true],
+    ['in progress', { open: 1, proven: 0 }, 'app.rollingOut', false],
+    ['whose canary is not healthy yet', { open: 1, proven: 0, holdAt: 1 }, 'app.rollingOut', false],
+    ['whose canary is healthy', { open: 1, proven: 1, holdAt: 1 }, 'app.rolloutWaits', true],
     [
       'that was paused',
       { paused: { by: 'operator', detail: 'paused', at: '2030-01-01T00:00:00Z' } },
@@ -175,12 +175,12 @@ describe('the deploy form', () => {
     },
   };
 
-  it('gives back what it was given, also what it has no field for', () => {
+  it('round-trips a request, including properties that have no field', () => {
     expect(requestOf(formOf(request), request)).toEqual({ request, unread: new Set() });
     expect(faultsOf('shop', 'web', request)).toEqual(new Map());
   });
 
-  it('keeps the owner of a file whose content is typed anew, and nothing of its old content', () => {
+  it("keeps a file's owner and drops its old content when the content is edited", () => {
     const form = formOf(request);
     const files = form.files.map((file) => (file.path === '/etc/a.conf' ? { ...file, content: 'new' } : file));
     expect(requestOf({ ...form, files }, request).request.spec?.files?.[0]).toEqual({
@@ -191,7 +191,7 @@ describe('the deploy form', () => {
     });
   });
 
-  it('keeps words and variables of several lines, which its fields can not show, until they are changed as YAML', () => {
+  it('preserves multi-line arguments and variables, which can only be edited as YAML', () => {
     const command = ['sh', '-c', 'a\nb'];
     const env = { CERT: '-----BEGIN\nabc=\n-----END', MODE: 'a' };
     const before = {
@@ -206,7 +206,7 @@ describe('the deploy form', () => {
     expect([typed.request.spec?.env, [...typed.unread]]).toEqual([env, ['env']]);
   });
 
-  it('is the same as YAML, there and back', () => {
+  it('round-trips through YAML', () => {
     const parsed = parseYaml(writeYaml(request));
     expect(parsed).toEqual({ ok: true, value: request });
   });
@@ -223,11 +223,11 @@ describe('the deploy form', () => {
   });
 
   it.each([
-    ['a spelling without a meaning', 'image: a\nmemory: lots', '/spec/memoryBytes'],
-    ['a field that is none', 'image: a\ntypo: 1', '/spec/typo'],
-    ['one thing for a list', 'spec: { image: a, ports: 80 }', '/spec/ports'],
+    ['an invalid size', 'image: a\nmemory: lots', '/spec/memoryBytes'],
+    ['an unknown field', 'image: a\ntypo: 1', '/spec/typo'],
+    ['a scalar instead of a list', 'spec: { image: a, ports: 80 }', '/spec/ports'],
     ['a list', '- image: a', ''],
-  ])('finds %s in YAML, which the form can not show then', (_name, text, at) => {
+  ])('reports %s in YAML, which disables the form view', (_name, text, at) => {
     const parsed = parseYaml(text);
     const faults = faultsOf('', '', parsed.ok && parsed.value);
     expect([...faults.keys()]).toEqual(['/group', '/app', at]);
@@ -235,26 +235,26 @@ describe('the deploy form', () => {
   });
 
   it.each<[string, Partial<ReturnType<typeof formOf>>, string[]]>([
-    ['words for numbers', { replicas: 'three', memory: 'lots', cpu: '-1' }, ['replicas', 'memory', 'cpu']],
-    ['a port that is none', { ports: '80:' }, ['ports']],
+    ['text instead of numbers', { replicas: 'three', memory: 'lots', cpu: '-1' }, ['replicas', 'memory', 'cpu']],
+    ['an invalid port', { ports: '80:' }, ['ports']],
     ['a variable without a name', { env: '=x' }, ['env']],
-    ['a volume that is a directory of a host', { volumes: '/srv:/data' }, ['volumes']],
-    ['a rule that is none', { constraints: 'zone==a\nzone=b' }, ['constraints']],
-    ['an affinity to nothing', { affinity: 'near=db' }, ['affinity']],
-    ['a weight that is none', { spread: 'zone:a=0' }, ['spread']],
-    ['a time without a number', { minHealthy: 'soon' }, ['minHealthy']],
+    ['a host directory as a volume', { volumes: '/srv:/data' }, ['volumes']],
+    ['an invalid constraint', { constraints: 'zone==a\nzone=b' }, ['constraints']],
+    ['an unknown affinity rule', { affinity: 'near=db' }, ['affinity']],
+    ['a zero weight', { spread: 'zone:a=0' }, ['spread']],
+    ['an invalid duration', { minHealthy: 'soon' }, ['minHealthy']],
   ])('marks %s', (_name, change, fields) => {
     expect([...requestOf({ ...formOf(request), ...change }, request).unread]).toEqual(fields);
   });
 
-  it('finds what the API would refuse, by its place', () => {
+  it('reports schema errors by JSON pointer', () => {
     const faults = faultsOf('Shop!', 'web', { spec: { image: ' ', memoryBytes: 5, typo: true }, replicas: -1 });
     expect([...faults.keys()]).toEqual(
       expect.arrayContaining(['/group', '/replicas', '/spec/image', '/spec/memoryBytes']),
     );
   });
 
-  it('puts what the mesh would refuse beside its own faults, which come first', () => {
+  it("merges the API's validation errors with its own, which take precedence", () => {
     const own = new Map([['/replicas', 'too few']]);
     const errors = ['/cluster', '/replicas'].map((pointer) => ({ pointer, detail: `mesh: ${pointer}` }));
     expect(withRefusal(own, undefined)).toEqual(own);
@@ -264,7 +264,7 @@ describe('the deploy form', () => {
     ]);
   });
 
-  it('says why a text is no YAML, and follows no aliases', () => {
+  it('reports YAML syntax errors, and rejects aliases', () => {
     expect(parseYaml('a: [1')).toMatchObject({ ok: false });
     expect(parseYaml('a: &x [1]\nb: [*x, *x]')).toMatchObject({ ok: false });
   });
@@ -280,12 +280,12 @@ describe('labels as lines', () => {
     expect(labelChanges({ a: '1', b: '2' }, text)).toEqual({ ok: true, labels });
   });
 
-  it('names the first line that is none', () => {
+  it('reports the first invalid line', () => {
     expect(labelChanges({}, 'ok=1\n -bad=2')).toEqual({ ok: false, line: '-bad=2' });
   });
 });
 
-it('offers other living members where their API listens, says how to get to one that does not, and lets nothing else into a link', () => {
+it('lists the other alive members with a link or a tunnel port, and rejects unsafe addresses', () => {
   const at = (name: string, api: string | undefined, status: Host['status'] = 'alive'): Host =>
     ({ ...host, id: name, name, status, api }) as unknown as Host;
   const hosts = [

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 
 const BUDGET_BYTES = 60_000;
 
-/** Shows that the console opens quickly over a slow link: what the first screen needs stays small, the rest comes later. */
-it('loads at most 60 kB, compressed, before the first screen, and nothing inline', async () => {
+/** Checks that the console opens quickly on a slow link: the first load is small, and large features are loaded lazily. */
+it('loads at most 60 kB, compressed, before the first screen, with no inline code', async () => {
   const configFile = join(import.meta.dirname, '../../../console/vite.config.ts');
   const built = await build({ configFile, build: { write: false }, logLevel: 'silent' });
   const { output } = (Array.isArray(built) ? built[0] : built) as {
@@ -21,7 +21,7 @@ it('loads at most 60 kB, compressed, before the first screen, and nothing inline
   };
   const page = output.find(({ fileName }) => fileName === 'index.html');
   const html = String(page?.source);
-  // What the page names, and what that needs at once; `import()` comes later.
+  // Count the files that index.html references and their static imports, but not dynamic imports.
   const names = new Set(['index.html']);
   for (const [, name = ''] of html.matchAll(/(?:src|href)="\.\/(assets\/[^"]+)"/g)) names.add(name);
   for (const name of names)

@@ -5,7 +5,7 @@ import { retryDelayMs } from '../../../console/store/retry.ts';
 import { merge, reuse } from '../../../console/store/reuse.ts';
 
 describe('an event stream', () => {
-  it('is cut into messages wherever the chunks end; heartbeats are none', () => {
+  it('is parsed into messages at any chunk boundary, ignoring heartbeats', () => {
     const text = ': begin\n\nevent: changes\ndata: {"a":1}\n\n: still here\n\nid: 7\nevent: changes\ndata: {"a":2}\n\n';
     for (let cut = 0; cut <= text.length; cut++) {
       const parser = new EventStreamParser();
@@ -14,7 +14,7 @@ describe('an event stream', () => {
     }
   });
 
-  it('that never ends a message is given up', () => {
+  it('fails when a message exceeds the size limit', () => {
     const parser = new EventStreamParser();
     expect(() => {
       for (let chunk = 0; chunk < 100; chunk++) parser.push(`data: ${'x'.repeat(64 * 1_024)}`);
@@ -22,10 +22,10 @@ describe('an event stream', () => {
   });
 });
 
-describe('lists that are read again', () => {
+describe('reloaded lists', () => {
   const keyOf = ({ id }: { id: string }) => id;
 
-  it('are the same object when nothing changed, and keep the items that did not', () => {
+  it('keep their identity when nothing changed, and reuse the unchanged items', () => {
     const before = [
       { id: 'a', n: 1 },
       { id: 'b', n: 1 },
@@ -48,7 +48,7 @@ describe('lists that are read again', () => {
   });
 });
 
-it('changes are merged: what changed keeps its place, what is new comes last, and the rest is what it was', () => {
+it('a delta updates items in place, appends new ones and reuses the rest', () => {
   const before = [{ id: 'a' }, { id: 'b' }, { id: 'c' }];
   const changed = [{ id: 'b', n: 2 }, { id: 'd' }];
   const after = merge<{ id: string; n?: number }>(before, changed, new Set(['a']), ({ id }) => id);
@@ -56,13 +56,13 @@ it('changes are merged: what changed keeps its place, what is new comes last, an
   expect(after[1]).toBe(before[2]);
 });
 
-it('tries again later and later, up to 15 s, never all tabs at once', () => {
+it('retries back off exponentially up to 5 s, with jitter', () => {
   expect([0, 1, 2, 3].map((tries) => retryDelayMs(tries, 1))).toEqual([500, 1_000, 2_000, 4_000]);
   expect(retryDelayMs(1_000, 1)).toBe(5_000);
   expect(retryDelayMs(1_000, 0)).toBe(2_500);
 });
 
-it('names of any text become links and back, and broken links harm nobody', () => {
+it('any name round-trips through a link, and a malformed link does not throw', () => {
   const parts = ['apps', 'a/b?c#d', '<script>', '%', '名'];
   const link = linkTo(parts, { q: 'x & y', none: undefined, empty: '' });
   expect(parseRoute(link).parts).toEqual(parts);

@@ -8,25 +8,23 @@ import { extended, TRAIL_SLOTS, withPast } from '../../../console/store/trails.t
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/usage.ts';
 
-/** Shows what a small line draws. */
 describe('sparkline', () => {
   const box = { slots: 5, most: 10, width: 40, height: 20 };
   it.each<{ name: string; values: (number | undefined)[]; expected: string }>([
-    { name: 'a whole one', values: [0, 5, 10, 5, 0], expected: 'M0 20L10 10L20 0L30 10L40 20' },
-    { name: 'the first values stand at the right edge', values: [5, 10], expected: 'M30 10L40 0' },
+    { name: 'a full line', values: [0, 5, 10, 5, 0], expected: 'M0 20L10 10L20 0L30 10L40 20' },
+    { name: 'a short line is aligned to the right', values: [5, 10], expected: 'M30 10L40 0' },
     { name: 'a gap breaks it', values: [1, undefined, 10, 5], expected: 'M10 18M30 0L40 10' },
-    { name: 'more than fit', values: [9, 9, 0, 0, 0, 0, 10], expected: 'M0 20L10 20L20 20L30 20L40 0' },
-    { name: 'above the edge is at the edge', values: [50], expected: 'M40 0' },
+    { name: 'more values than slots', values: [9, 9, 0, 0, 0, 0, 10], expected: 'M0 20L10 20L20 20L30 20L40 0' },
+    { name: 'values above the maximum are clamped', values: [50], expected: 'M40 0' },
     { name: 'nothing', values: [], expected: '' },
   ])('$name', ({ values, expected }) => expect(sparkPath(values, box)).toBe(expected));
 
-  it('draws a line at the bottom when there is nothing to compare with', () => {
+  it('draws a line at the bottom when the maximum is 0', () => {
     expect(sparkPath([0, 0], { ...box, most: 0 })).toBe('M30 20L40 20');
   });
 });
 
-/** Shows that a chart invents nothing over the time when nothing was measured. */
-it('a history has a hole where its points are too far apart', () => {
+it('a chart has a gap where samples are too far apart', () => {
   const history = {
     stepMs: 5_000,
     atMs: [0, 5_000, 10_200, 60_000],
@@ -44,8 +42,8 @@ it('a history has a hole where its points are too far apart', () => {
   ]);
 });
 
-/** Shows replicas in one chart, though each host measures at moments of its own. */
-describe('histories together', () => {
+/** Checks that replicas share one time axis, although their hosts sample at different times. */
+describe('combined histories', () => {
   const history = (...points: readonly (readonly [atMs: number, cpuMilli: number])[]): UsageHistory => ({
     stepMs: 5_000,
     atMs: points.map(([atMs]) => atMs),
@@ -57,7 +55,7 @@ describe('histories together', () => {
     { name: 'none', histories: [], lines: [[]], sum: [[], []] },
     { name: 'nothing measured', histories: [history()], lines: [[], []], sum: [[], []] },
     {
-      name: 'other moments, one slot skipped by them',
+      name: 'different sample times, with one skipped slot',
       histories: [even, history([4_900, 10], [10_100, 20], [14_900, 30], [20_100, 40])],
       lines: [
         [0, 5, 10, 15, 20],
@@ -70,7 +68,7 @@ describe('histories together', () => {
       ],
     },
     {
-      name: 'one began later, and its newest value is not there yet',
+      name: 'one started later, and its newest sample is pending',
       histories: [even, history([10_000, 10], [15_000, 20])],
       lines: [
         [0, 5, 10, 15, 20],
@@ -83,7 +81,7 @@ describe('histories together', () => {
       ],
     },
     {
-      name: 'one has gone, and for a while there was nothing at all',
+      name: 'one was removed, followed by a gap',
       histories: [history([0, 10]), history([20_000, 5], [25_000, 6])],
       lines: [
         [0, 5, 10, 15, 20, 25],
@@ -101,13 +99,12 @@ describe('histories together', () => {
   });
 });
 
-it('numbers are now, mean and most', () => {
+it('a summary has the latest, mean and maximum value', () => {
   expect(summaryOf([1, 5, 3])).toEqual({ now: 3, mean: 3, most: 5 });
   expect(summaryOf([])).toBeUndefined();
 });
 
-/** Shows that a table remembers what it saw, and forgets who is gone. */
-it('trails grow by a value each, with gaps, up to five minutes', () => {
+it('recent usage grows by one sample per poll, with gaps, up to five minutes', () => {
   const usage = (...ids: readonly string[]): Usage => ({
     hosts: ids.map((id, index) => ({ ...point, hostId: id as HostId, hostName: id, cpuMilli: index })),
     containers: [],
@@ -125,8 +122,7 @@ it('trails grow by a value each, with gaps, up to five minutes', () => {
   expect([...trails].map(([id, { memoryBytes }]) => [id, memoryBytes.length])).toEqual([['a', TRAIL_SLOTS]]);
 });
 
-/** Shows that a line is whole at once, and that no moment stands in it twice. */
-it('a trail has the past of its host before its own values, with the gaps of both', () => {
+it('backfill puts the history before the polled samples, keeping the gaps of both and no duplicates', () => {
   const history: UsageHistory = {
     stepMs: 5_000,
     atMs: [0, 15_000, 20_100, 24_900, 30_000],
@@ -152,7 +148,7 @@ const point = {
   writtenBytesPerS: 0,
 };
 
-/** Shows how the command of a shell is split. */
+/** Checks how a shell command is split into arguments. */
 it.each<[string, readonly string[] | undefined]>([
   ['', []],
   ['  ls  -l ', ['ls', '-l']],
@@ -162,8 +158,7 @@ it.each<[string, readonly string[] | undefined]>([
   [`echo 'open`, undefined],
 ])('%s', (text, words) => expect(wordsOf(text)).toEqual(words));
 
-/** Shows that a recording is read, and that whatever else stands in the file is left out. */
-it('a recording has a size, events and a length', () => {
+it('a recording is parsed into a size, events and a length, skipping invalid lines', () => {
   const cast = parseCast(
     [
       '{"version":2,"width":100,"height":30}',

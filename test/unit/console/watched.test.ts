@@ -19,8 +19,7 @@ function tabThatIs(hidden: boolean) {
   return { isWatched: watchedOf(tab), turn };
 }
 
-/** Shows that a tab in the background for long holds no connection, and one that is looked at again does at once. */
-it('a tab counts as watched until it was hidden for ten seconds on end', () => {
+it('a tab is active until it has been hidden for ten seconds in a row', () => {
   const { isWatched, turn } = tabThatIs(false);
   turn(true);
   vi.advanceTimersByTime(9_000);
@@ -34,7 +33,7 @@ it('a tab counts as watched until it was hidden for ten seconds on end', () => {
   expect(isWatched.value).toBe(true);
 });
 
-it('a tab that is opened in the background is not watched before it is shown', () => {
+it('a tab that is opened in the background is inactive until it is shown', () => {
   const { isWatched, turn } = tabThatIs(true);
   expect(isWatched.value).toBe(false);
   turn(false);
