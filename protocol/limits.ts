@@ -140,10 +140,6 @@ export const limits = {
   lastOutputsBytes: 64 * MiB,
   /** How long it is kept. */
   lastOutputMs: 3_600_000,
-  /** Places to which logs are forwarded. */
-  logForwards: 32,
-  /** Lines of one place that wait on one host; the oldest are dropped. */
-  forwardSpoolBytes: 64 * MiB,
   /** Points of one history of usage. */
   usagePoints: 1_000,
 

@@ -1,8 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import type { CredentialRecord } from '../../protocol/schemas/model.ts';
-import type { Credential } from '../../protocol/schemas/requests.ts';
+import type { Credential, CredentialRecord } from '../../protocol/schemas/credential.ts';
 import type { Catalog, Stored } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { Actor, CommandContext, CommandResult } from '../daemon/platform.ts';

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/requests.ts';
+import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
 import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import type { Routes } from '../http/route-context.ts';

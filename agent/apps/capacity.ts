@@ -1,8 +1,9 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import type { App } from '../../protocol/schemas/app.ts';
 import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
-import type { App, Cluster } from '../../protocol/schemas/model.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { countByHost } from '../hosts/count-by-host.ts';

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import type { App, Deployment } from '../../protocol/schemas/app.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import type { App, Cluster, Deployment } from '../../protocol/schemas/model.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';

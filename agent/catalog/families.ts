@@ -2,7 +2,13 @@ import { createHash } from 'node:crypto';
 import type Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import type { HostId } from '../../protocol/ids.ts';
+import { App } from '../../protocol/schemas/app.ts';
+import { Cluster } from '../../protocol/schemas/cluster.ts';
+import { CredentialRecord } from '../../protocol/schemas/credential.ts';
+import { Event } from '../../protocol/schemas/event.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
+import { Group } from '../../protocol/schemas/group.ts';
+import { HostIntent } from '../../protocol/schemas/host.ts';
 import {
   ImageSettings,
   ManifestRecord,
@@ -11,19 +17,10 @@ import {
   TagRecord,
   UpstreamRecord,
 } from '../../protocol/schemas/image.ts';
+import { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { LogForwardRecord } from '../../protocol/schemas/log-forward.ts';
-import {
-  App,
-  Cluster,
-  CredentialRecord,
-  Event,
-  Group,
-  HostIntent,
-  MemberRecord,
-  RebalanceRecord,
-  StuckRecord,
-  TokenRecord,
-} from '../../protocol/schemas/model.ts';
+import { MemberRecord } from '../../protocol/schemas/member.ts';
+import { RebalanceRecord, StuckRecord } from '../../protocol/schemas/move.ts';
 import { OperationRecord } from '../../protocol/schemas/operation.ts';
 import { ShellSettings } from '../../protocol/schemas/recording.ts';
 import { Version } from '../../protocol/schemas/version.ts';

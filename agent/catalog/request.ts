@@ -3,7 +3,7 @@ import { Compile } from 'typebox/compile';
 import { limits } from '../../protocol/limits.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
 import { HostIdSchema, Name } from '../../protocol/schemas/common.ts';
-import { Role } from '../../protocol/schemas/model.ts';
+import { Role } from '../../protocol/schemas/credential.ts';
 import { keys } from '../mesh/core/records/keys.ts';
 import { CatalogRecordSchema, decodeJson } from './record-body.ts';
 

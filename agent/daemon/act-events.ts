@@ -1,5 +1,5 @@
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
-import type { Event } from '../../protocol/schemas/model.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 import { assertNever } from '../lib/core/context.ts';
 import { plural } from '../lib/core/format.ts';
 

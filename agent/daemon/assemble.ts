@@ -1,5 +1,5 @@
 import type { HostId, MeshId } from '../../protocol/ids.ts';
-import type { Group } from '../../protocol/schemas/model.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
 import type { ShellSettings } from '../../protocol/schemas/recording.ts';
 import { Credentials } from '../access/credentials.ts';
 import { FleetController } from '../apps/controller/fleet-controller.ts';

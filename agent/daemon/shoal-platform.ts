@@ -1,10 +1,16 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId, OperationId } from '../../protocol/ids.ts';
+import type { App } from '../../protocol/schemas/app.ts';
 import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
+import type { Credential } from '../../protocol/schemas/credential.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
 import type { Container, Host, Member } from '../../protocol/schemas/host.ts';
+import type { Token, TokenRecord } from '../../protocol/schemas/join-token.ts';
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
-import type { App, Cluster, Event, Group, MemberRecord, TokenRecord } from '../../protocol/schemas/model.ts';
+import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import {
   isImageOperation,
   isMoveOperation,
@@ -14,7 +20,6 @@ import {
 } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { ShellSettings } from '../../protocol/schemas/recording.ts';
-import type { Credential, Token } from '../../protocol/schemas/requests.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { VersionDiff } from '../../protocol/schemas/version-diff.ts';
 import { may } from '../access/core/access.ts';

@@ -1,4 +1,4 @@
-import type { Event } from '../../protocol/schemas/model.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 
 /** Which events somebody wants to see. All that is said has to fit. */
 export interface EventFilter {

@@ -1,6 +1,6 @@
 import { type HostId, newId } from '../../protocol/ids.ts';
 import { type MessageOrText, toDetail } from '../../protocol/messages/message.ts';
-import type { Event } from '../../protocol/schemas/model.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
-import { Event } from '../../protocol/schemas/model.ts';
+import { Event } from '../../protocol/schemas/event.ts';
 import type { Platform } from '../daemon/platform.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { momentOf } from '../http/moment.ts';

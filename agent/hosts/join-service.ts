@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { TokenRecord } from '../../protocol/schemas/model.ts';
+import type { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '../../protocol/version.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';

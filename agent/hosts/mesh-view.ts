@@ -1,6 +1,7 @@
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
-import type { Container, ContainerState, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
-import type { HostIntent, MemberRecord, RebalanceRecord } from '../../protocol/schemas/model.ts';
+import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
+import type { MemberRecord } from '../../protocol/schemas/member.ts';
+import type { RebalanceRecord } from '../../protocol/schemas/move.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { keys, prefixes } from '../mesh/core/records/keys.ts';

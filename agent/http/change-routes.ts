@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { Mesh } from '../../protocol/schemas/requests.ts';
+import { Mesh } from '../../protocol/schemas/member.ts';
 import type { Topic } from '../daemon/platform.ts';
 import type { EventStream } from './event-stream.ts';
 import type { RouteContext, Routes } from './route-context.ts';

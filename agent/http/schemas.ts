@@ -1,9 +1,24 @@
 import { STATUS_CODES } from 'node:http';
 import Type, { type Static, type TSchema } from 'typebox';
 import { limits } from '../../protocol/limits.ts';
+import {
+  App,
+  AppChange,
+  Deployment,
+  DeployRequest,
+  KillRequest,
+  RollbackRequest,
+  RolloutRequest,
+  ScaleRequest,
+  VersionRequest,
+} from '../../protocol/schemas/app.ts';
 import { CapacityAnswer } from '../../protocol/schemas/capacity.ts';
+import { Cluster, ClusterChange } from '../../protocol/schemas/cluster.ts';
 import { Problem } from '../../protocol/schemas/common.ts';
-import { Container, Host, Member } from '../../protocol/schemas/host.ts';
+import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
+import { Event } from '../../protocol/schemas/event.ts';
+import { Group, GroupChange } from '../../protocol/schemas/group.ts';
+import { Container, Host, HostChange, Member } from '../../protocol/schemas/host.ts';
 import { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import {
   BlobLocation,
@@ -18,10 +33,21 @@ import {
   Transfer,
   Upstream,
 } from '../../protocol/schemas/image.ts';
-import { LogForward, LogForwardState } from '../../protocol/schemas/log-forward.ts';
+import {
+  CollectRequest,
+  ImageSettingsChange,
+  NamespaceChange,
+  PreheatRequest,
+  RepositoryChange,
+  UpstreamChange,
+  VerifyRequest,
+} from '../../protocol/schemas/image-requests.ts';
+import { CreatedToken, Token, TokenRequest } from '../../protocol/schemas/join-token.ts';
+import { LogForward, LogForwardChange, LogForwardState } from '../../protocol/schemas/log-forward.ts';
 import { LogEntry, LogLine, LogMissing } from '../../protocol/schemas/logs.ts';
+import { EvictRequest, Mesh } from '../../protocol/schemas/member.ts';
 import { CodedMessage } from '../../protocol/schemas/message.ts';
-import { App, Cluster, Deployment, Event, Group } from '../../protocol/schemas/model.ts';
+import { DrainRequest, RebalanceRequest } from '../../protocol/schemas/move.ts';
 import {
   AppOperation,
   Decision,
@@ -33,8 +59,8 @@ import {
   Refusal,
 } from '../../protocol/schemas/operation.ts';
 import { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
-import { Recording, ShellSettings } from '../../protocol/schemas/recording.ts';
-import * as requests from '../../protocol/schemas/requests.ts';
+import { Recording, ShellSettings, ShellSettingsChange } from '../../protocol/schemas/recording.ts';
+import { NoRequest } from '../../protocol/schemas/request.ts';
 import { Rollout, RolloutPolicy, RolloutView } from '../../protocol/schemas/rollout.ts';
 import { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import { ContainerUsage, HostUsage, Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
@@ -98,7 +124,37 @@ export const namedSchemas: readonly object[] = [
   ImageSettings,
   Namespace,
   Upstream,
-  ...Object.values(requests),
+  AppChange,
+  ClusterChange,
+  CollectRequest,
+  CreatedCredential,
+  CreatedToken,
+  Credential,
+  CredentialRequest,
+  DeployRequest,
+  DrainRequest,
+  EvictRequest,
+  GroupChange,
+  HostChange,
+  ImageSettingsChange,
+  KillRequest,
+  LogForwardChange,
+  Me,
+  Mesh,
+  NamespaceChange,
+  NoRequest,
+  PreheatRequest,
+  RebalanceRequest,
+  RepositoryChange,
+  RollbackRequest,
+  RolloutRequest,
+  ScaleRequest,
+  ShellSettingsChange,
+  Token,
+  TokenRequest,
+  UpstreamChange,
+  VerifyRequest,
+  VersionRequest,
 ].map((schema) => withReferences(schema, schema));
 
 /** A reference to a named schema, with its static type. */

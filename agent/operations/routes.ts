@@ -12,7 +12,7 @@ import {
   Operation,
   OperationState,
 } from '../../protocol/schemas/operation.ts';
-import { NoRequest } from '../../protocol/schemas/requests.ts';
+import { NoRequest } from '../../protocol/schemas/request.ts';
 import { noSuch, runOperation } from '../http/command.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { pageOfItems } from '../http/pages.ts';

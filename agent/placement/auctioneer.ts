@@ -1,6 +1,7 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../protocol/ids.ts';
+import type { App, Deployment } from '../../protocol/schemas/app.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
-import type { App, Cluster, Deployment } from '../../protocol/schemas/model.ts';
 import type { Affinity, Version } from '../../protocol/schemas/version.ts';
 import { resolvedSpec } from '../apps/core/versions.ts';
 import { hostItem } from '../hosts/host-item.ts';

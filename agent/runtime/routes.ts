@@ -1,8 +1,9 @@
 import Type from 'typebox';
+import { KillRequest } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { Container } from '../../protocol/schemas/host.ts';
-import { KillRequest, NoRequest } from '../../protocol/schemas/requests.ts';
+import { NoRequest } from '../../protocol/schemas/request.ts';
 import { noSuch, run } from '../http/command.ts';
 import { ListChanges } from '../http/list-changes.ts';
 import { pageOfItems } from '../http/pages.ts';

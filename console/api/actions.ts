@@ -1,13 +1,15 @@
-import type { RolloutAction } from '../../protocol/schemas/commands.ts';
+import type { App, RolloutAction } from '../../protocol/schemas/app.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Constraint } from '../../protocol/schemas/common.ts';
+import type { CreatedCredential, Role } from '../../protocol/schemas/credential.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { ImageSettings, Namespace, Repository, Upstream } from '../../protocol/schemas/image.ts';
+import type { CreatedToken } from '../../protocol/schemas/join-token.ts';
 import type { LogForward } from '../../protocol/schemas/log-forward.ts';
-import type { App, Cluster, Group, Role } from '../../protocol/schemas/model.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { OnOff, ShellSettings } from '../../protocol/schemas/recording.ts';
-import type { CreatedCredential, CreatedToken } from '../../protocol/schemas/requests.ts';
 import type { ShellRequest, ShellTicket } from '../../protocol/schemas/shell.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import { open, request } from './client.ts';

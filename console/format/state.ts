@@ -1,7 +1,7 @@
 import { whyOutOfSight, workingReplicas } from '../../protocol/out-of-sight.ts';
 import { phaseOf } from '../../protocol/rollout-phase.ts';
+import type { App } from '../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
-import type { App } from '../../protocol/schemas/model.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import type { MessageKey } from '../text/messages.ts';
 import type { Tone } from './tone.ts';

@@ -1,5 +1,8 @@
+import type { App } from '../../protocol/schemas/app.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
-import type { App, Cluster, Event, Group } from '../../protocol/schemas/model.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import type { ShellSettings } from '../../protocol/schemas/recording.ts';
 import type { Topic } from './changes.ts';

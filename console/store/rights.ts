@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { AccessAction } from '../../protocol/actions.ts';
-import type { Me } from '../../protocol/schemas/requests.ts';
+import type { Me } from '../../protocol/schemas/credential.ts';
 import { useItem } from './resource.ts';
 
 const path = '/v1/me';

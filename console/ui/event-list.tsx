@@ -1,4 +1,4 @@
-import type { Event } from '../../protocol/schemas/model.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 import { linkTo } from '../store/link.ts';
 import { apiText, t } from '../text/text.ts';
 import { Age } from './age.tsx';

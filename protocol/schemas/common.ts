@@ -26,6 +26,9 @@ export const memoryLimit = (description = 'bytes') =>
   Type.Integer({ minimum: limits.memoryBytesMin, maximum: limits.memoryBytesMax, description });
 export const CpuMilli = Type.Integer({ minimum: 0, maximum: 4_096_000, description: 'thousandths of a core' });
 
+/** A password or other secret, encrypted with the mesh key and encoded as base64. */
+export const EncryptedSecret = Type.String({ minLength: 1, maxLength: 8_192 });
+
 /** A signal as `kill -l` names it, with or without `SIG`. */
 export const signal = (description: string) => Type.String({ pattern: '^(SIG)?[A-Z0-9+-]{1,16}$', description });
 

@@ -5,6 +5,7 @@ import {
   ContainerIdSchema,
   CpuMilli,
   HostIdSchema,
+  LabelChanges,
   Labels,
   Name,
   OperationIdSchema,
@@ -13,6 +14,7 @@ import {
 import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
 import { codedDetail } from './message.ts';
+import { command, force, requestBody } from './request.ts';
 
 /** Where a container is in its life on its host. */
 export const ContainerPhase = Type.Union([
@@ -259,3 +261,30 @@ export const Member = Type.Object(
   { $id: 'Member' },
 );
 export type Member = Type.Static<typeof Member>;
+
+/** The settings that operators have made for a host. */
+export const HostIntent = Type.Object(
+  {
+    hostId: Type.String({ maxLength: 128 }),
+    labels: Labels,
+    /** A cordoned host gets no new containers. */
+    cordoned: Type.Boolean(),
+    /** Present during a drain, which cordons the host. Cancelling the drain restores `wasCordoned`. */
+    drain: Type.Optional(Type.Object({ operationId: OperationIdSchema, wasCordoned: Type.Boolean() })),
+    /** When the drain ended. The host gets no more containers and may leave. Containers that were unreachable are stopped when it returns. */
+    drainedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'HostIntent' },
+);
+export type HostIntent = Type.Static<typeof HostIntent>;
+
+export const HostChange = requestBody(
+  'HostChange',
+  { labels: Type.Optional(LabelChanges), cordoned: Type.Optional(Type.Boolean()) },
+  'Labels are merged with the existing ones. Set a label to null to remove it.',
+);
+
+export const hostCommands = [
+  command('host.set', { hostId: HostIdSchema, ...HostChange.properties }),
+  command('host.remove', { hostId: HostIdSchema, force }),
+] as const;

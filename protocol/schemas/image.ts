@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, type Digest } from '../digest.ts';
 import { REPOSITORY_LENGTH_MAX, REPOSITORY_PATTERN, RESOLVED_IMAGE_PATTERN, TAG_PATTERN } from '../image-reference.ts';
 import { limits } from '../limits.ts';
-import { Bytes, Description, HostIdSchema, Name, Timestamp } from './common.ts';
+import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
 
 export const DigestSchema = Type.Unsafe<Digest>(
   Type.String({ pattern: DIGEST_PATTERN, maxLength: DIGEST_LENGTH_MAX, description: 'sha256:… or sha512:…' }),
@@ -143,8 +143,6 @@ export const RegistryHost = Type.String({
 
 export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+$', maxLength: 256 });
 export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
-/** Base64. */
-export const SealedPassword = Type.String({ minLength: 1, maxLength: 8_192 });
 
 /** How to reach a registry, and a login for it. The password is sealed with the mesh's key; only members can open it. */
 export const UpstreamRecord = Type.Object(
@@ -153,7 +151,7 @@ export const UpstreamRecord = Type.Object(
     /** `http://10.0.0.5:5000`; absent: HTTPS at `host`. */
     url: Type.Optional(UpstreamUrl),
     username: Type.Optional(UpstreamUser),
-    sealedPassword: Type.Optional(SealedPassword),
+    sealedPassword: Type.Optional(EncryptedSecret),
     updatedAt: Timestamp,
     updatedBy: actor,
   },

@@ -1,7 +1,14 @@
 import Type from 'typebox';
-import { HostIdSchema, Name, Timestamp } from './common.ts';
-import { SealedPassword } from './image.ts';
+import { EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
+import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+
+export const logForwardLimits = {
+  /** Log forwards in one mesh. */
+  forwards: 32,
+  /** Unsent lines of one log forward on the disk of one host. Above this size, the oldest lines are dropped. */
+  spoolBytes: 64 * 1024 * 1024,
+} as const;
 
 /** Where lines go: `syslog+tcp://` and `syslog+tls://` speak RFC 5424, `http://` and `https://` take JSON lines by POST. */
 export const ForwardUrl = Type.String({
@@ -35,7 +42,7 @@ const shown = {
 
 /** Where logs are forwarded to, as stored: the header's value is sealed with the mesh's key. */
 export const LogForwardRecord = Type.Object(
-  { ...shown, sealedHeader: Type.Optional(SealedPassword) },
+  { ...shown, sealedHeader: Type.Optional(EncryptedSecret) },
   { $id: 'LogForwardRecord' },
 );
 export type LogForwardRecord = Type.Static<typeof LogForwardRecord>;
@@ -79,3 +86,25 @@ export const LogForward = Type.Object(
   { $id: 'LogForward' },
 );
 export type LogForward = Type.Static<typeof LogForward>;
+
+export const LogForwardChange = requestBody(
+  'LogForwardChange',
+  {
+    url: Type.Optional(ForwardUrl),
+    scope: Type.Optional(ForwardScope),
+    headerName: Type.Optional(orNull(HeaderName)),
+    headerValue: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096, pattern: '^[\\x20-\\x7e]+$' }))),
+    caPem: Type.Optional(orNull(CaPem)),
+    verify: Type.Optional(
+      Type.Boolean({ description: "Whether to verify the collector's TLS certificate. Default: true." }),
+    ),
+  },
+  `${NULLABLE_UPDATE} A new log forward requires \`url\`. Without \`scope\`, it forwards all logs.`,
+);
+
+const { headerValue: _plaintext, ...forwardChange } = LogForwardChange.properties;
+
+export const logForwardCommands = [
+  command('log-forward.put', { forward: Name, ...forwardChange, sealedHeader: Type.Optional(orNull(EncryptedSecret)) }),
+  command('log-forward.delete', { forward: Name }),
+] as const;

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 import { ShellIdSchema } from './shell.ts';
 
 export const OnOff = Type.Union([Type.Literal('on'), Type.Literal('off')]);
@@ -43,3 +44,11 @@ export const Recording = Type.Object(
   { $id: 'Recording' },
 );
 export type Recording = Type.Static<typeof Recording>;
+
+export const ShellSettingsChange = requestBody(
+  'ShellSettingsChange',
+  { recordShells: Type.Optional(OnOff) },
+  PARTIAL_UPDATE,
+);
+
+export const shellCommands = [command('shells.set', ShellSettingsChange.properties)] as const;

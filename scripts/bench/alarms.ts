@@ -1,6 +1,6 @@
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Event } from '../../protocol/schemas/model.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 import type { AppOperation } from '../../protocol/schemas/operation.ts';
 import { accepted, askDeploy, deployed, ended, itemsOf, succeeded } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';

@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { App } from '../../protocol/schemas/model.ts';
+import type { App } from '../../protocol/schemas/app.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { openDoor } from '../framework/door.ts';
 import { imageOf, randomLayer } from '../framework/random-image.ts';

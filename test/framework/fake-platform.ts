@@ -18,21 +18,18 @@ import { composeImageOperation, type SeenHost } from '../../agent/images/core/im
 import { keys } from '../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CapacityAnswer } from '../../protocol/schemas/capacity.ts';
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
+import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
+import type { Event } from '../../protocol/schemas/event.ts';
 import type { FileRecord } from '../../protocol/schemas/file.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
+import type { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
-import type {
-  App,
-  Cluster,
-  CredentialRecord,
-  Deployment,
-  Event,
-  Group,
-  MemberRecord,
-  TokenRecord,
-} from '../../protocol/schemas/model.ts';
+import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import {
   type AppOperationRecord,
   isAppOperation,

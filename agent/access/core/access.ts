@@ -1,5 +1,5 @@
 import { type AccessAction, accessActions } from '../../../protocol/actions.ts';
-import type { Role } from '../../../protocol/schemas/model.ts';
+import type { Role } from '../../../protocol/schemas/credential.ts';
 import { assertNever } from '../../lib/core/context.ts';
 
 /** What it is done to, as far as it is known. All absent: the mesh itself. */

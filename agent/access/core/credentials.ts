@@ -1,7 +1,6 @@
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { CredentialRecord } from '../../../protocol/schemas/model.ts';
-import type { Credential } from '../../../protocol/schemas/requests.ts';
+import type { Credential, CredentialRecord } from '../../../protocol/schemas/credential.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 

@@ -1,4 +1,4 @@
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/actual.ts';

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../../protocol/schemas/model.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { RESERVATION_MS } from '../../placement/core/ledger.ts';
 

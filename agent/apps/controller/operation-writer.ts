@@ -1,8 +1,8 @@
 import type { OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { problemOf } from '../../../protocol/problem.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import {
   type AppOperationRecord,
   type Decision,

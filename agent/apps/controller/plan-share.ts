@@ -1,4 +1,4 @@
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { isSettled, type PlacedContainer } from '../../hosts/core/actual.ts';

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { problemOf } from '../../../protocol/problem.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { PlacedContainer } from '../../hosts/core/actual.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { problemOf } from '../../../protocol/problem.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';

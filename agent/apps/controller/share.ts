@@ -1,4 +1,5 @@
-import type { App, Cluster, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { PlacedContainer } from '../../hosts/core/actual.ts';

@@ -1,5 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import type { StuckRecord } from '../../../protocol/schemas/model.ts';
+import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';

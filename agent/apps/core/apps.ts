@@ -1,7 +1,7 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
 import {
   type ModelContext,

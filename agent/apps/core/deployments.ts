@@ -1,7 +1,7 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { RolloutOrigin, RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
 import {

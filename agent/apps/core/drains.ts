@@ -1,6 +1,7 @@
 import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { HostIntent, MemberRecord } from '../../../protocol/schemas/model.ts';
+import type { HostIntent } from '../../../protocol/schemas/host.ts';
+import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';

@@ -1,6 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App, Group } from '../../../protocol/schemas/model.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import {
   type ModelContext,
   type ModelView,

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { ContainerState, Liveness } from '../../../protocol/schemas/host.ts';
-import type { Deployment } from '../../../protocol/schemas/model.ts';
 import type { AppOperation, AppOperationRecord, OperationStep } from '../../../protocol/schemas/operation.ts';
 import { assertNever } from '../../lib/core/context.ts';
 import { compareText } from '../../lib/core/order.ts';

@@ -1,7 +1,7 @@
 import type { OperationId } from '../../../protocol/ids.ts';
 import { problemOf } from '../../../protocol/problem.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import { type AppOperationRecord, isAppOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
 import {
   type ModelContext,

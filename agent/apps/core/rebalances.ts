@@ -1,6 +1,6 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { RebalanceRecord } from '../../../protocol/schemas/model.ts';
+import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys } from '../../mesh/core/records/keys.ts';

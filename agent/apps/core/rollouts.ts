@@ -1,8 +1,8 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import { phaseOf } from '../../../protocol/rollout-phase.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys } from '../../mesh/core/records/keys.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import type { ResolvedSpec, StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
   type ModelContext,

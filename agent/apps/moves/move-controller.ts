@@ -1,6 +1,7 @@
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import { whyOutOfSight } from '../../../protocol/out-of-sight.ts';
-import type { HostIntent, RebalanceRecord } from '../../../protocol/schemas/model.ts';
+import type { HostIntent } from '../../../protocol/schemas/host.ts';
+import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';

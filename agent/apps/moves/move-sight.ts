@@ -1,5 +1,5 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { StuckRecord } from '../../../protocol/schemas/model.ts';
+import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';

@@ -1,4 +1,5 @@
-import type { App, Cluster } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { Catalog } from '../../catalog/catalog.ts';

@@ -1,8 +1,7 @@
 import Type from 'typebox';
+import { App, AppChange } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { App } from '../../../protocol/schemas/model.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
-import { AppChange } from '../../../protocol/schemas/requests.ts';
 import { run, runOperation, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

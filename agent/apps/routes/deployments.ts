@@ -1,11 +1,10 @@
 import Type from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
+import { Deployment, DeployRequest, ScaleRequest } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { Deployment } from '../../../protocol/schemas/model.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import { DeployRequest, ScaleRequest } from '../../../protocol/schemas/requests.ts';
 import type { Platform } from '../../daemon/platform.ts';
 import { actorOf, checkMay, noSuch, runOperation } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';

@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { Group } from '../../../protocol/schemas/model.ts';
-import { GroupChange } from '../../../protocol/schemas/requests.ts';
+import { Group, GroupChange } from '../../../protocol/schemas/group.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

@@ -1,8 +1,7 @@
 import Type from 'typebox';
-import { RolloutAction } from '../../../protocol/schemas/commands.ts';
+import { RollbackRequest, RolloutAction, RolloutRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
-import { RollbackRequest, RolloutRequest } from '../../../protocol/schemas/requests.ts';
 import { runOperation } from '../../http/command.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { VersionRequest } from '../../../protocol/schemas/requests.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
 import { checkMay, noSuch, run } from '../../http/command.ts';

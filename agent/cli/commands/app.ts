@@ -1,7 +1,8 @@
 import { type Command, Option } from 'commander';
 import { workingReplicas } from '../../../protocol/out-of-sight.ts';
+import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App, Event, HostLossPolicy } from '../../../protocol/schemas/model.ts';
 import { route } from '../client/api.ts';
 import { parseApp, parseDuration, parseReplicas } from '../parse/values.ts';
 import { type Perform, words } from '../perform.ts';

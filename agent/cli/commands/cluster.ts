@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { Cluster } from '../../../protocol/schemas/model.ts';
 import { route } from '../client/api.ts';
 import { usage } from '../failure.ts';
 import { parseConstraint } from '../parse/container.ts';

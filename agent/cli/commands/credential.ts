@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import type { CreatedCredential, Credential, Me } from '../../../protocol/schemas/requests.ts';
+import type { CreatedCredential, Credential, Me } from '../../../protocol/schemas/credential.ts';
 import { route } from '../client/api.ts';
 import { parseName } from '../parse/values.ts';
 import { type Perform, words } from '../perform.ts';

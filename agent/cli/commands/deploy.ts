@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import { type Api, route } from '../client/api.ts';
 import { CliFailure, usage } from '../failure.ts';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { type HostImageUsage, KEPT_SHARE } from '../../../protocol/schemas/image.ts';
-import type { Mesh } from '../../../protocol/schemas/requests.ts';
+import type { Mesh } from '../../../protocol/schemas/member.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
 import { configureEngine, readIfThere } from '../engine/configure.ts';

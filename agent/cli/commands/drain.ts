@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { HostId } from '../../../protocol/ids.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import type { Move, MoveOperation } from '../../../protocol/schemas/operation.ts';
 import { route } from '../client/api.ts';
 import { hasCode, withNext } from '../failure.ts';

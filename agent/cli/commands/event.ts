@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import { type Api, type Query, route } from '../client/api.ts';
 import { reconnecting } from '../client/reconnect.ts';
 import { CliFailure } from '../failure.ts';

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
-import type { App, Group } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import { route } from '../client/api.ts';
 import { type Bound, boundOrNull, parseMemoryDefault, parseName } from '../parse/values.ts';
 import { type Perform, words } from '../perform.ts';

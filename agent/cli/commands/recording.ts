@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Argument, type Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Group } from '../../../protocol/schemas/model.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import type { Recording, ShellSettings } from '../../../protocol/schemas/recording.ts';
 import { type Api, type Query, route } from '../client/api.ts';
 import { CliFailure, usage } from '../failure.ts';

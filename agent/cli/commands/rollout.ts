@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { RolloutAction } from '../../../protocol/schemas/commands.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment, RolloutAction } from '../../../protocol/schemas/app.ts';
 import { route } from '../client/api.ts';
 import { CliFailure, usage, withNext } from '../failure.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { whyOutOfSight, workingReplicas } from '../../../protocol/out-of-sight.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { Mesh } from '../../../protocol/schemas/member.ts';
 import type { Operation } from '../../../protocol/schemas/operation.ts';
-import type { Mesh } from '../../../protocol/schemas/requests.ts';
 import { nextStep } from '../failure.ts';
 import type { Perform } from '../perform.ts';
 import type { Session } from '../session.ts';

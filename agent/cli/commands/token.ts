@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CreatedToken, Token } from '../../../protocol/schemas/requests.ts';
+import type { CreatedToken, Token } from '../../../protocol/schemas/join-token.ts';
 import { route } from '../client/api.ts';
 import { parseDuration, wholeNumber } from '../parse/values.ts';
 import { type Perform, words } from '../perform.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { route } from '../client/api.ts';
 import { usage } from '../failure.ts';

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import type { HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { ContainerState, Liveness } from '../../../protocol/schemas/host.ts';
-import type { HostLossPolicy } from '../../../protocol/schemas/model.ts';
 import { compareText } from '../../lib/core/order.ts';
 
 /** A container together with what the planner must know of its host. */

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import type { MemberRecord, TokenRecord } from '../../../protocol/schemas/model.ts';
+import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
+import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 

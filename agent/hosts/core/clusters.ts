@@ -1,6 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { App, Cluster } from '../../../protocol/schemas/model.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 import { constraintFaults } from './constraints.ts';

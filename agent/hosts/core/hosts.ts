@@ -1,7 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { HostIntent } from '../../../protocol/schemas/model.ts';
+import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import { type ModelContext, type ModelView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { keys } from '../../mesh/core/records/keys.ts';

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Eviction, MemberRecord } from '../../../protocol/schemas/model.ts';
+import type { Eviction, MemberRecord } from '../../../protocol/schemas/member.ts';
 import {
   type ModelContext,
   type ModelView,

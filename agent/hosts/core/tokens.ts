@@ -1,8 +1,7 @@
 import { newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { TokenRecord } from '../../../protocol/schemas/model.ts';
-import type { Token } from '../../../protocol/schemas/requests.ts';
+import type { Token, TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import {
   type ModelContext,
   type ModelView,

@@ -1,7 +1,6 @@
 import Type from 'typebox';
+import { Cluster, ClusterChange } from '../../../protocol/schemas/cluster.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { Cluster } from '../../../protocol/schemas/model.ts';
-import { ClusterChange } from '../../../protocol/schemas/requests.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';

@@ -1,6 +1,5 @@
 import Type from 'typebox';
-import { Host } from '../../../protocol/schemas/host.ts';
-import { HostChange } from '../../../protocol/schemas/requests.ts';
+import { Host, HostChange } from '../../../protocol/schemas/host.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { ListChanges } from '../../http/list-changes.ts';
 import { pageOfItems } from '../../http/pages.ts';

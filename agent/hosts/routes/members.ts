@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { HostIdSchema } from '../../../protocol/schemas/common.ts';
 import { Member } from '../../../protocol/schemas/host.ts';
-import { EvictRequest } from '../../../protocol/schemas/requests.ts';
+import { EvictRequest } from '../../../protocol/schemas/member.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

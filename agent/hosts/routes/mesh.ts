@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { Mesh } from '../../../protocol/schemas/requests.ts';
+import { Mesh } from '../../../protocol/schemas/member.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';

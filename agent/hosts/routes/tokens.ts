@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { TokenIdSchema } from '../../../protocol/schemas/common.ts';
-import { CreatedToken, Token, TokenRequest } from '../../../protocol/schemas/requests.ts';
+import { CreatedToken, Token, TokenRequest } from '../../../protocol/schemas/join-token.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

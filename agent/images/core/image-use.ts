@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../protocol/image-reference.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import { isImageOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { ModelView } from '../../catalog/core/verdict.ts';

@@ -1,5 +1,5 @@
 import { HostImageUsage, ImageSettings } from '../../../protocol/schemas/image.ts';
-import { ImageSettingsChange } from '../../../protocol/schemas/requests.ts';
+import { ImageSettingsChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

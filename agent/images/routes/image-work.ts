@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../protocol/schemas/image-requests.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
-import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../protocol/schemas/requests.ts';
 import { resolveImage } from '../../apps/routes/resolve-image.ts';
 import { checkMay, runOperation } from '../../http/command.ts';
 import type { Routes } from '../../http/route-context.ts';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { Namespace, NamespaceName } from '../../../protocol/schemas/image.ts';
-import { NamespaceChange } from '../../../protocol/schemas/requests.ts';
+import { NamespaceChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { REPOSITORY_LENGTH_MAX } from '../../../protocol/image-reference.ts';
 import { Repository, RepositoryName } from '../../../protocol/schemas/image.ts';
-import { RepositoryChange } from '../../../protocol/schemas/requests.ts';
+import { RepositoryChange } from '../../../protocol/schemas/image-requests.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { RegistryHost, Upstream } from '../../../protocol/schemas/image.ts';
-import { UpstreamChange } from '../../../protocol/schemas/requests.ts';
+import { UpstreamChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import type { Routes } from '../../http/route-context.ts';

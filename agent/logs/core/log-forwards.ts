@@ -1,6 +1,6 @@
-import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
+import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 
@@ -11,8 +11,8 @@ export const forwardPurpose = (name: string): string => `log forward ${name}`;
 export function putLogForward(command: CommandOf<'log-forward.put'>, view: ModelView, context: ModelContext): Verdict {
   const key = keys.logForward(command.forward);
   const before = view.get<LogForwardRecord>(key);
-  if (before === undefined && view.list(prefixes.forwards).length >= limits.logForwards) {
-    return refuse('conflict', `Logs are forwarded to ${limits.logForwards} places, the most there may be.`);
+  if (before === undefined && view.list(prefixes.forwards).length >= logForwardLimits.forwards) {
+    return refuse('conflict', `Logs are forwarded to ${logForwardLimits.forwards} places, the most there may be.`);
   }
   const url = command.url ?? before?.url;
   if (url === undefined) return fault('/url', 'is missing', 'A new place to forward logs to needs its url.');

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { limits } from '../../../protocol/limits.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
+import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import type { LogRecord } from '../../../protocol/schemas/logs.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Sealing } from '../../catalog/sealing.ts';
@@ -123,7 +123,7 @@ export class LogForwarding {
   }
 
   #forwarder(record: LogForwardRecord): Forwarder {
-    const maxBytes = limits.forwardSpoolBytes;
+    const maxBytes = logForwardLimits.spoolBytes;
     return new Forwarder({ ...this.#parts, name: record.name, maxBytes, open: () => this.#open(record) });
   }
 

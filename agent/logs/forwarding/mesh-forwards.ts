@@ -1,9 +1,13 @@
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import type { HostId } from '../../../protocol/ids.ts';
-import { limits } from '../../../protocol/limits.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { type LogForward, type LogForwardRecord, LogForwardState } from '../../../protocol/schemas/log-forward.ts';
+import {
+  type LogForward,
+  type LogForwardRecord,
+  LogForwardState,
+  logForwardLimits,
+} from '../../../protocol/schemas/log-forward.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { Sealing } from '../../catalog/sealing.ts';
@@ -18,7 +22,7 @@ import type { LogForwarding } from './log-forwarding.ts';
 /** Who does not answer by then is named as missing. Milliseconds. */
 const STATE_MS = 1_500;
 const { hostId: _id, hostName: _name, ...progress } = LogForwardState.properties;
-const State = Type.Array(Type.Object({ name: Name, ...progress }), { maxItems: 2 * limits.logForwards });
+const State = Type.Array(Type.Object({ name: Name, ...progress }), { maxItems: 2 * logForwardLimits.forwards });
 type State = Type.Static<typeof State>;
 const state = Compile(State);
 

@@ -1,8 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { LogForward } from '../../../protocol/schemas/log-forward.ts';
-import { LogForwardChange } from '../../../protocol/schemas/requests.ts';
+import { LogForward, LogForwardChange } from '../../../protocol/schemas/log-forward.ts';
 import { may } from '../../access/core/access.ts';
 import { actorOf, noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';

@@ -1,5 +1,5 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Group } from '../../../protocol/schemas/model.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import type { ShellSettings } from '../../../protocol/schemas/recording.ts';
 import { type ModelContext, type ModelView, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { keys } from '../../mesh/core/records/keys.ts';

@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { HostIdSchema, Name } from '../../../protocol/schemas/common.ts';
-import { Recording, ShellSettings } from '../../../protocol/schemas/recording.ts';
-import { ShellSettingsChange } from '../../../protocol/schemas/requests.ts';
+import { Recording, ShellSettings, ShellSettingsChange } from '../../../protocol/schemas/recording.ts';
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { NoRequest } from '../../../protocol/schemas/requests.ts';
+import { NoRequest } from '../../../protocol/schemas/request.ts';
 import {
   ShellClient,
   ShellIdSchema,

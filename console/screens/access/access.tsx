@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Member } from '../../../protocol/schemas/host.ts';
-import type { Token } from '../../../protocol/schemas/requests.ts';
+import type { Token } from '../../../protocol/schemas/join-token.ts';
 import { createToken, evictMember, revokeToken } from '../../api/actions.ts';
 import { isCount } from '../../format/name.ts';
 import type { Tone } from '../../format/tone.ts';

@@ -1,6 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Role } from '../../../protocol/schemas/model.ts';
-import type { Credential } from '../../../protocol/schemas/requests.ts';
+import type { Credential, Role } from '../../../protocol/schemas/credential.ts';
 import { createCredential, revokeCredential } from '../../api/actions.ts';
 import { isName } from '../../format/name.ts';
 import { refresh, useList } from '../../store/resource.ts';

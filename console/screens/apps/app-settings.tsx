@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { App, HostLossPolicy } from '../../../protocol/schemas/model.ts';
+import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import { appPath } from '../../api/actions.ts';
 import { edit } from '../../api/edit.ts';
 import { parseDuration, writeDuration } from '../../format/quantity.ts';

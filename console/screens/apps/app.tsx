@@ -1,5 +1,5 @@
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import { appPath, deleteApp } from '../../api/actions.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';

@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers } from '../../store/lists.ts';

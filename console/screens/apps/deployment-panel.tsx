@@ -1,5 +1,5 @@
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { Deployment } from '../../../protocol/schemas/model.ts';
 import { undeploy } from '../../api/actions.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { App, Group } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import type { OnOff } from '../../../protocol/schemas/recording.ts';
 import { deleteGroup, groupPath, putGroup } from '../../api/actions.ts';
 import { edit } from '../../api/edit.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import { appPath, scale } from '../../api/actions.ts';
 import { linkTo } from '../../store/link.ts';
 import { useItem } from '../../store/resource.ts';

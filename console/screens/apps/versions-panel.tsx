@@ -1,4 +1,4 @@
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
 import { appPath } from '../../api/actions.ts';

@@ -1,7 +1,7 @@
 import { Errors } from 'typebox/value';
 import type { Detail } from '../../../protocol/messages/message.ts';
+import { DeployRequest } from '../../../protocol/schemas/app.ts';
 import { Name, type Problem } from '../../../protocol/schemas/common.ts';
-import { DeployRequest } from '../../../protocol/schemas/requests.ts';
 
 /** Validation errors by JSON pointer into the request. The group and app names use `/group` and `/app`. */
 export type Faults = ReadonlyMap<string, string>;

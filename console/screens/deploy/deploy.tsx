@@ -1,5 +1,5 @@
 import { useReducer } from 'preact/hooks';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { appPath } from '../../api/actions.ts';
 import { useItem, useOnce } from '../../store/resource.ts';

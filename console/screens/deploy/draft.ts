@@ -1,5 +1,5 @@
 import type Type from 'typebox';
-import type { DeployRequest } from '../../../protocol/schemas/requests.ts';
+import type { DeployRequest } from '../../../protocol/schemas/app.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { parseBytes, parseCores, parseDuration, writeBytes, writeDuration } from '../../format/quantity.ts';
 import {

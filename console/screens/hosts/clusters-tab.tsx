@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Cluster } from '../../../protocol/schemas/model.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import { clusterPath, deleteCluster, putCluster } from '../../api/actions.ts';
 import { edit } from '../../api/edit.ts';
 import { isName } from '../../format/name.ts';

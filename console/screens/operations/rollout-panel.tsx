@@ -1,4 +1,4 @@
-import type { RolloutAction } from '../../../protocol/schemas/commands.ts';
+import type { RolloutAction } from '../../../protocol/schemas/app.ts';
 import type { RolloutView } from '../../../protocol/schemas/rollout.ts';
 import { actOnRollout } from '../../api/actions.ts';
 import type { Tone } from '../../format/tone.ts';

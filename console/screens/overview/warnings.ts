@@ -1,5 +1,5 @@
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import { appState, containerState, hostState, type Shown } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { Deployment } from '../../../protocol/schemas/model.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { appPath, deploy, scale } from '../../api/actions.ts';
 import { linkTo } from '../../store/link.ts';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { AccessAction } from '../../../protocol/actions.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 import { power, removeContainer } from '../../api/actions.ts';
 import { linkTo } from '../../store/link.ts';
 import { may } from '../../store/rights.ts';

@@ -1,5 +1,5 @@
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
 
 /** The root of the tree app > cluster > version > containers. */
 export interface AppNode {

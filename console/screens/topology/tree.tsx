@@ -1,6 +1,6 @@
 import { memo } from 'preact/compat';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import { appState, containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { may } from '../../store/rights.ts';

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
 import { labelKeys } from '../../../agent/runtime/labels.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { CreatedCredential, Me } from '../../../protocol/schemas/requests.ts';
+import type { CreatedCredential, Me } from '../../../protocol/schemas/credential.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
 import { openDoor } from '../../framework/door.ts';

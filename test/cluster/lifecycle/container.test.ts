@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
 import { containersOf, deleteApp, deployed, itemsOf, type Wish } from '../../framework/deploys.ts';
 import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';

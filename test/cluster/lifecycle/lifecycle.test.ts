@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
+import type { Group } from '../../../protocol/schemas/group.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { App, Event, Group } from '../../../protocol/schemas/model.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import {

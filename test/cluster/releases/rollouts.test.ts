@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { accepted, containersOf, deployed, ended, itemsOf, pathOf, succeeded } from '../../framework/deploys.ts';

@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
 import type { Recording } from '../../../protocol/schemas/recording.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
 import { containersOf, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { composeOperation } from '../../../agent/apps/core/operation-view.ts';
 import type { ModelCommand } from '../../../agent/daemon/decide.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { newWorld, type World } from '../../framework/model-world.ts';

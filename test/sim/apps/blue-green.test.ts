@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RolloutAction } from '../../../protocol/schemas/commands.ts';
+import type { RolloutAction } from '../../../protocol/schemas/app.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onEngines, onMesh, seeds, settledAt } from '../framework/agent-scenario.ts';

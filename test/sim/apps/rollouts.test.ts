@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { CommandOf, RolloutAction } from '../../../protocol/schemas/commands.ts';
+import type { RolloutAction } from '../../../protocol/schemas/app.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';

@@ -3,7 +3,7 @@ import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import { MemoryIdentity } from '../../../agent/mesh/identity-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { CreatedToken } from '../../../protocol/schemas/requests.ts';
+import type { CreatedToken } from '../../../protocol/schemas/join-token.ts';
 import { parseJoinToken } from '../../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/operation.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { newWorld, type World } from '../../framework/model-world.ts';

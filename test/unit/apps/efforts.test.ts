@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Efforts } from '../../../agent/apps/controller/efforts.ts';
 import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { RESERVATION_MS } from '../../../agent/placement/core/ledger.ts';
-import type { Deployment } from '../../../protocol/schemas/model.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 
 const deployment = (operationId: string): Deployment => ({ cluster: 'default', version: 1, replicas: 1, operationId });
 

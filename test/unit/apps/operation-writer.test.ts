@@ -7,7 +7,7 @@ import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { ContainerId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { problemOf } from '../../../protocol/problem.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Decision } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { CatalogMember, hostIdOf } from '../../framework/member.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../agent/apps/core/deploy/plan.ts';
 import type { PlacedContainer, Surroundings } from '../../../agent/hosts/core/actual.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
-import type { App, Deployment } from '../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 
 const deployment: Deployment = { cluster: 'default', version: 2, replicas: 3, operationId: 'op_1' };
 const app: App = {

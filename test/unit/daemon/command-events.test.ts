@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { actOf } from '../../../agent/daemon/act-events.ts';
 import { matchesEvent } from '../../../agent/events/event-filter.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 
 const nameOf = () => 'h1';
 const inApp = { group: 'shop', app: 'web', cluster: 'default' } as const;

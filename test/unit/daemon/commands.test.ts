@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { resolvedSpec } from '../../../agent/apps/core/versions.ts';
 import type { ModelCommand } from '../../../agent/daemon/decide.ts';
-import type { App } from '../../../protocol/schemas/model.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { hostA, hostB, hostC, newWorld, World } from '../../framework/model-world.ts';
 import { digestOf } from '../images/fixtures.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
 import { prefixes } from '../../../agent/mesh/core/records/keys.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import { CatalogMember } from '../../framework/member.ts';
 
 function world() {

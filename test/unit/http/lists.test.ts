@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pageOfItems } from '../../../agent/http/pages.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import { type Ask, openApi } from '../../framework/api-fixture.ts';
 
 const eventAt = (n: number, app = 'shop'): Event => ({

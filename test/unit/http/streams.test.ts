@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { EventStream, EventStreams } from '../../../agent/http/event-stream.ts';
 import { limits } from '../../../protocol/limits.ts';
-import type { Event } from '../../../protocol/schemas/model.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type Ask, deploy, openApi } from '../../framework/api-fixture.ts';
 import { ADMIN_TOKEN, FakePlatform } from '../../framework/fake-platform.ts';

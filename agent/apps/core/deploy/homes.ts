@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/app.ts';
 import { byWorthKeeping, type PlacedContainer } from '../../../hosts/core/actual.ts';
 import { sortedByKey } from '../../../lib/core/order.ts';
 

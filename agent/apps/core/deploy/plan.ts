@@ -1,6 +1,6 @@
 import type { ContainerId, HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/model.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/app.ts';
 import {
   DEFAULT_HOST_LOSS,
   isGivenUp,

@@ -1,7 +1,7 @@
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/host.ts';
-import type { StuckRecord } from '../../../../protocol/schemas/model.ts';
+import type { StuckRecord } from '../../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/operation.ts';
 import { humanBytes } from '../../../lib/core/format.ts';
 

@@ -1,7 +1,7 @@
 import { problemOf } from '../../../../protocol/problem.ts';
 import { isHeld, phaseOf } from '../../../../protocol/rollout-phase.ts';
+import type { Deployment } from '../../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../../protocol/schemas/common.ts';
-import type { Deployment } from '../../../../protocol/schemas/model.ts';
 import type { Refusal } from '../../../../protocol/schemas/operation.ts';
 import type {
   Canary,

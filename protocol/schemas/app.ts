@@ -1,0 +1,161 @@
+import Type from 'typebox';
+import { limits } from '../limits.ts';
+import { ContainerIdSchema, Description, HostIdSchema, Name, OperationIdSchema, signal, Timestamp } from './common.ts';
+import { ResolvedImageName } from './image.ts';
+import { command, requestBody } from './request.ts';
+import { Canary, Rollout, RolloutPolicy } from './rollout.ts';
+import { VersionSpec } from './version.ts';
+
+const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
+
+/** The host that holds the volumes of each replica, by replica number. A replica with volumes runs only on that host. */
+const VolumeLocations = Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), HostIdSchema);
+
+/** The desired state of an app in one cluster. */
+export const Deployment = Type.Object(
+  {
+    cluster: Name,
+    version: Type.Integer({ minimum: 1 }),
+    replicas,
+    /** The operation that requested this state. */
+    operationId: Type.String({ maxLength: 64 }),
+    /** Present while one version replaces another. */
+    rollout: Type.Optional(Rollout),
+    /** The versions that were fully rolled out in this cluster, newest last. A rollback picks its target from this list. */
+    reached: Type.Optional(Type.Array(Type.Integer({ minimum: 1 }), { maxItems: limits.reachedVersions })),
+    homes: Type.Optional(VolumeLocations),
+  },
+  { $id: 'Deployment' },
+);
+export type Deployment = Type.Static<typeof Deployment>;
+
+/** Controls whether and when the containers of a lost host are rescheduled on other hosts. */
+export const HostLossPolicy = Type.Object(
+  {
+    replace: Type.Union([Type.Literal('always'), Type.Literal('majority'), Type.Literal('never')]),
+    /** How long to wait after the loss is detected. */
+    afterMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  },
+  { additionalProperties: false },
+);
+export type HostLossPolicy = Type.Static<typeof HostLossPolicy>;
+
+export const App = Type.Object(
+  {
+    group: Name,
+    name: Name,
+    /** Never reused, even if an app with the same name is created later. */
+    uid: Type.String({ maxLength: 64 }),
+    description: Type.Optional(Description),
+    state: Type.Union([Type.Literal('active'), Type.Literal('deleting')]),
+    /** The operation that is deleting the app. Present while the state is `deleting`. */
+    deletedBy: Type.Optional(Type.String({ maxLength: 64 })),
+    latestVersion: Type.Integer({ minimum: 0 }),
+    deployments: Type.Array(Deployment, { maxItems: limits.deploymentsPerApp }),
+    /** Volume locations in clusters from which the app was undeployed, newest last. A new deployment there reuses those volumes. */
+    undeployed: Type.Optional(
+      Type.Array(Type.Object({ cluster: Name, homes: VolumeLocations }), { maxItems: limits.deploymentsPerApp }),
+    ),
+    onHostLoss: Type.Optional(HostLossPolicy),
+    rollout: Type.Optional(RolloutPolicy),
+    createdAt: Timestamp,
+    updatedAt: Timestamp,
+  },
+  { $id: 'App' },
+);
+export type App = Type.Static<typeof App>;
+
+export const AppChange = requestBody(
+  'AppChange',
+  {
+    description: Type.Optional(Description),
+    onHostLoss: Type.Optional(HostLossPolicy),
+    rollout: Type.Optional(RolloutPolicy),
+  },
+  'Omitted fields keep their value. `rollout` is replaced as a whole.',
+);
+
+export const VersionRequest = requestBody('VersionRequest', { spec: VersionSpec });
+
+const version = Type.Integer({ minimum: 1, maximum: limits.versionsPerApp });
+/** The options that deploys and rollbacks share. */
+const rolloutOptions = {
+  rollout: Type.Optional(RolloutPolicy),
+  ifRunning: Type.Optional(
+    Type.Union([Type.Literal('supersede'), Type.Literal('refuse')], {
+      description: 'What to do if another operation on the app is in progress in this cluster. Default: supersede.',
+    }),
+  ),
+};
+
+export const DeployRequest = requestBody(
+  'DeployRequest',
+  {
+    cluster: Type.Optional(Name),
+    replicas: Type.Optional(replicas),
+    version: Type.Optional(version),
+    spec: Type.Optional(VersionSpec),
+    image: Type.Optional(VersionSpec.properties.image),
+    canary: Type.Optional(Canary),
+    hold: Type.Optional(
+      Type.Boolean({ description: 'Blue-green only: wait for `continue` before removing the old containers.' }),
+    ),
+    ...rolloutOptions,
+  },
+  'Give at most one of `version` (an existing version), `spec` (creates the next version) and `image` (the deployed version with ' +
+    'another image). With none of them, the deployed version is used, or the latest version if nothing is deployed. ' +
+    '`replicas` defaults to the current count. The cluster `default` contains all hosts. Running replicas are replaced by a rollout; ' +
+    "`rollout` overrides fields of the app's rollout policy.",
+);
+
+export const RollbackRequest = requestBody(
+  'RollbackRequest',
+  { cluster: Type.Optional(Name), to: Type.Optional(version), ...rolloutOptions },
+  'Rolls back to an earlier version. Default: the last version that was fully rolled out before the current one.',
+);
+
+export const RolloutRequest = requestBody(
+  'RolloutRequest',
+  { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) },
+  '`cluster` defaults to `default`. With `operationId`, the request fails with 409 if another rollout has replaced that one.',
+);
+
+export const RolloutAction = Type.Union([
+  Type.Literal('continue'),
+  Type.Literal('pause'),
+  Type.Literal('resume'),
+  Type.Literal('abort'),
+]);
+export type RolloutAction = Type.Static<typeof RolloutAction>;
+
+export const ScaleRequest = requestBody('ScaleRequest', { replicas });
+
+export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(signal('Default: SIGKILL.')) });
+
+const app = { group: Name, app: Name };
+/** The digest that the spec's image resolved to, on the member that received the request. */
+const resolvedImage = Type.Optional(ResolvedImageName);
+
+export const appCommands = [
+  command('app.put', { ...app, ...AppChange.properties }),
+  command('app.delete', app),
+  command('version.create', { ...app, ...VersionRequest.properties, resolvedImage }),
+  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, resolvedImage }),
+  command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
+  command('app.undeploy', { ...app, cluster: Name }),
+  command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),
+  command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
+  command('operation.cancel', { ...app, operationId: OperationIdSchema }),
+  command('container.power', {
+    ...app,
+    containerId: ContainerIdSchema,
+    action: Type.Union([
+      Type.Literal('start'),
+      Type.Literal('stop'),
+      Type.Literal('restart'),
+      Type.Literal('kill'),
+      Type.Literal('remove'),
+    ]),
+    ...KillRequest.properties,
+  }),
+] as const;

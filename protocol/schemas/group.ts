@@ -1,0 +1,42 @@
+import Type from 'typebox';
+import { Description, memoryLimit, Name, Timestamp } from './common.ts';
+import { OnOff } from './recording.ts';
+import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
+
+/** A group contains the apps of one team. */
+export const Group = Type.Object(
+  {
+    name: Name,
+    description: Type.Optional(Description),
+    /** The memory limit for versions that do not set one. */
+    defaultMemoryBytes: Type.Optional(memoryLimit()),
+    /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
+    recordShells: Type.Optional(OnOff),
+    createdAt: Timestamp,
+  },
+  { $id: 'Group' },
+);
+export type Group = Type.Static<typeof Group>;
+
+export const GroupChange = requestBody(
+  'GroupChange',
+  {
+    description: Type.Optional(Description),
+    defaultMemoryBytes: Type.Optional(
+      Type.Union([memoryLimit(), Type.Null()], {
+        description: 'Memory limit for versions that do not set one. Null removes the default.',
+      }),
+    ),
+    recordShells: Type.Optional(
+      Type.Union([OnOff, Type.Null()], {
+        description: 'Whether to record shell output. Null uses the mesh-wide setting.',
+      }),
+    ),
+  },
+  PARTIAL_UPDATE,
+);
+
+export const groupCommands = [
+  command('group.put', { group: Name, ...GroupChange.properties }),
+  command('group.delete', { group: Name }),
+] as const;

@@ -1,0 +1,103 @@
+import Type from 'typebox';
+import { limits } from '../limits.ts';
+import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from './common.ts';
+import {
+  DigestSchema,
+  imageRates,
+  ManifestFacts,
+  NamespaceName,
+  RegistryHost,
+  RepositoryName,
+  Retention,
+  TagName,
+  UpstreamUrl,
+  UpstreamUser,
+} from './image.ts';
+import { command, force, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { VersionSpec } from './version.ts';
+
+export const RepositoryChange = requestBody(
+  'RepositoryChange',
+  { description: Type.Optional(Description), retention: Type.Optional(orNull(Retention)) },
+  NULLABLE_UPDATE,
+);
+
+export const NamespaceChange = requestBody('NamespaceChange', { quotaBytes: orNull(Bytes) }, 'Null removes the quota.');
+
+export const UpstreamChange = requestBody(
+  'UpstreamChange',
+  {
+    url: Type.Optional(orNull(UpstreamUrl)),
+    username: Type.Optional(orNull(UpstreamUser)),
+    password: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096 }))),
+  },
+  NULLABLE_UPDATE,
+);
+
+export const ImageSettingsChange = requestBody(
+  'ImageSettingsChange',
+  {
+    uploadBytesPerS: Type.Optional(orNull(imageRates.uploadBytesPerS)),
+    downloadBytesPerS: Type.Optional(orNull(imageRates.downloadBytesPerS)),
+    originBytesPerS: Type.Optional(orNull(imageRates.originBytesPerS)),
+  },
+  NULLABLE_UPDATE,
+);
+
+/** Host names or ids. */
+const hosts = Type.Optional(
+  Type.Array(Type.String({ minLength: 1, maxLength: 128 }), { minItems: 1, maxItems: limits.members }),
+);
+
+export const PreheatRequest = requestBody(
+  'PreheatRequest',
+  { image: VersionSpec.properties.image, cluster: Type.Optional(Name), hosts },
+  'Pulls an image onto the given hosts, or onto the hosts of a cluster. Default: all hosts.',
+);
+
+export const VerifyRequest = requestBody('VerifyRequest', { hosts }, 'Verifies stored blobs. Default: on all hosts.');
+
+export const CollectRequest = requestBody(
+  'CollectRequest',
+  {
+    hosts,
+    graceMs: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: 365 * 86_400_000,
+        description: 'Content that was still referenced within this many milliseconds is kept.',
+      }),
+    ),
+  },
+  'Garbage-collects unreferenced content. Default: on all hosts.',
+);
+
+const repository = RepositoryName;
+/** The hosts that do the work, as chosen by the member that received the request. */
+const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members });
+const { password: _plaintext, ...upstreamChange } = UpstreamChange.properties;
+
+export const imageCommands = [
+  command('image.push', { repository, tag: Type.Optional(TagName), manifest: ManifestFacts }),
+  command('image.untag', { repository, tag: TagName }),
+  command('image.delete', { repository, digest: DigestSchema, force }),
+  command('image.preheat', {
+    repository,
+    digest: DigestSchema,
+    image: PreheatRequest.properties.image,
+    hosts: hostIds,
+  }),
+  command('image.verify', { hosts: hostIds }),
+  command('image.gc', { graceMs: CollectRequest.properties.graceMs, hosts: hostIds }),
+  command('image-operation.cancel', { operationId: OperationIdSchema }),
+  command('repository.put', { repository, ...RepositoryChange.properties }),
+  command('repository.delete', { repository, force }),
+  command('namespace.put', { namespace: NamespaceName, ...NamespaceChange.properties }),
+  command('upstream.put', {
+    host: RegistryHost,
+    ...upstreamChange,
+    sealedPassword: Type.Optional(orNull(EncryptedSecret)),
+  }),
+  command('upstream.delete', { host: RegistryHost }),
+  command('images.set', ImageSettingsChange.properties),
+] as const;

@@ -1,0 +1,42 @@
+import Type from 'typebox';
+import { Description, Timestamp, TokenIdSchema } from './common.ts';
+import { command, requestBody } from './request.ts';
+
+/** A join token as stored in the catalog. Only the SHA-256 of its secret is stored. */
+export const TokenRecord = Type.Object(
+  {
+    id: Type.String({ maxLength: 64 }),
+    secretHash: Type.String({ maxLength: 64 }),
+    description: Type.Optional(Description),
+    createdAt: Timestamp,
+    expiresAt: Timestamp,
+    maxUses: Type.Integer({ minimum: 1, maximum: 1_000 }),
+    /** The hosts that joined with this token. Joining again with the same identity does not count as another use. */
+    usedBy: Type.Array(Type.String({ maxLength: 128 }), { maxItems: 1_000 }),
+    revoked: Type.Boolean(),
+  },
+  { $id: 'TokenRecord' },
+);
+export type TokenRecord = Type.Static<typeof TokenRecord>;
+
+const { secretHash: _hidden, ...tokenProperties } = TokenRecord.properties;
+/** A join token as returned by the API, without the hash of its secret. */
+export const Token = Type.Object(tokenProperties, { $id: 'Token' });
+export type Token = Type.Static<typeof Token>;
+
+export const CreatedToken = Type.Object(
+  { ...tokenProperties, token: Type.String({ description: 'The complete token. It is returned only once.' }) },
+  { $id: 'CreatedToken' },
+);
+export type CreatedToken = Type.Static<typeof CreatedToken>;
+
+export const TokenRequest = requestBody('TokenRequest', {
+  description: Type.Optional(Description),
+  expiresInMs: Type.Integer({ minimum: 1_000, maximum: 365 * 86_400_000 }),
+  maxUses: Type.Integer({ minimum: 1, maximum: 1_000 }),
+});
+
+export const joinTokenCommands = [
+  command('token.create', TokenRequest.properties),
+  command('token.revoke', { tokenId: TokenIdSchema }),
+] as const;
