@@ -1,6 +1,6 @@
 import type { EngineEvent } from './engine.ts';
 
-/** The twin engine's events on their way to one reader. */
+/** Buffers the fake engine's events for one subscriber. */
 export class EventQueue {
   readonly #events: EngineEvent[] = [];
   #wake: (() => void) | undefined;
@@ -22,7 +22,7 @@ export class EventQueue {
     this.#wake?.();
   }
 
-  /** undefined at the end. */
+  /** Waits for the next event. Returns undefined once the stream has ended. */
   async next(): Promise<EngineEvent | undefined> {
     for (;;) {
       const event = this.#events.shift();

@@ -7,8 +7,8 @@ const NOT_RUN = 126;
 const FLOOD_BYTES = 16 * 1024;
 
 /**
- * A process of the engine's twin: `cat` gives back its input, `yes` writes without end, `sh` gives its input back too until it
- * is told `exit CODE`; anything else prints itself and is done. Its image knows root and numbers as users.
+ * A process in the fake engine. `cat` echoes its input, `yes` writes forever, and `sh` echoes its input until it reads
+ * `exit CODE`. Any other command prints its own command line and exits. Only `root` and numeric users exist.
  */
 export class MemoryExec implements Exec {
   readonly id: string;

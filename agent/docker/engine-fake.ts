@@ -19,19 +19,19 @@ import { EventQueue } from './engine-event-queue.ts';
 import { MemoryExec } from './engine-exec-fake.ts';
 import { runScript, type Script } from './engine-script.ts';
 
-/** Milliseconds that calls take, and what the registry has. */
+/** Configures the fake engine's images and how long its calls take. */
 export interface MemoryEngineOptions {
   readonly clock: Clock;
-  /** On its disk. */
+  /** Images that are present locally. */
   readonly images?: readonly string[];
-  /** Can be pulled. */
+  /** Images that can be pulled. */
   readonly registry?: readonly string[];
   readonly createMs?: number;
   readonly startMs?: number;
   readonly pullMs?: number;
-  /** Between what a list shows and its arrival. */
+  /** Delay between taking a container list and returning it. */
   readonly listMs?: number;
-  /** The host's files, to be mounted; undefined when there is none. Without it there are none at all. */
+  /** Reads a host file for mounting, or returns undefined if it does not exist. Default: no files exist. */
   readonly readFile?: (path: string) => string | undefined;
 }
 
@@ -42,7 +42,7 @@ interface Entry {
   cancelHealth: () => void;
   output: string;
   readonly messages: LogMessage[];
-  /** Called when there is another message, or no more will come. */
+  /** Callbacks to run when a log message is added or the log ends. */
   readonly logReaders: Set<() => void>;
   readonly execs: Set<MemoryExec>;
 }
@@ -51,9 +51,8 @@ const CALL_DEADLINE_MS = 10_000;
 const KILLED = 137;
 
 /**
- * The engine's twin: containers that run tiny scripts under a virtual clock, and the faults that engines have. Its commands
- * are those of `engine-script.ts`; a container without a command runs for ever. A health check is a script too: its exit
- * code is the verdict.
+ * An in-memory engine with fault injection. Its containers run small scripts (see `engine-script.ts`) on a virtual clock, and
+ * a container without a command runs forever. A health check passes if its command ends in `true` or `exit 0`.
  */
 export class MemoryEngine implements Engine {
   readonly #clock: Clock;
@@ -65,7 +64,7 @@ export class MemoryEngine implements Engine {
   #made = 0;
   #started = 0;
   #execs = 0;
-  /** Calls by name since the start, for tests that count them. */
+  /** The number of calls to each method, for tests to assert on. */
   readonly calls = new Map<string, number>();
 
   constructor(options: MemoryEngineOptions) {
@@ -74,9 +73,9 @@ export class MemoryEngine implements Engine {
     this.#images = new Set(options.images ?? []);
   }
 
-  // Faults, and what people do by hand
+  // Fault injection and changes made outside Shoal
 
-  /** kill -9 of the engine: every container dies with it. */
+  /** Simulates `kill -9` of the engine, which also kills every container. */
   crash(): void {
     this.#state = 'down';
     for (const entry of this.#entries.values())
@@ -85,17 +84,17 @@ export class MemoryEngine implements Engine {
     this.#streams.clear();
   }
 
-  /** The engine process hangs: streams stay open and no call is answered. */
+  /** Simulates a hung engine: streams stay open and calls time out. */
   freeze(): void {
     this.#state = 'frozen';
   }
 
-  /** After a crash or a freeze. */
+  /** Ends a simulated crash or freeze. */
   recover(): void {
     this.#state = 'up';
   }
 
-  /** The container's own process ends. */
+  /** Makes the container's main process exit. */
   exit(engineId: string, exitCode: number, { isOomKilled = false } = {}): void {
     const entry = this.#get(engineId);
     if (isOomKilled) {
@@ -105,14 +104,14 @@ export class MemoryEngine implements Engine {
     this.#end(entry, exitCode, true);
   }
 
-  /** `docker update --memory` */
+  /** Simulates `docker update --memory`. */
   limit(engineId: string, memoryBytes: number): void {
     const entry = this.#get(engineId);
     entry.container = { ...entry.container, memoryBytes };
     this.#emit(entry, 'update');
   }
 
-  /** What the container's health check says from now on. */
+  /** Sets the container's health status. */
   setHealth(engineId: string, health: 'healthy' | 'unhealthy'): void {
     const entry = this.#get(engineId);
     if (entry.container.health === health) return;
@@ -120,17 +119,17 @@ export class MemoryEngine implements Engine {
     this.#emit(entry, 'health_status', { health });
   }
 
-  /** What it holds, for tests that look from outside: also while it does not answer. */
+  /** All containers. Tests can read this even while the engine is down or frozen. */
   get containers(): readonly EngineContainer[] {
     return [...this.#entries.values()].map(({ container }) => container);
   }
 
-  /** Event streams that somebody reads. */
+  /** The number of open event streams. */
   get readers(): number {
     return this.#streams.size;
   }
 
-  // The port
+  // The Engine port
 
   version(signal: AbortSignal): Promise<string> {
     return this.#call('version', 0, signal, () => '20.10.24');
@@ -189,7 +188,7 @@ export class MemoryEngine implements Engine {
     });
   }
 
-  /** Each name is an image of its own here. */
+  /** The fake treats each reference as a separate image. */
   removeImage(reference: string, signal: AbortSignal): Promise<void> {
     return this.#call('removeImage', 0, signal, () => {
       if (this.containers.some(({ image }) => image === reference))
@@ -359,7 +358,7 @@ export class MemoryEngine implements Engine {
 
   #print(entry: Entry, text: string, stream: LogMessage['stream']): void {
     entry.output += text;
-    // Each message is later than the one before, as the engine's nanoseconds make it.
+    // Timestamps must be strictly increasing, as Docker's nanosecond timestamps are in practice.
     const at = this.#now().replace('Z', `${String(entry.messages.length % 1_000_000).padStart(6, '0')}Z`);
     entry.messages.push({ stream, at, bytes: Buffer.from(text.replace(/\n$/, '')), isLineEnd: text.endsWith('\n') });
     for (const wake of [...entry.logReaders]) wake();
@@ -401,12 +400,12 @@ export class MemoryEngine implements Engine {
     if (isTold) this.#emit(entry, 'die', { exitCode });
   }
 
-  /** The check that the engine runs in it: its own, or that of its image. */
+  /** Returns the container's own health check, or else that of its image. */
   #checkOf({ health, image }: CreateContainer): EngineHealthcheck | undefined {
     return health === 'none' ? undefined : (health ?? this.#healthOf(image));
   }
 
-  /** An image whose name ends in `-checked` brings a check that is always good. */
+  /** An image whose name ends in `-checked` has a health check that always passes. */
   #healthOf(image: string): EngineHealthcheck | undefined {
     if (!image.endsWith('-checked')) return undefined;
     return { command: ['true'], intervalMs: 1_000, timeoutMs: 1_000, retries: 3, startPeriodMs: 0 };
@@ -425,7 +424,7 @@ export class MemoryEngine implements Engine {
     });
   }
 
-  /** What the files read now, by their path in the container. */
+  /** Returns the current content of the container's mounted files, by path in the container. */
   #mount({ files }: CreateContainer): ReadonlyMap<string, string> {
     const mounted = new Map<string, string>();
     for (const { source, target } of files) {

@@ -1,7 +1,7 @@
 import type { Clock } from '../lib/clock.ts';
 import type { CreateContainer } from './engine.ts';
 
-/** A container's process in the engine's twin. */
+/** The main process of a container in the fake engine. */
 export interface Script {
   readonly ignoresTerm: boolean;
   cancel(): void;
@@ -10,15 +10,15 @@ export interface Script {
 interface World {
   readonly print: (text: string, stream: 'stdout' | 'stderr') => void;
   readonly end: (exitCode: number) => void;
-  /** What a file reads that is mounted at this path; all of them are read-only. */
+  /** Returns the content of the file mounted at this path. All mounts are read-only. */
   readonly mounted: (path: string) => string | undefined;
 }
 
 /**
- * Runs `sh -c '...'` of the few commands that tests need, joined by `;` and written so that a real shell understands them:
- * `echo WORDS` (to stderr with `>&2` at its end), `sleep SECONDS`, `exit CODE`, `cat PATH` and `echo WORDS > PATH` of files that are
- * mounted, and `trap "" TERM` for one that ignores SIGTERM. A script that comes to its end exits with 0; without a command it runs
- * for ever.
+ * Interprets `sh -c '...'` for the few commands that tests need, separated by `;`. The same scripts run in a real shell.
+ * Supported: `echo WORDS` (to stderr with a trailing `>&2`), `sleep SECONDS`, `exit CODE`, `cat PATH` and `echo WORDS > PATH` for
+ * mounted files, and `trap "" TERM` to ignore SIGTERM. A script exits with 0 when it reaches its end. A container without a
+ * command runs forever.
  */
 export function runScript({ command = [] }: CreateContainer, clock: Clock, { print, end, mounted }: World): Script {
   const text = command[0] === 'sh' && command[1] === '-c' ? (command[2] ?? '') : command.join(' ');

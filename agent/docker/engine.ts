@@ -1,4 +1,4 @@
-/** A container as the engine has it, canonical: labels and ports sorted, sizes in bytes, times in RFC 3339. */
+/** A container as the engine reports it, normalized: labels and ports are sorted, sizes are in bytes and times in RFC 3339. */
 export interface EngineContainer {
   readonly engineId: string;
   readonly name: string;
@@ -6,12 +6,12 @@ export interface EngineContainer {
   readonly labels: Readonly<Record<string, string>>;
   readonly state: 'created' | 'running' | 'paused' | 'restarting' | 'removing' | 'exited' | 'dead';
   readonly health: 'none' | 'starting' | 'healthy' | 'unhealthy';
-  /** A health check is configured, by whoever made it or by its image, and not switched off. */
+  /** True if the container or its image defines a health check and it is not disabled. */
   readonly hasHealthcheck: boolean;
-  /** Its IP address on a network of the host; empty when it has none, or does not run. */
+  /** The container's IP address on a Docker network. Empty if it has none or is not running. */
   readonly address: string;
   readonly exitCode: number;
-  /** The engine's own error, e.g. an executable that was not found; empty if none. */
+  /** Docker's error message, such as "executable not found". Empty if there is none. */
   readonly error: string;
   readonly isOomKilled: boolean;
   /** 0 when it has no limit. */
@@ -22,13 +22,13 @@ export interface EngineContainer {
   /** Empty when it never started. */
   readonly startedAt: string;
   readonly finishedAt: string;
-  /** Its first process, as the host numbers it; absent unless it runs. */
+  /** The host PID of the container's main process. Set only while the container is running. */
   readonly pid?: number;
-  /** The engine lists it and can't look into it: limits and times of runs are not known. */
+  /** Set if the container is listed but cannot be inspected. Its limits and run times are then unknown. */
   readonly isListedOnly?: true;
 }
 
-/** A check that the engine runs in a container. */
+/** A health check that Docker runs inside the container. */
 export interface EngineHealthcheck {
   readonly command: readonly string[];
   readonly intervalMs: number;
@@ -37,9 +37,9 @@ export interface EngineHealthcheck {
   readonly startPeriodMs: number;
 }
 
-/** What an image that the engine has brings along. */
+/** The properties of a local image that affect its containers. */
 export interface EngineImage {
-  /** It has a health check that the engine runs. */
+  /** True if the image defines a HEALTHCHECK. */
   readonly hasHealthcheck: boolean;
 }
 
@@ -54,33 +54,33 @@ export interface CreateContainer {
   readonly cpuMilli: number;
   readonly ports: readonly { readonly container: number; readonly host: number; readonly protocol: 'tcp' | 'udp' }[];
   readonly volumes: readonly { readonly name: string; readonly target: string; readonly readOnly: boolean }[];
-  /** Files of this host, by absolute path, that are mounted read-only. Each start mounts what is there then. */
+  /** Host files to mount read-only, by absolute path. Each start mounts the file that is at that path at the time. */
   readonly files: readonly { readonly source: string; readonly target: string }[];
-  /** `none` switches off what the image says. */
+  /** `none` disables the image's own health check. */
   readonly health?: 'none' | EngineHealthcheck;
   readonly stopSignal?: string;
   readonly stopGraceMs: number;
-  /** A pid 1 of the engine's, which forwards signals and reaps children. Default true. */
+  /** Runs Docker's init as PID 1, to forward signals and reap child processes. Default: true. */
   readonly init?: boolean;
-  /** Per-container log bound on disk. Bytes. */
+  /** Limit on the total size of the container's log files. */
   readonly logMaxBytes: number;
 }
 
-/** Something happened to a container. The first event of a stream is {@link SUBSCRIBED}. */
+/** A Docker event about a container. The first event of every stream is {@link SUBSCRIBED}. */
 export interface EngineEvent {
   readonly engineId: string;
   /** create, start, die, oom, health_status, destroy, stop, update, pause, unpause, or {@link SUBSCRIBED}. */
   readonly action: string;
   readonly atMs: number;
-  /** For container events: its labels, so that ours are told from others' without a call. */
+  /** The container's labels, so that managed containers can be recognized without an inspect call. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Of `die`. */
+  /** Set for `die`. */
   readonly exitCode?: number;
-  /** Of `health_status`. */
+  /** Set for `health_status`. */
   readonly health?: EngineContainer['health'];
 }
 
-/** Says that the stream is open: a list made from now on and the events after it leave no gap. Has no engine id. */
+/** Signals that the event stream is open: a list requested from now on, plus later events, misses nothing. It has no engine id. */
 export const SUBSCRIBED = 'subscribed';
 
 export interface PullProgress {
@@ -89,74 +89,77 @@ export interface PullProgress {
   readonly totalBytes: number;
 }
 
-/** Which part of a container's output. Times are RFC 3339 UTC, to the nanosecond. */
+/** Selects part of a container's log. Times are RFC 3339 UTC with nanosecond precision. */
 export interface LogRange {
   readonly follow: boolean;
   readonly since?: string;
   readonly until?: string;
-  /** Newest messages: a long line is several. */
+  /** Returns only this many of the newest messages. A long line counts as several messages. */
   readonly tail?: number;
   readonly stream?: 'stdout' | 'stderr';
 }
 
-/** What the engine noted at once: a line with its end, or a part of one that is longer than the engine's buffer. */
+/** One entry of Docker's log: a whole line, or part of a line that is longer than Docker's buffer. */
 export interface LogMessage {
   readonly stream: 'stdout' | 'stderr';
-  /** RFC 3339 UTC with nine digits of a second, so that texts sort as times do. */
+  /** RFC 3339 UTC with nine fractional digits, so that string order is time order. */
   readonly at: string;
   readonly bytes: Uint8Array;
   readonly isLineEnd: boolean;
 }
 
-/** What to run in a container that runs. */
+/** A command to run in a running container. */
 export interface ExecRequest {
   readonly command: readonly string[];
   readonly user?: string;
-  /** Else pipes, with stdout and stderr apart. */
+  /** If false, the process gets pipes and stdout and stderr stay separate. */
   readonly tty: boolean;
   readonly cols: number;
   readonly rows: number;
-  /** Told the process's id before it starts, so that whoever dies meanwhile can find it again. */
+  /** Called with the exec id before the process starts, so that the agent can find the process again after a crash. */
   readonly onCreated?: (execId: string) => Promise<void>;
 }
 
-/** A process in a container. Ending the stream of its output does not end it: `kill` does. */
+/** A process running in a container. Closing `output` does not end the process; call `kill` for that. */
 export interface Exec {
   readonly id: string;
-  /** What it writes; it is stopped by who does not read on. Ends with the process, or with an error when the engine goes away. Read once. */
+  /** The process's output, with backpressure. It ends with the process, throws if the engine goes away, and can be read only once. */
   readonly output: AsyncIterable<{ readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }>;
-  /** Resolves when the engine has taken it. */
+  /** Writes to stdin. Resolves when the engine has accepted the data. */
   write(bytes: Uint8Array): Promise<void>;
-  /** Its stdin is at its end. */
+  /** Closes stdin. */
   endInput(): void;
   resize(cols: number, rows: number): Promise<void>;
-  /** To be asked once the output has ended. */
+  /** Returns the exit code. Call it after `output` has ended. */
   exitCode(): Promise<number>;
-  /** Hangs up: the process and what runs in its terminal end. One that does not mind is killed two seconds later. */
+  /** Sends SIGHUP, which ends the process and the jobs in its terminal. Sends SIGKILL 2 seconds later if it is still running. */
   kill(): Promise<void>;
 }
 
 /**
- * A Docker engine. Every method takes a signal and has a deadline of its own (a frozen engine accepts and never answers).
- * Errors are ShoalErrors: `engine-unavailable`, `not-found`, `conflict`, `image-not-found`, `create-failed`, `timeout`, and
- * `cancelled` when the caller's own signal ended the call.
+ * A Docker engine. Every method takes an abort signal and has its own timeout, because a frozen engine accepts connections but
+ * never responds. Errors are ShoalErrors: `engine-unavailable`, `not-found`, `conflict`, `image-not-found`, `create-failed`,
+ * `timeout`, and `cancelled` if the caller aborted.
  */
 export interface Engine {
-  /** Its release, e.g. 20.10.24. Dear: it runs its helper programs to ask them for theirs. */
+  /** Returns the Docker version, such as 20.10.24. This is expensive: Docker runs its helper programs to get their versions. */
   version(signal: AbortSignal): Promise<string>;
-  /** Every container, running or not, managed or not. */
+  /** Lists all containers, including stopped and unmanaged ones. */
   list(signal: AbortSignal): Promise<readonly EngineContainer[]>;
-  /** undefined when it does not exist (any more). */
+  /** Returns undefined if the container does not exist. */
   inspect(engineId: string, signal: AbortSignal): Promise<EngineContainer | undefined>;
-  /** {@link SUBSCRIBED}, then container events from then on; ends with an error when the engine goes away, without one when aborted. */
+  /** Streams {@link SUBSCRIBED}, then container events. Throws if the engine goes away, and ends normally when aborted. */
   events(signal: AbortSignal): AsyncIterable<EngineEvent>;
-  /** Local image references (tags and digests), sorted. */
+  /** Lists the references (tags and digests) of local images, sorted. */
   images(signal: AbortSignal): Promise<readonly string[]>;
-  /** undefined when the engine does not have it. */
+  /** Returns undefined if the image is not present locally. */
   findImage(reference: string, signal: AbortSignal): Promise<EngineImage | undefined>;
   /**
-   * @param arrivedBytes what this host has of it while some of it is on its way: an engine that tells nothing is waited for while that grows
-   * @throws ShoalError timeout when nothing moves for a minute, or for five while some of it is on its way
+   * Pulls an image.
+   *
+   * @param arrivedBytes bytes of the image that this host has received from the mesh, or undefined if no transfer is running.
+   *   Growth counts as progress even when Docker reports none.
+   * @throws ShoalError timeout after 1 minute without progress, or 5 minutes during a mesh transfer
    */
   pull(
     reference: string,
@@ -165,28 +168,32 @@ export interface Engine {
     arrivedBytes?: () => number | undefined,
   ): Promise<void>;
   /**
-   * Takes a name from an image, which goes with its last one. Absent is fine.
+   * Removes an image reference. Docker deletes the image with its last reference. Succeeds if the reference does not exist.
    *
-   * @throws ShoalError conflict when a container uses it, or when the name is a digest and the image has a tag as well
+   * @throws ShoalError conflict if a container uses the image, or if the reference is a digest and the image also has a tag
    */
   removeImage(reference: string, signal: AbortSignal): Promise<void>;
-  /** Returns the engine id. */
+  /** Creates a container and returns its engine id. */
   create(container: CreateContainer, signal: AbortSignal): Promise<string>;
   start(engineId: string, signal: AbortSignal): Promise<void>;
-  /** Resolves when it has stopped; killed after the grace time. Already stopped is fine. */
+  /** Stops a container, killing it after the grace period. Resolves once it has stopped, or if it was not running. */
   stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void>;
   kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void>;
-  /** Removes it, running or not, with its anonymous volumes. Absent is fine. Named volumes stay. */
+  /** Force-removes a container and its anonymous volumes, and keeps named volumes. Succeeds if the container does not exist. */
   remove(engineId: string, signal: AbortSignal): Promise<void>;
   /**
-   * Its output in the order of writing, some messages at a time; the engine waits while nobody asks for more. With `follow` it
-   * goes on until the container stops.
+   * Streams the container's log in order, in batches and with backpressure. With `follow`, the stream continues until the
+   * container stops.
    */
   logs(engineId: string, range: LogRange, signal: AbortSignal): AsyncIterable<readonly LogMessage[]>;
-  /** Starts a process in a container. @throws ShoalError not-found, conflict when it does not run, invalid-request for an unknown user (Docker 28) */
+  /**
+   * Starts a process in a container.
+   *
+   * @throws ShoalError not-found, conflict if the container is not running, invalid-request for an unknown user (Docker 28)
+   */
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec>;
-  /** Ends such a process by its id, as `kill` does. One that is over, or unknown to the engine, is fine. */
+  /** Ends a process by its exec id, as {@link Exec.kill} does. Succeeds if the process has ended or is unknown. */
   endExec(execId: string, signal: AbortSignal): Promise<void>;
-  /** The last lines of its output, at most 8 KiB, control characters removed. */
+  /** Returns the last lines of the container's log: at most 8 KiB, without control characters. */
   logsTail(engineId: string, lines: number, signal: AbortSignal): Promise<string>;
 }

@@ -22,39 +22,38 @@ import type { ContainerIdentity } from './core/container.ts';
 import type { Machine } from './machine.ts';
 import type { HostIdentity } from './options.ts';
 
-/** Automatic host ports: below Linux's ephemeral range (32768 and up), so that outgoing connections don't take them. */
+/** The range of automatic host ports. It is below Linux's ephemeral range (32768 and up), which outgoing connections use. */
 export const defaultPortRange: PortRange = { first: 20_000, last: 29_999 };
-/** What a running container that Shoal did not make counts when it has no memory limit. */
+/** The memory assumed for a running unmanaged container that has no memory limit. */
 const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
 
-/** What the host may promise, before unmanaged containers. */
+/** The capacity of the host, before unmanaged containers are subtracted. */
 export interface CapacityOptions {
   readonly memoryBytes: number;
   readonly reserveBytes: number;
   readonly cpuMilli: number;
 }
 
-/** 5 % of the memory, at least 256 MiB and at most 1 GiB: for the system, the engine and the agent. */
+/** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
 export const defaultReserveBytes = (memoryBytes: number): number =>
   Math.round(Math.min(1024 ** 3, Math.max(256 * 1024 ** 2, memoryBytes / 20)));
 
-/** Who bids, and what it can't know itself. */
 export interface BidderDeps {
   readonly clock: Clock;
   readonly machine: Machine;
   readonly identity: HostIdentity;
   readonly portRange: PortRange;
-  /** Facts, start-up labels and operators' labels merged. */
+  /** The host's built-in, startup and operator labels, merged. */
   readonly labels: () => Readonly<Record<string, string>>;
   readonly isCordoned: () => boolean;
-  /** True once everything on the engine is known, and while it answers. */
+  /** True once the engine's containers have been listed, for as long as it is reachable. */
   readonly isEngineReady: () => boolean;
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
   readonly changed: () => void;
 }
 
-/** Keeps the host's ledger: answers asks with offers it can hold, turns awards into claims, ends them. */
+/** Maintains the host's ledger: bids in auctions, turns awards into claims, and frees the claims of removed containers. */
 export class Bidder {
   readonly ledger: Ledger = createLedger({ allocatableBytes: 0, cpuMilli: 0 });
   readonly #deps: BidderDeps;
@@ -86,13 +85,13 @@ export class Bidder {
     return { memoryBytes, reserveBytes, unmanagedBytes: this.#unmanagedBytes };
   }
 
-  /** Never throws for an ask that can't be met: that is a refusal. */
+  /** Bids and reserves the offered resources. A request that cannot be met returns a refusal rather than throwing. */
   async ask(request: Ask): Promise<Bid> {
     const facts = await this.#factsFor(request);
     return ask(this.ledger, request, facts, this.#context());
   }
 
-  /** What it would answer to an ask now. Holds nothing. */
+  /** Returns the bid that `ask` would make, without reserving anything. */
   async quote(request: Ask): Promise<Bid> {
     const facts = await this.#factsFor(request);
     return quote(this.ledger, request, facts, this.#context());
@@ -114,7 +113,7 @@ export class Bidder {
     return {
       hostId: identity.hostId,
       hostName: identity.hostName,
-      // An operator's label counts, as everywhere.
+      // An operator's zone label overrides the configured zone.
       zone: labels.zone ?? identity.zone,
       portRange,
       labels,
@@ -133,16 +132,16 @@ export class Bidder {
 
   release(reservationId: ReservationId): void {
     release(this.ledger, reservationId);
-    // A record that shows it as held went out if anything else of the host changed meanwhile.
+    // A record that includes the reservation may have been published because of another change.
     this.#deps.changed();
   }
 
-  /** Its container is gone. */
+  /** Frees the resources of a container that has failed or been removed. */
   free({ containerId }: ContainerIdentity): void {
     free(this.ledger, containerId);
   }
 
-  /** Takes containers over that the engine has already. */
+  /** Adds claims for containers that already exist on the engine. */
   adopt(identities: readonly ContainerIdentity[]): void {
     const claims = identities.map(({ containerId, group, app, appUid, spec, ports }) => {
       return {
@@ -157,18 +156,18 @@ export class Bidder {
     adopt(this.ledger, claims);
   }
 
-  /** Limits that somebody changed by hand count from the next list on. One without a limit goes on counting as before. */
+  /** Updates claims after limits were changed with `docker update`. A container whose limit was removed keeps its old claim. */
   refresh(identities: readonly ContainerIdentity[]): void {
     const { claims } = this.ledger;
     this.adopt(identities.filter(({ containerId, spec }) => claims.has(containerId) && spec.memoryBytes > 0));
   }
 
-  /** Counts against this host in the next auctions for the app. */
+  /** Records a failure, which counts against this host in the app's next auctions. */
   failed({ appUid }: ContainerIdentity): void {
     recordFailure(this.#failures, appUid, this.#deps.clock.nowMs());
   }
 
-  /** What runs beside our containers, and the host ports it uses. */
+  /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */
   setUnmanaged(unmanaged: readonly UnmanagedContainer[], ports: ReadonlySet<PortKey>): void {
     const { memoryBytes: totalBytes, reserveBytes, cpuMilli } = this.#capacity;
     const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: UNLIMITED_BYTES });

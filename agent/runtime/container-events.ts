@@ -1,7 +1,7 @@
 import type { EngineEvent } from '../docker/engine.ts';
 import type { ContainerEvent } from './core/messages.ts';
 
-/** What an event of the engine means to the container it is about; undefined when it means nothing. */
+/** Converts a Docker event to a state machine event. Returns undefined for events that need no handling. */
 export function containerEventOf(event: EngineEvent): ContainerEvent | undefined {
   switch (event.action) {
     case 'start':

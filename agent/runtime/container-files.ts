@@ -5,34 +5,34 @@ import type { Clock } from '../lib/clock.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { MountFiles } from './mount-files.ts';
 
-/** All files of a container together may take this long to come from others. Milliseconds. */
+/** Timeout for fetching all of a container's files from other members. */
 const FETCH_MS = 30_000;
 
 type Owner = Pick<ContainerIdentity, 'group' | 'app'>;
 
-/** The files of a container, whole on the disk. */
+/** A container's configuration files, verified on disk and ready to mount. */
 export interface PreparedFiles {
   readonly mounts: CreateContainer['files'];
-  /** How many of them were not there as they should be. */
+  /** How many files had to be written because they were missing or modified. */
   readonly written: number;
 }
 
 export interface ContainerFilesDeps {
   readonly clock: Clock;
   readonly disk: MountFiles;
-  /** The content of a file of an app, from this member's catalog or from others. @throws ShoalError */
+  /** Fetches a file's content from the local catalog or from other members. @throws ShoalError */
   readonly contentOf: (
     file: { readonly group: string; readonly app: string; readonly sha256: string },
     signal: AbortSignal,
   ) => Promise<Uint8Array>;
-  /** All that containers of this host have or are about to have. */
+  /** Returns the files of all containers on this host, including those not yet created. */
   readonly wanted: () => readonly StoredFile[];
 }
 
-/** Configuration files on this host's disk: there and whole before a container is made or started, gone when nobody wants them. */
+/** Keeps configuration files on disk: verifies them before each create and start, and deletes those that no container uses. */
 export class ContainerFiles {
   readonly #deps: ContainerFilesDeps;
-  /** One turn on the disk at a time, so that none removes what another has just found. */
+  /** Serializes disk operations, so that a cleanup cannot delete a file that another operation has just found. */
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(deps: ContainerFilesDeps) {
@@ -40,7 +40,7 @@ export class ContainerFiles {
   }
 
   /**
-   * Puts right what is missing or changed on the disk, and says what to mount where.
+   * Writes any of the container's files that are missing or modified, and returns the mounts.
    *
    * @throws ShoalError create-failed with the file and the reason
    */
@@ -64,7 +64,7 @@ export class ContainerFiles {
     return { mounts, written };
   }
 
-  /** Removes what no container of this host wants (any more). @throws ShoalError not-stored */
+  /** Deletes the files that no container on this host uses. @throws ShoalError not-stored */
   collect(): Promise<void> {
     return this.#inTurn(() => this.#deps.disk.retain(this.#deps.wanted()));
   }
@@ -75,7 +75,7 @@ export class ContainerFiles {
     if (found !== undefined) return { source: found, isNew: false };
     try {
       const content = await contentOf({ ...owner, sha256: file.sha256 }, signal);
-      // Another container may have been waiting for it too.
+      // Another container may have written the file in the meantime.
       const source = await this.#inTurn(async () => (await disk.find(file)) ?? disk.put(file, content));
       return { source, isNew: true };
     } catch (error) {

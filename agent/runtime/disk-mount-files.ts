@@ -10,13 +10,13 @@ import { type MountFile, type MountFiles, mountFileName } from './mount-files.ts
 const MODE_BITS = 0o7777;
 
 /**
- * Files for containers in a directory that only root can enter: an engine mounts a file itself, so its container needs no way
- * through the directory.
+ * Stores files for containers in a directory that only root can access. Docker bind-mounts each file, so containers do not need
+ * access to the directory.
  */
 export class DiskMountFiles implements MountFiles {
   readonly #directory: string;
 
-  /** @param directory absolute, made when it is needed; nothing else may be in it */
+  /** @param directory an absolute path, created on demand. Any other files in it are deleted. */
   constructor(directory: string) {
     this.#directory = directory;
   }
@@ -24,7 +24,7 @@ export class DiskMountFiles implements MountFiles {
   async find(file: MountFile): Promise<string | undefined> {
     const path = this.#pathOf(file);
     try {
-      // Not through a link, which could lead to any file of the host.
+      // Do not follow symlinks, which could point to any file on the host.
       const handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       try {
         return (await isWhole(handle, file)) ? path : undefined;
@@ -32,7 +32,7 @@ export class DiskMountFiles implements MountFiles {
         await handle.close();
       }
     } catch {
-      // Whatever stands in the way of reading it, it is written anew.
+      // A file that cannot be read, for any reason, is written again.
       return undefined;
     }
   }
@@ -47,7 +47,7 @@ export class DiskMountFiles implements MountFiles {
       try {
         await handle.writeFile(content);
         await handle.chmod(Number.parseInt(file.mode, 8));
-        // Last: who gives a file away can't change its mode any more, unless the kernel lets it do everything.
+        // Change the owner last: without CAP_FOWNER, only the owner can change the mode.
         await handle.chown(file.uid ?? 0, file.gid ?? 0);
         await handle.sync();
       } finally {
@@ -68,7 +68,7 @@ export class DiskMountFiles implements MountFiles {
   }
 
   async #replace(beside: string, path: string): Promise<void> {
-    // An engine of an older kind makes a directory where a file to mount is missing; a file can't be renamed over it.
+    // Older Docker versions create a directory when a mount source is missing, and a file cannot be renamed over a directory.
     const before = await lstat(path).catch(() => undefined);
     if (before?.isDirectory() === true) await rm(path, { recursive: true });
     await rename(beside, path);

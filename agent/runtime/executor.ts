@@ -14,22 +14,22 @@ import { encodeLabels } from './labels.ts';
 import { Limiter } from './limiter.ts';
 import type { Machine } from './machine.ts';
 
-/** Bytes of a container's output that the engine keeps, in all of its files. */
+/** Limit on the total size of a container's log files. */
 const LOG_MAX_BYTES = 10 * 1024 ** 2;
 
-/** Creates and starts at once. An engine starts about that many per second and more only make each other time out. */
+/** Limit on concurrent creates and starts. Docker handles about this many per second, and more only cause timeouts. */
 const RISING_MAX = 32;
-/** Starts at once where there are fewer processors: each also waits for the disk and the kernel. */
+/** Concurrent starts allowed even on a single CPU, because a start also waits for the disk and the kernel. */
 const STARTS_MIN = 2;
-/** So many tasks for each processor that want it now are a crowd. */
+/** The host is overloaded when it has more than this many runnable tasks per CPU. */
 const CROWD = 4;
-/** A start that takes the engine longer than this no longer keeps others waiting. Milliseconds. */
+/** A start that takes longer than this gives up its slot, so that it does not block other starts. */
 const START_TURN_MS = 2_000;
-/** Stops and removals at once. Most of their time is the container's own grace. */
+/** Limit on concurrent stops and removals. It is high because they mostly wait for the container's grace period. */
 const FALLING_MAX = 128;
 const FAREWELL_LINES = 20;
 
-/** The calls among the effects of a container's life. */
+/** The effects that are performed by calling the engine. */
 export type EngineEffect = Exclude<Effect, { type: 'free' | 'note' | 'check' }>;
 
 export interface ExecutorDeps {
@@ -38,19 +38,19 @@ export interface ExecutorDeps {
   readonly images: ImageFetcher;
   readonly files: Pick<ContainerFiles, 'prepare'>;
   readonly meshId: MeshId;
-  /** Of the host. */
+  /** Returns the host's CPU count. */
   readonly processors: () => number;
   readonly machine: Pick<Machine, 'runnable'>;
   readonly log: Log;
-  /** Takes the engine's answer to where it belongs. */
+  /** Delivers the result of a call to the container's state machine. */
   readonly answer: (identity: ContainerIdentity, event: ContainerEvent) => void;
-  /** Before a container is removed: what it wrote is kept for a while. */
+  /** Runs before a container is removed, so that its last log lines can be saved. */
   readonly farewell: (identity: ContainerIdentity, engineId: string) => Promise<void>;
-  /** A call got no answer: the engine's next list must tell what came of it. */
+  /** Called when a call got no response. A new container list is needed to learn its outcome. */
   readonly onLost: () => void;
 }
 
-/** Carries out what the containers' lives ask of the engine, and answers each call once. */
+/** Performs the state machines' effects as engine calls, and reports exactly one result for each call. */
 export class Executor {
   readonly #deps: ExecutorDeps;
   readonly #rising = new Limiter(RISING_MAX);
@@ -63,7 +63,7 @@ export class Executor {
     this.#deps = deps;
   }
 
-  /** Ends every call in flight; what they did is found again by the next agent. */
+  /** Aborts all calls in flight. The next agent process discovers their outcome from the engine. */
   stop(): void {
     this.#stopped.abort();
   }
@@ -110,7 +110,7 @@ export class Executor {
     return this.#rising.run(async () => ({ engineId: await engine.create(wanted, signal) }));
   }
 
-  /** Its files may have been tampered with since it was made, or since it ran last. */
+  /** Verifies the container's files before every start, because they may have been modified on disk. */
   async #start(identity: ContainerIdentity, engineId: string): Promise<void> {
     const { engine, files, log } = this.#deps;
     const { signal } = this.#stopped;
@@ -123,8 +123,8 @@ export class Executor {
   }
 
   /**
-   * As many at a time as there are processors: when more share these, all of them are ready late, and the last one no sooner. In a
-   * crowd that is so for two already.
+   * Allows one concurrent start per CPU. With more, every container becomes ready later and the last one no sooner. On an
+   * overloaded host this is already true of two starts.
    */
   #startsAtOnce(): number {
     const { processors, machine } = this.#deps;
@@ -156,7 +156,7 @@ export class Executor {
       );
       return { hasHealthcheck };
     } catch (error) {
-      // A pull that stands still is the image's trouble, not the engine's: another host may have more luck.
+      // Report a stalled pull as an image problem rather than an engine outage, so that another host can try.
       if (error instanceof ShoalError && error.code === 'timeout')
         throw new ShoalError('image-not-found', error.message);
       throw error;
@@ -174,7 +174,7 @@ export class Executor {
     try {
       await engine.stop(engineId, graceMs, signal);
     } catch (error) {
-      // Removing kills what would not stop; only an engine that is away can't do either.
+      // The forced removal kills a container that did not stop. Give up only if the engine is unreachable.
       if (!(error instanceof ShoalError) || isLost(error)) throw error;
     }
     await farewell(identity, engineId);
@@ -189,7 +189,7 @@ export class Executor {
     try {
       output = await engine.logsTail(engineId, FAREWELL_LINES, signal);
     } catch (error) {
-      // Without last words it still has to go.
+      // Remove the container even if its output cannot be read.
       if (!(error instanceof ShoalError)) throw error;
     }
     await farewell(identity, engineId);
@@ -216,7 +216,7 @@ export class Executor {
   }
 }
 
-/** What a call brought back. */
+/** The data returned by a successful call. */
 interface Result {
   readonly engineId?: string;
   readonly output?: string;
@@ -227,7 +227,7 @@ const nothing = (): Result => ({});
 
 const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';
 
-/** Volumes are shared within a group and never across groups, so their names carry the group's. */
+/** Builds the create request. Volume names are prefixed with the group, so that volumes are shared only within a group. */
 function describe(
   identity: ContainerIdentity,
   image: string,
@@ -259,7 +259,7 @@ function describe(
   };
 }
 
-/** What the agent checks itself, the engine is not to check by the image's word as well. */
+/** Passes a command check to Docker. For an HTTP or TCP check, which the agent runs, the image's own check is disabled. */
 function engineHealth(health: HealthSpec | undefined): Pick<CreateContainer, 'health'> {
   if (health === undefined) return {};
   const { command, intervalMs, timeoutMs, retries, startPeriodMs } = { ...healthDefaults, ...health };

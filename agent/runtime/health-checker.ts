@@ -7,9 +7,9 @@ import type { ContainerEvent } from './core/messages.ts';
 import { Limiter } from './limiter.ts';
 import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
-/** Checks at once; more wait. */
+/** Limit on concurrent checks. Further checks are queued. */
 const CHECKS_MAX = 64;
-/** A container on the host's own network has its ports here. */
+/** The address to check for a container that has no IP address, such as one on the host network. */
 const LOOPBACK = '127.0.0.1';
 
 export interface HealthCheckerDeps {
@@ -18,21 +18,21 @@ export interface HealthCheckerDeps {
   readonly answer: (identity: ContainerIdentity, event: ContainerEvent) => void;
 }
 
-/** One check to make. */
+/** Identifies the container and the run to check. */
 export interface Check {
   readonly engineId: string;
   readonly runMs: number;
 }
 
-/** As `ProbeResult`; `isGood` undefined: nothing could be found out. */
+/** A probe result in which `isGood` is undefined if the check was inconclusive. */
 type Found = Pick<ProbeResult, 'detail'> & { readonly isGood: boolean | undefined };
 
-/** Carries out the checks that this agent makes itself. The core says when, and what their results mean. */
+/** Runs HTTP and TCP health checks. `core/` schedules them and evaluates their results. */
 export class HealthChecker {
   readonly #deps: HealthCheckerDeps;
   readonly #limiter = new Limiter(CHECKS_MAX);
   readonly #stopped = new AbortController();
-  /** Where containers are reached, as of the start of their run: an address changes with each. */
+  /** Container addresses, cached per run because a restart can change the address. */
   readonly #addresses = new Map<string, { readonly runMs: number; readonly address: string }>();
 
   constructor(deps: HealthCheckerDeps) {
@@ -43,7 +43,7 @@ export class HealthChecker {
     this.#stopped.abort();
   }
 
-  /** Answers with `checked`, whatever comes. */
+  /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
     void this.#limiter
       .run(() => this.#look(identity, { engineId, runMs }))
@@ -52,7 +52,7 @@ export class HealthChecker {
       });
   }
 
-  /** Its container is gone. */
+  /** Drops the cached address of a removed container. */
   forget(engineId: string): void {
     this.#addresses.delete(engineId);
   }
@@ -73,7 +73,7 @@ export class HealthChecker {
     }
   }
 
-  /** `docker pause` and `docker commit` stop it for a while: it answers nobody, and nothing is wrong with it. */
+  /** A container paused by `docker pause` or `docker commit` cannot respond, but is not unhealthy. */
   async #isPaused({ engineId }: Check): Promise<boolean> {
     return (await this.#deps.engine.inspect(engineId, this.#stopped.signal))?.state === 'paused';
   }

@@ -5,11 +5,11 @@ import type { Engine, EngineImage } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { HostImages } from './options.ts';
 
-/** Progress is passed on at most this often: each change of it travels through the mesh. */
+/** Minimum interval between progress updates, because each update is gossiped to the whole mesh. */
 const PROGRESS_EVERY_MS = 500;
-/** An auction does not wait longer for a busy engine. */
+/** Timeout for an image lookup during an auction, so that a busy engine does not delay the bid. */
 const ANSWER_MS = 500;
-/** An award comes right after its ask: what the engine had then need not be looked for again. */
+/** How long a successful lookup is cached. An award follows its bid closely and can reuse the lookup. */
 const SEEN_MS = 2_000;
 
 type WantedImage = Pick<ResolvedSpec, 'image' | 'resolvedImage'>;
@@ -20,14 +20,14 @@ interface Waiter {
 }
 
 interface Fetch {
-  /** How far its layers are, as this host's part of the mesh knows; undefined when it does not bring them. */
+  /** Returns the progress of the image's mesh transfer, or undefined if there is none. */
   readonly arrived: () => PullProgress | undefined;
   readonly waiters: Set<Waiter>;
   readonly cancel: AbortController;
   lastProgressMs: number;
 }
 
-/** Brings images to the engine: one look and one pull per image, however many containers wait for it. */
+/** Makes images available on the engine. All containers that need the same image share one lookup and one pull. */
 export class ImageFetcher {
   readonly #engine: Engine;
   readonly #clock: Clock;
@@ -36,20 +36,20 @@ export class ImageFetcher {
   readonly #looks = new Map<string, Promise<boolean | undefined>>();
   #lastSeen: { readonly reference: string; readonly atMs: number; readonly image: EngineImage } | undefined;
 
-  /** @param mesh how images come through the mesh; without it engines pull by themselves */
+  /** @param mesh provides images through the mesh. Without it, Docker pulls directly from the image's registry. */
   constructor(engine: Engine, clock: Clock, mesh?: Pick<HostImages, 'engineReference' | 'progressOf'>) {
     this.#engine = engine;
     this.#clock = clock;
     this.#mesh = mesh;
   }
 
-  /** What the engine calls the image of a spec. */
+  /** Returns the reference under which the engine pulls and stores the spec's image. */
   engineName({ image, resolvedImage }: WantedImage): string {
     if (resolvedImage === undefined) return image;
     return this.#mesh?.engineReference(resolvedImage) ?? resolvedImage;
   }
 
-  /** Whether the engine has it now; undefined when the engine does not say soon. Those who ask at once share one look. */
+  /** Checks whether the image is present. Returns undefined if the engine fails or is slow. Concurrent callers share one lookup. */
   has(reference: string): Promise<boolean | undefined> {
     const known = this.#looks.get(reference);
     if (known !== undefined) return known;
@@ -74,10 +74,10 @@ export class ImageFetcher {
   }
 
   /**
-   * Resolves with what the image brings along once the engine has it. `onProgress` is called only when it has to be pulled.
-   * When the last waiter aborts, the pull ends.
+   * Pulls the image unless it is present, and returns its properties. `onProgress` is called only during a pull. The pull is
+   * cancelled when its last caller aborts.
    *
-   * @throws ShoalError of the engine, or the signal's reason
+   * @throws ShoalError from the engine, or the signal's abort reason
    */
   async ensure(
     wanted: WantedImage,
@@ -86,7 +86,7 @@ export class ImageFetcher {
   ): Promise<EngineImage> {
     signal.throwIfAborted();
     const reference = this.engineName(wanted);
-    // An auction may have begun to look a moment ago.
+    // An auction may have just started a lookup.
     await this.#looks.get(reference);
     signal.throwIfAborted();
     const seen = this.#seen(reference);

@@ -7,15 +7,15 @@ import type { Sighting } from './core/messages.ts';
 import { decodeLabels } from './labels.ts';
 import { sightingOf } from './sighting.ts';
 
-/** A list of the engine, split into what is ours and what is not. */
+/** The engine's containers, split into managed and unmanaged ones. */
 export interface SortedInventory {
   readonly own: ReadonlyMap<ContainerId, { readonly identity: ContainerIdentity; readonly sighting: Sighting }>;
   readonly unmanaged: readonly UnmanagedContainer[];
-  /** Host ports of running containers that are not ours. */
+  /** The host ports of running unmanaged containers. */
   readonly unmanagedPorts: ReadonlySet<PortKey>;
 }
 
-/** Splits a list of the engine. Names are unique in an engine, and part of being ours, so no id comes twice. */
+/** Splits containers into managed and unmanaged ones. Ids cannot repeat, because a managed container must also have the expected name. */
 export function sortInventory(containers: readonly EngineContainer[], meshId: MeshId): SortedInventory {
   const own = new Map<ContainerId, { identity: ContainerIdentity; sighting: Sighting }>();
   const unmanaged: UnmanagedContainer[] = [];

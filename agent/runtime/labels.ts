@@ -7,7 +7,7 @@ import type { EngineContainer } from '../docker/engine.ts';
 import type { Award, Claim } from '../placement/core/types.ts';
 import type { ContainerIdentity } from './core/container.ts';
 
-/** Labels by which an agent knows its containers again; the engine is the database of what runs. */
+/** The Docker labels that identify managed containers. The agent rebuilds its state from them when it starts. */
 export const labelKeys = {
   mesh: 'shoal.mesh',
   container: 'shoal.container',
@@ -19,13 +19,13 @@ export const labelKeys = {
   replica: 'shoal.replica',
   specHash: 'shoal.spec-hash',
   operation: 'shoal.operation',
-  /** JSON of the part of the spec that the agent needs after the container is made. */
+  /** JSON of the spec fields that the agent needs after the container is created. */
   spec: 'shoal.spec',
 } as const;
 
 const RESERVED = 'shoal.';
 
-/** Labels as they come from the engine: anybody with access to Docker can write them. */
+/** Validates labels read from the engine, because any user with Docker access can set them. */
 const OwnLabels = Type.Object({
   [labelKeys.container]: ContainerIdSchema,
   [labelKeys.group]: Name,
@@ -43,7 +43,7 @@ const StoredSpec = Type.Object({
   memoryBytes: Type.Integer({ minimum: 1 }),
 });
 
-/** The container a claim of an award is to become. */
+/** Builds the identity of the container for one claim of an award. */
 export function identityOf(award: Award, claim: Claim, replica: number, nowMs: number): ContainerIdentity {
   return {
     containerId: claim.containerId,
@@ -62,11 +62,11 @@ export function identityOf(award: Award, claim: Claim, replica: number, nowMs: n
   };
 }
 
-/** `group-app-replica-xxxx`; the end of the id keeps two versions of one replica apart. */
+/** Returns `group-app-replica-xxxx`. The suffix comes from the id and distinguishes two containers of the same replica. */
 const engineName = (group: string, app: string, replica: number, containerId: ContainerId): string =>
   `${group}-${app}-${replica}-${containerId.slice(-4).toLowerCase()}`;
 
-/** The labels of a container of ours: the version's own, then those that make it ours. */
+/** Returns the Docker labels of a managed container: those from its spec, plus Shoal's own. */
 export function encodeLabels(identity: ContainerIdentity, meshId: MeshId): Record<string, string> {
   const own = Object.entries(identity.spec.labels ?? {}).filter(([key]) => !key.startsWith(RESERVED));
   return {
@@ -86,8 +86,8 @@ export function encodeLabels(identity: ContainerIdentity, meshId: MeshId): Recor
 }
 
 /**
- * What restarts and stops need. Not the environment and the command: the engine has them already, and it repeats labels
- * in each of its events.
+ * Selects the spec fields needed for restarts and stops. The environment and command are omitted: Docker already stores them, and
+ * it repeats all labels in every event.
  */
 function keptSpec(spec: ResolvedSpec): ResolvedSpec {
   const { image, resolvedImage, memoryBytes, cpuMilli, files, restart, health, stopGraceMs, stopSignal } = spec;
@@ -105,8 +105,8 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
 }
 
 /**
- * Who the container is, or undefined when this mesh did not make it, its labels were tampered with, or it has another name:
- * a container made by hand from a copy of one of ours has its labels too.
+ * Reads a container's identity from its labels. Returns undefined if it belongs to another mesh, has invalid labels or has an
+ * unexpected name. The name is checked because a manual copy of a managed container has the same labels.
  */
 export function decodeLabels(container: EngineContainer, meshId: MeshId): ContainerIdentity | undefined {
   const { labels } = container;
@@ -128,7 +128,7 @@ export function decodeLabels(container: EngineContainer, meshId: MeshId): Contai
     replica,
     specHash: labels[labelKeys.specHash],
     operationId: labels[labelKeys.operation],
-    // The engine enforces what it has, whatever a label says.
+    // Use the limits that Docker enforces, which may differ from those in the label.
     spec: container.isListedOnly ? spec : { ...spec, memoryBytes: container.memoryBytes, cpuMilli: container.cpuMilli },
     ports: container.ports,
     createdAtMs: Date.parse(container.createdAt),

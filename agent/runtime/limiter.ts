@@ -1,6 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 
-/** Lets at most `max` tasks run at once; the others wait their turn, first come first served. */
+/** Limits how many tasks run concurrently. Other tasks wait in first-in, first-out order. */
 export class Limiter {
   readonly #max: () => number;
   readonly #waitingMax: number;
@@ -8,15 +8,15 @@ export class Limiter {
   #running = 0;
 
   /**
-   * @param max when it changes, asked anew each time that a task comes or ends; one runs at least
-   * @param waitingMax for tasks that others ask for; those of this host itself are as many as its containers
+   * @param max the limit, or a function that is called whenever a task arrives or ends. At least one task always runs.
+   * @param waitingMax limit on the queue length. Set it when remote callers can add tasks.
    */
   constructor(max: number | (() => number), waitingMax = Number.POSITIVE_INFINITY) {
     this.#max = typeof max === 'number' ? () => max : max;
     this.#waitingMax = waitingMax;
   }
 
-  /** @throws ShoalError rate-limited when too many wait already */
+  /** Runs the task when a slot is free. @throws ShoalError rate-limited if the queue is full */
   async run<T>(task: () => Promise<T>): Promise<T> {
     if (this.#waiting.length === 0 && this.#hasRoom()) this.#running += 1;
     else if (this.#waiting.length >= this.#waitingMax) throw new ShoalError('rate-limited', 'Too many wait already.');

@@ -3,9 +3,9 @@ import { type MountFile, type MountFiles, mountFileName } from './mount-files.ts
 
 const FOLDER = '/files/';
 
-/** The twin: files in memory, which tests can tamper with. */
+/** Keeps the files in memory, where tests can modify them. */
 export class MemoryMountFiles implements MountFiles {
-  /** By path. */
+  /** File contents by path. */
   readonly files = new Map<string, Uint8Array>();
 
   async find(file: MountFile): Promise<string | undefined> {
@@ -26,7 +26,7 @@ export class MemoryMountFiles implements MountFiles {
     for (const path of this.files.keys()) if (!kept.has(path)) this.files.delete(path);
   }
 
-  /** For the engine's twin. */
+  /** Returns a file as text, for the fake engine to mount. */
   read(path: string): string | undefined {
     const content = this.files.get(path);
     return content === undefined ? undefined : new TextDecoder().decode(content);

@@ -1,23 +1,23 @@
 import type { StoredFile } from '../../protocol/schemas/file.ts';
 
-/** A file as containers see it: content, mode and owner. Where it is in a container makes no difference. */
+/** Identifies a mounted file by content, mode and owner. Its path in the container is not part of its identity. */
 export type MountFile = Pick<StoredFile, 'sha256' | 'mode' | 'uid' | 'gid'>;
 
-/** Files on this host's disk that its engine mounts into containers. */
+/** Stores the files on this host that Docker mounts into containers. */
 export interface MountFiles {
-  /** Its path for the engine; undefined when it is not there, or is not what it should be. */
+  /** Returns the file's host path, or undefined if it is missing or its content, mode or owner is wrong. */
   find(file: MountFile): Promise<string | undefined>;
   /**
-   * Puts it there, whatever is there now, and answers its path. Whole or not at all, and on disk when this resolves. Who has
-   * the earlier one mounted keeps that.
+   * Writes the file atomically and durably, and returns its host path. Containers that have the previous file mounted keep
+   * seeing that one.
    *
    * @throws ShoalError not-stored
    */
   put(file: MountFile, content: Uint8Array): Promise<string>;
-  /** Removes all others. @throws ShoalError not-stored */
+  /** Deletes all files except the given ones. @throws ShoalError not-stored */
   retain(files: readonly MountFile[]): Promise<void>;
 }
 
-/** Tells files apart; a file name. */
+/** Returns the unique name under which a file is stored. */
 export const mountFileName = ({ sha256, mode, uid = 0, gid = 0 }: MountFile): string =>
   `${sha256}-${mode}-${uid}-${gid}`;

@@ -6,7 +6,7 @@ type HttpTarget = Extract<ProbeTarget, { kind: 'http' }>;
 
 const DETAIL_MAX = 200;
 
-/** Looks at ports over the network of this host: a TCP connection, or one HTTP request whose redirects are not followed. */
+/** Probes a port over the host's network, with a TCP connection or one HTTP request. Redirects are not followed. */
 export class NetProber implements Prober {
   async probe(target: ProbeTarget, timeoutMs: number, signal: AbortSignal): Promise<ProbeResult> {
     const late = AbortSignal.timeout(timeoutMs);
@@ -36,7 +36,7 @@ function answers(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult> 
   const { address, port, path, host, isWanted, bodyIncludes } = target;
   return new Promise((resolve, reject) => {
     const headers = { 'user-agent': 'shoal-health', ...(host === undefined ? {} : { host }) };
-    // Each check is a connection of its own: a kept one would say that a process that accepts no more is well.
+    // Use a new connection for each check. A reused one would not detect a process that has stopped accepting connections.
     const request = get({ host: address, port, path, headers, agent: false, signal, maxHeaderSize: 16_384 });
     request.once('error', reject);
     request.once('response', (response) => {

@@ -3,21 +3,21 @@ import { type Engine, type EngineContainer, type EngineEvent, SUBSCRIBED } from 
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 
-/** A whole list this often, in case an event was missed. */
+/** Interval of the full resync, which recovers from missed events. */
 const RESYNC_MS = 30_000;
-/** Lists asked for by events wait this long for company. */
+/** A resync triggered by an event waits this long, so that several events share one. */
 const RESYNC_SOON_MS = 250;
-/** ... and this long since the list before: other programs may make and remove containers all the time. */
+/** Minimum interval between triggered resyncs, because other programs may create and remove containers constantly. */
 const RESYNC_GAP_MS = 1_000;
 const RETRY_FIRST_MS = 100;
 const RETRY_CAP_MS = 5_000;
 
-/** What the engine holds, as of one list. */
+/** The engine's state at the time of one resync. */
 export interface Inventory {
   readonly containers: readonly EngineContainer[];
-  /** Only in a whole list, which costs the engine more. */
+  /** Set only in a full resync, because listing images is expensive. */
   readonly images: readonly string[] | undefined;
-  /** Only in the first list after a gap in the events: an engine changes its release by a restart. */
+  /** Set only in the first resync after a gap in the events. The version can only change when the engine restarts. */
   readonly engineVersion: string | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface ObserverDeps {
   readonly engine: Engine;
   readonly clock: Clock;
   readonly log: Log;
-  /** Called before a list is asked for; what it returns comes back with the list. */
+  /** Called before each container list is requested. Its result is passed to `onInventory` with that list. */
   readonly mark: () => number;
   readonly onInventory: (inventory: Inventory, mark: number, isAfterLoss: boolean) => void;
   readonly onEvent: (event: EngineEvent) => void;
@@ -35,8 +35,8 @@ export interface ObserverDeps {
 }
 
 /**
- * Watches the engine: its events as they come, a whole list after each gap in them and every 30 s, and whether it answers
- * at all. An engine that went away is looked for again for ever, with a delay that doubles to 5 s, spread by half.
+ * Watches the engine's events and reachability, and resyncs every 30 s and after each gap in the events. If the engine is
+ * unreachable, the watcher reconnects indefinitely with jittered exponential backoff of up to 5 s.
  */
 export class Observer {
   readonly #deps: ObserverDeps;
@@ -55,7 +55,7 @@ export class Observer {
     this.#deps = deps;
   }
 
-  /** Resolves after the first list, or when the engine turned out to be away. */
+  /** Resolves after the first resync, or as soon as the engine is found to be unreachable. */
   async start(): Promise<void> {
     const cancel = this.#deps.clock.every(RESYNC_MS, () => void this.#resync('everything'));
     this.#stopped.signal.addEventListener('abort', cancel, { once: true });
@@ -69,7 +69,7 @@ export class Observer {
     this.#firstAttempt.resolve();
   }
 
-  /** Asks for a list soon; many askers share one. */
+  /** Schedules a resync of the containers. Calls in quick succession share one. */
   resyncSoon(): void {
     if (this.#cancelSoon !== undefined || this.#stopped.signal.aborted) return;
     const gapMs = this.#listedAtMs + RESYNC_GAP_MS - this.#deps.clock.monotonicMs();
@@ -86,13 +86,13 @@ export class Observer {
       const cause = await this.#follow(AbortSignal.any([signal, this.#stream.signal]));
       if (signal.aborted) return;
       this.#isAfterLoss = true;
-      // The first break may be a hiccup of the stream; an engine that can't be reached again is away.
+      // One broken stream may be transient. The engine counts as unreachable once a reconnect fails too.
       if (this.#attempts > 0 || !this.#isReady) this.#lost(cause);
       await this.#pause();
     }
   }
 
-  /** Passes events on until the stream ends; answers why it ended. */
+  /** Forwards events until the stream ends, and returns the reason it ended. */
   async #follow(signal: AbortSignal): Promise<string> {
     try {
       for await (const event of this.#deps.engine.events(signal)) {
@@ -106,7 +106,7 @@ export class Observer {
     }
   }
 
-  /** One list at a time; asked for meanwhile, it is made once more. */
+  /** Runs one resync at a time. A request that arrives during a resync causes one more afterward. */
   async #resync(scope: Scope): Promise<void> {
     if (this.#listing) {
       if (this.#askedAgain !== 'everything') this.#askedAgain = scope;
@@ -148,7 +148,7 @@ export class Observer {
       if (signal.aborted) return;
       if (!(error instanceof ShoalError)) throw error;
       this.#isAfterLoss = true;
-      // As with the stream, one bad answer may be a hiccup; one that does not come at all is none.
+      // As with the stream, a single error may be transient. A timeout counts as an outage at once.
       if (error.code === 'timeout' || this.#attempts > 0 || !this.#isReady) this.#lost(error.message);
       stream.abort();
     }

@@ -1,12 +1,12 @@
 import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
-/** The prober's twin: it finds what it is told to find at each port. */
+/** A prober whose result for each port is set by the test. */
 export class MemoryProber implements Prober {
   readonly #answers = new Map<number, boolean>();
-  /** Looks so far. */
+  /** The number of probes so far. */
   looks = 0;
 
-  /** What it finds at this port of any container from now on; at other ports nothing answers. */
+  /** Sets the result for this port on every container. Probes of other ports fail. */
   set(port: number, isGood: boolean): void {
     this.#answers.set(port, isGood);
   }

@@ -1,4 +1,4 @@
-/** What to look at: a port of a container, and what a good answer is. */
+/** The container port to probe and, for HTTP, the response to expect. */
 export type ProbeTarget =
   | { readonly kind: 'tcp'; readonly address: string; readonly port: number }
   | {
@@ -6,19 +6,20 @@ export type ProbeTarget =
       readonly address: string;
       readonly port: number;
       readonly path: string;
-      /** The Host header; undefined: the address. */
+      /** The Host header. Default: the address. */
       readonly host: string | undefined;
       readonly isWanted: (status: number) => boolean;
-      /** Looked for in the first {@link PROBE_BODY_BYTES} of the body. */
+      /** Text that must occur in the first {@link PROBE_BODY_BYTES} of the body. */
       readonly bodyIncludes: string | undefined;
     };
 
-/** A body is read up to here. */
+/** Limit on how much of a response body is read. */
 export const PROBE_BODY_BYTES = 64 * 1024;
 
-export type ProbeResult = { readonly isGood: boolean /** What was found, in a few words. */; readonly detail: string };
+/** The outcome of a probe. `detail` is a short description, such as the HTTP status or the connection error. */
+export type ProbeResult = { readonly isGood: boolean; readonly detail: string };
 
-/** Looks at ports of containers. Never rejects: what goes wrong is a bad result. */
+/** Probes container ports. `probe` never rejects: an error is returned as a failed result. */
 export interface Prober {
   probe(target: ProbeTarget, timeoutMs: number, signal: AbortSignal): Promise<ProbeResult>;
 }

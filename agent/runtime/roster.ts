@@ -13,9 +13,9 @@ import {
 import type { ContainerEvent, Effect, NoteKind, Sighting } from './core/messages.ts';
 import { step } from './core/step.ts';
 
-/** Failed containers shown at most; the oldest are forgotten first. */
+/** Limit on the failed containers in the host record. The oldest are dropped first. */
 const FAILED_MAX = 32;
-/** Containers remembered after they are gone: more than can go while a list of the engine is on its way. */
+/** How many removed containers are remembered. This exceeds the number that can be removed while one list is in flight. */
 const GONE_MAX = 1_000;
 
 const isOnItsWay = (life: Life): boolean =>
@@ -24,25 +24,25 @@ const isOnItsWay = (life: Life): boolean =>
 export interface RosterDeps {
   readonly clock: Clock;
   readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'note' }>) => void;
-  /** Its claim ends: it holds nothing of the host any more. */
+  /** Releases the container's memory, CPU and ports. */
   readonly free: (identity: ContainerIdentity) => void;
   readonly note: (identity: ContainerIdentity, kind: NoteKind, message: string) => void;
-  /** Something that the host's record shows may have changed; `isProgress`: a container came closer to running, and that is all. */
+  /** Called when the host record may have changed. `isProgress` means that a container only advanced toward being ready. */
   readonly changed: (isProgress: boolean) => void;
 }
 
 interface Entry {
   readonly container: ManagedContainer;
-  /** Count of changes of the roster when this one last changed: older lists of the engine say nothing about it. */
+  /** The change counter at this container's last change. Container lists requested before then are outdated for it. */
   touchedAt: number;
   timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
 }
 
-/** The host's own containers: feeds each one's life with events, keeps its timer, and passes its effects on. */
+/** Runs the state machines of the host's containers: applies events, manages timers and dispatches effects. */
 export class Roster {
   readonly #deps: RosterDeps;
   readonly #entries = new Map<ContainerId, Entry>();
-  /** When each left, oldest first, in changes of the roster. */
+  /** The change counter at which each container was removed, oldest first. */
   readonly #gone = new Map<ContainerId, number>();
   #changes = 0;
 
@@ -50,7 +50,7 @@ export class Roster {
     this.#deps = deps;
   }
 
-  /** Count of changes so far; to be taken before a list of the engine is asked for. */
+  /** Counts all changes so far. Read it before requesting a container list, to detect changes that are newer than the list. */
   get changes(): number {
     return this.#changes;
   }
@@ -63,21 +63,21 @@ export class Roster {
     return this.#entries.get(id)?.container;
   }
 
-  /** Whether a container in a list of the engine, asked for after `changesBefore` changes, is one to adopt. */
+  /** Checks whether a listed container should be adopted: it is unknown, and was not removed after the list was requested. */
   isNew(id: ContainerId, changesBefore: number): boolean {
     return !this.#entries.has(id) && (this.#gone.get(id) ?? 0) <= changesBefore;
   }
 
-  /** A new claim: on its way at once. */
+  /** Adds a newly claimed container and begins to start it. */
   add(identity: ContainerIdentity): void {
     if (this.#entries.has(identity.containerId)) return;
     this.#insert(newContainer(identity));
     this.apply(identity.containerId, { type: 'run' });
-    // Others decide by what is promised.
+    // Publish at once, because other members base decisions on this host's reserved capacity.
     this.#deps.changed(false);
   }
 
-  /** A container of ours that the engine has and the roster has not. */
+  /** Adds a managed container that was found on the engine. */
   adopt(identity: ContainerIdentity, sighting: Sighting, wanted: Wanted): void {
     const { container, effects } = adopt(identity, sighting, wanted, this.#context());
     this.#settle(this.#insert(container), effects, false);
@@ -89,16 +89,16 @@ export class Roster {
     const before = entry.container.life;
     const effects = step(entry.container, event, this.#context());
     const { life } = entry.container;
-    // Checks that this agent makes say nothing of the engine: a list of it that is on its way still counts.
+    // Agent health checks do not reflect the engine's state, so they do not make a list in flight outdated.
     const isOfCheck = (event.type === 'tick' || event.type === 'checked') && life.phase === before.phase;
     if (!isOfCheck) entry.touchedAt = this.#changes + 1;
     this.#settle(entry, effects, isOnItsWay(before) && isOnItsWay(life));
   }
 
   /**
-   * Compares what an engine's list shows with what is known.
+   * Reconciles all known containers with a container list from the engine.
    *
-   * @param changesBefore {@link changes} before the list was asked for: what changed since is newer than the list
+   * @param changesBefore the value of {@link changes} when the list was requested. Containers changed since then are skipped.
    */
   reconcile(sightings: ReadonlyMap<ContainerId, Sighting>, changesBefore: number, isAfterLoss: boolean): void {
     for (const [id, entry] of [...this.#entries]) {
@@ -110,7 +110,7 @@ export class Roster {
     }
   }
 
-  /** Drops the timers; the containers go on without us. */
+  /** Cancels all timers. The containers keep running. */
   stop(): void {
     for (const entry of this.#entries.values()) entry.timer?.cancel();
   }

@@ -1,7 +1,7 @@
 import type { EngineContainer } from '../docker/engine.ts';
 import type { Sighting } from './core/messages.ts';
 
-/** What a container's life depends on, out of what the engine says of it. */
+/** Extracts the fields that the state machine needs from an engine container. */
 export function sightingOf(container: EngineContainer): Sighting {
   return {
     engineId: container.engineId,

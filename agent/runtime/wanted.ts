@@ -6,8 +6,8 @@ const PREFIX = 'wanted/';
 const STOPPED = new TextEncoder().encode('stopped');
 
 /**
- * Which containers people stopped on purpose, on disk: labels of a container can't change, and a container that was stopped
- * must stay so when the agent or the host starts again. Only stopped ones have an entry.
+ * Persists which containers users have stopped, so that they stay stopped after an agent or host restart. Docker labels cannot
+ * store this because they are immutable. Only stopped containers have an entry.
  */
 export class WantedStates {
   readonly #store: Store;
@@ -25,7 +25,7 @@ export class WantedStates {
     return this.#stopped.has(id) ? 'stopped' : 'running';
   }
 
-  /** Resolves once it is on disk. What could not be written has not changed, so the next try writes again. */
+  /** Resolves once the state is on disk. If the write fails, the state is unchanged and the call can be retried. */
   async set(id: ContainerId, wanted: Wanted): Promise<void> {
     if (wanted === this.get(id)) return;
     const key = PREFIX + id;
@@ -38,7 +38,7 @@ export class WantedStates {
     }
   }
 
-  /** Forgets every container that is not among `present`. */
+  /** Deletes the entries of all containers that are not in `present`. */
   async retain(present: ReadonlySet<ContainerId>): Promise<void> {
     const gone = [...this.#stopped].filter((id) => !present.has(id));
     if (gone.length === 0) return;

@@ -5,10 +5,10 @@ import type { EngineContainer } from '../engine.ts';
 type Ports = EngineContainer['ports'];
 
 const NANOS_PER_MILLI_CPU = 1e6;
-/** How the engine writes "never". */
+/** The timestamp that Docker uses for "never". */
 const NEVER = '0001-01-01T00:00:00Z';
 
-/** An inspected container, canonical: what the engine gives in any order is sorted, and "never" is empty. */
+/** Normalizes the result of an inspect call: unordered collections are sorted, and the "never" timestamp becomes empty. */
 export function canonical(container: Docker.ContainerInspectInfo): EngineContainer {
   const { State: state, HostConfig: host, Config: config } = container;
   return {
@@ -25,7 +25,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
     isOomKilled: state.OOMKilled,
     memoryBytes: host.Memory ?? 0,
     cpuMilli: cpuMilliOf(host),
-    // Fixed ports from the configuration, also while it does not run; ports the engine chose from its network settings.
+    // Fixed ports are in the configuration, even while the container is stopped. Ports chosen by Docker are in the network settings.
     ports: portsOf([
       ...Object.entries(host.PortBindings ?? {}),
       ...Object.entries(container.NetworkSettings?.Ports ?? {}),
@@ -38,9 +38,9 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
 }
 
 /**
- * What a list of the engine says of a container.
+ * Builds a container from its list entry alone, for use when it cannot be inspected.
  *
- * @param seen what was known of it before: the rest does not change by itself
+ * @param seen the container as last seen, which supplies the fields that a list entry lacks
  */
 export function canonicalLine(line: Docker.ContainerInfo, seen: EngineContainer | undefined): EngineContainer {
   const { Id, Names, Image, Labels, State, Status, Ports, Created, NetworkSettings } = line;
@@ -74,20 +74,20 @@ export function canonicalLine(line: Docker.ContainerInfo, seen: EngineContainer 
   };
 }
 
-/** Docker's `--cpus` is NanoCpus; what older tools set as quota and period means the same. */
+/** Reads the CPU limit from NanoCpus (`--cpus`), or from the equivalent quota and period that older tools set. */
 function cpuMilliOf({ NanoCpus: nanos = 0, CpuQuota: quota = 0, CpuPeriod: period = 0 }: Docker.HostConfig): number {
   if (nanos > 0) return Math.round(nanos / NANOS_PER_MILLI_CPU);
   return quota > 0 && period > 0 ? Math.round((quota / period) * 1_000) : 0;
 }
 
-/** @param bound `80/tcp` with its bindings */
+/** @param bound pairs of a container port, such as `80/tcp`, and its host bindings */
 function portsOf(bound: readonly (readonly [string, unknown])[]): Ports {
   const found = new Map<string, Ports[number]>();
   for (const [key, bindings] of bound) {
     const [port, protocol] = key.split('/');
     if (protocol !== 'tcp' && protocol !== 'udp') continue;
     for (const { HostPort: hostPort } of (bindings ?? []) as { HostPort?: string }[]) {
-      // Listening on an IPv4 and an IPv6 address is two bindings of one port.
+      // A port published on both IPv4 and IPv6 has two bindings.
       if (Number(hostPort) > 0)
         found.set(`${key}/${hostPort}`, { container: Number(port), host: Number(hostPort), protocol });
     }
@@ -109,13 +109,13 @@ const states: ReadonlySet<string> = new Set([
 const stateOf = (state: string): EngineContainer['state'] =>
   states.has(state) ? (state as EngineContainer['state']) : 'dead';
 
-/** By the test of a container's or an image's configuration; the image's is part of the container's. */
+/** Checks whether a `Healthcheck.Test` value enables a health check. A container's configuration includes its image's. */
 export function hasHealthcheck(test: readonly string[] | undefined): boolean {
   const [way = 'NONE'] = test ?? [];
   return way !== 'NONE';
 }
 
-/** On the default network, or else on the first of its networks by name. */
+/** Returns the address on the default bridge, or else on the first network in name order. */
 function addressOf(networks: Readonly<Record<string, { readonly IPAddress: string }>> = {}): string {
   const named = Object.entries(networks).sort(([a], [b]) => compareText(a, b));
   const addresses = [networks.bridge?.IPAddress ?? '', ...named.map(([, { IPAddress }]) => IPAddress)];
@@ -126,5 +126,5 @@ export function healthOf(health: string | undefined): EngineContainer['health'] 
   return health === 'starting' || health === 'healthy' || health === 'unhealthy' ? health : 'none';
 }
 
-/** The engine's nanoseconds cut to milliseconds, so that it parses everywhere. */
+/** Truncates Docker's nanosecond timestamps to milliseconds, which every parser accepts. */
 const timeOf = (time: string): string => (time === NEVER || time === '' ? '' : new Date(time).toISOString());

@@ -4,7 +4,7 @@ import type { CreateContainer } from '../engine.ts';
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
 
-/** What `POST /containers/create` wants, from what we want. Our agent restarts containers, so the engine must not. */
+/** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
   const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes } = container;
   return {
@@ -20,16 +20,16 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     ...healthcheck(container.health),
     HostConfig: {
       Memory: memoryBytes,
-      // Equal to the memory: no swap on top of the limit.
+      // Setting this to the memory limit disables swap.
       MemorySwap: memoryBytes,
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [
         ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
-        // Unlike `Binds`, this makes no directory of a source that is missing.
+        // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target }) => mount('bind', source, target, true)),
       ],
-      // Without it a program that is not made to be pid 1 ignores SIGTERM.
+      // Without an init, a program that was not written to be PID 1 ignores SIGTERM.
       Init: container.init ?? true,
       RestartPolicy: { Name: 'no' },
       LogConfig: {
@@ -47,7 +47,7 @@ const mount = (type: 'volume' | 'bind', source: string, target: string, isReadOn
   ReadOnly: isReadOnly,
 });
 
-/** The engine counts its own grace in whole seconds. */
+/** Rounds up to whole seconds, the unit of Docker's stop timeout. */
 export const seconds = (ms: number): number => Math.ceil(ms / 1_000);
 
 function portBindings(ports: CreateContainer['ports']): Record<string, { HostPort: string }[]> {

@@ -2,10 +2,10 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { type Doing, translate } from './errors.ts';
 
 /**
- * Runs one call of the engine with a deadline of its own. It ends in time even when the library does not: a frozen engine
- * accepts and never answers, and an answer cut off in the middle never calls back.
+ * Runs one engine call with a timeout that does not depend on dockerode. A frozen engine accepts the connection but never
+ * responds, and dockerode never calls back for a truncated response.
  *
- * @throws ShoalError `timeout`, `cancelled` when the caller aborted, or the engine's error translated
+ * @throws ShoalError `timeout`, `cancelled` if the caller aborted, or Docker's error mapped by {@link translate}
  */
 export async function withDeadline<T>(
   { timeoutMs, doing, signal }: { timeoutMs: number; doing: Doing; signal: AbortSignal },

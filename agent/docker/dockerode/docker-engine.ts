@@ -30,29 +30,29 @@ import { engineTime, LogFrameReader, printable, textOfLog } from './log-frames.t
 import { failureOf, PullMeter } from './pull-progress.ts';
 
 const READ_MS = 10_000;
-/** Creating and starting wait for disks and for each other. */
+/** Timeout for creates, starts and removals, which wait for the disk and for each other. */
 const MAKE_MS = 60_000;
-/** On top of a stop's grace. */
+/** Added to the grace period to get the timeout of a stop. */
 const STOP_EXTRA_MS = 10_000;
-/** A pull may take hours, but not this long without a byte to the engine or this host: the engine itself has no such limit. */
+/** A pull may take hours, but fails after this long without progress. Docker has no such timeout of its own. */
 const PULL_SILENCE_MS = 60_000;
-/** So many times as long while layers are on their way: the first pieces take minutes when many wait for them behind slow cables. */
+/** Multiplies the stall timeout during a mesh transfer. With many hosts on slow links, the first pieces can take minutes. */
 const ARRIVING_PATIENCE = 5;
 const INSPECTS_AT_ONCE = 8;
-/** One container of a list; what the list says of it is good enough when it takes longer. */
+/** Timeout for inspecting one container during a list. After it, the container's list entry is used instead. */
 const LOOK_MS = 5_000;
 const LOG_TAIL_BYTES = 8 * 1024;
 const LOG_LINES_MAX = 1_000;
 
-/** A Docker engine behind its unix socket, by dockerode. Engines from API 1.41 (20.10) on. */
+/** Implements the Engine port with dockerode over a Unix socket. Requires Docker 20.10 (API 1.41) or later. */
 export class DockerEngine implements Engine {
   readonly #docker: Docker;
-  /** All containers as of the last list, by id. */
+  /** The containers of the last list, by id. */
   #seen: ReadonlyMap<string, EngineContainer> = new Map();
 
-  /** @param socketPath of the engine, e.g. /var/run/docker.sock */
+  /** @param socketPath Docker's socket, such as /var/run/docker.sock */
   constructor(socketPath: string) {
-    // A connection per call: one kept from before a restart of the engine would fail the next call.
+    // One connection per call, because a connection opened before an engine restart would fail the next call.
     const options = { socketPath, agent: new ShyAgent({ keepAlive: false }) };
     this.#docker = new Docker(options);
   }
@@ -68,7 +68,7 @@ export class DockerEngine implements Engine {
     const queue = [...listed];
     const inspectNext = async () => {
       for (let line = queue.shift(); line !== undefined; line = queue.shift()) {
-        // Gone between the list and the look.
+        // The result is undefined if the container was removed after it was listed.
         const container = await this.#look(line, signal);
         if (container !== undefined) found.push(container);
       }
@@ -94,15 +94,15 @@ export class DockerEngine implements Engine {
   }
 
   /**
-   * One that can't be inspected is known by its line in the list, so that it hides no other: the engine answers for it with an error when
-   * its files are damaged, and not at all while it starts, which a volume whose server is gone makes last for ever.
+   * Inspects a listed container, falling back to its list entry so that one bad container does not fail the whole list. An inspect
+   * fails if the container's files are damaged. It blocks while the container starts, which is forever if a volume's server is gone.
    */
   async #look(line: Docker.ContainerInfo, signal: AbortSignal): Promise<EngineContainer | undefined> {
     try {
       return await this.#inspect(line.Id, LOOK_MS, signal);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      // Nobody gets an answer of an engine that is frozen.
+      // If the ping times out too, the whole engine is frozen and the list fails.
       if (error.code === 'timeout')
         await this.#call('read', LOOK_MS, signal, cancellable(this.#docker.ping.bind(this.#docker)));
       else if (!isEngineAnswer(error.cause)) throw error;
@@ -115,7 +115,7 @@ export class DockerEngine implements Engine {
     const end = () => abort.abort();
     signal.addEventListener('abort', end, { once: true });
     try {
-      // The signal given to the library ends the stream later, so the deadline of opening it has one of its own.
+      // dockerode's signal stays attached for the life of the stream, so it must not be the one that times out the request.
       const stream = await withDeadline({ timeoutMs: READ_MS, doing: 'read', signal }, () =>
         this.#docker.getEvents({ filters: eventFilter, abortSignal: abort.signal }),
       );
@@ -141,7 +141,7 @@ export class DockerEngine implements Engine {
   }
 
   async findImage(reference: string, signal: AbortSignal): Promise<EngineImage | undefined> {
-    // It becomes part of a path. The engine redirects a path like `x//y`, and the library would leave the socket for it.
+    // The reference becomes part of a URL path. Docker redirects a path like `x//y`, and docker-modem would follow that over the network.
     if (!isImageReference(reference)) return undefined;
     try {
       const { Config: config } = await this.#read(signal, (abortSignal) => this.#inspectImage(reference, abortSignal));
@@ -151,7 +151,7 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** A layer that does not have its digest is asked for twice: only the second time the registry looks what its disk did to it. */
+  /** Retries once after a corrupt layer, because the registry re-verifies its stored copy only on the second request. */
   async pull(
     reference: string,
     onProgress: (progress: PullProgress) => void,
@@ -211,7 +211,7 @@ export class DockerEngine implements Engine {
     if (!isImageReference(reference)) return;
     try {
       const { RepoTags: tags } = await this.#read(signal, (abortSignal) => this.#inspectImage(reference, abortSignal));
-      // With containerd's image store the engine would take the tags of that repository along.
+      // With the containerd image store, Docker would also remove the repository's tags.
       if (reference.includes('@') && (tags ?? []).length > 0)
         throw new ShoalError('conflict', `${reference} has a tag as well`);
       const image = this.#docker.getImage(reference);
@@ -222,7 +222,7 @@ export class DockerEngine implements Engine {
   }
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {
-    // Else the library puts everything into the path as well, the environment's secrets too, and engines log paths.
+    // Without `_query` and `_body`, dockerode also puts every option into the URL, including secrets in the environment. Docker logs URLs.
     const { name, ...body } = createOptions(container);
     const request = { _query: { name }, _body: body };
     const made = await this.#call('create', MAKE_MS, signal, (abortSignal) =>
@@ -256,7 +256,7 @@ export class DockerEngine implements Engine {
         container.remove({ force: true, v: true, abortSignal }),
       );
     } catch (error) {
-      // `conflict`: somebody else is removing it this moment.
+      // `conflict` means that another removal is already in progress.
       if (!(error instanceof ShoalError && (error.code === 'not-found' || error.code === 'conflict'))) throw error;
     }
   }
@@ -305,7 +305,7 @@ export class DockerEngine implements Engine {
     return printable(textOfLog(bytes)).trim().slice(-LOG_TAIL_BYTES);
   }
 
-  /** The library's own call has the whole log in memory unless it follows. */
+  /** Calls the API directly, because dockerode's `logs` buffers the whole log in memory unless it follows. */
   #openLog(engineId: string, { follow, since, until, tail, stream }: LogRange, abortSignal: AbortSignal) {
     const options = {
       follow,
@@ -331,7 +331,7 @@ export class DockerEngine implements Engine {
     });
   }
 
-  /** The library's own call has no signal, and a frozen engine would keep its connection open. */
+  /** Calls the API directly, because dockerode's `inspect` takes no abort signal and would leak a connection to a frozen engine. */
   #inspectImage(reference: string, abortSignal: AbortSignal): Promise<Partial<Docker.ImageInspectInfo>> {
     const call = {
       path: `/images/${encodeURI(reference)}/json`,
@@ -361,8 +361,8 @@ export class DockerEngine implements Engine {
 }
 
 /**
- * docker-modem renders the options of every request, agent, sockets and all, for a debug line that nobody reads: several
- * milliseconds for each call. This agent shows nothing of itself.
+ * An HTTP agent that hides its contents from `util.inspect`. docker-modem formats the options of every request for a debug message,
+ * even when debugging is off. Formatting a normal agent and its sockets takes several milliseconds per call.
  */
 class ShyAgent extends Agent {
   [inspect.custom](): string {
@@ -375,7 +375,7 @@ function undefinedIf(code: ShoalError['code'], error: unknown): undefined {
   throw error;
 }
 
-/** The typings know some calls only without options. */
+/** Passes an abort signal to a dockerode method whose typings omit the options parameter. */
 const cancellable =
   <T>(call: () => Promise<T>) =>
   (abortSignal: AbortSignal): Promise<T> =>
@@ -383,7 +383,7 @@ const cancellable =
 
 const NOT_MODIFIED = 304;
 
-/** Started already, stopped already: as good as done. */
+/** Treats "already started" and "already stopped" as success. */
 function wasSo(error: unknown): void {
   if (!(error instanceof Error && 'statusCode' in error && error.statusCode === NOT_MODIFIED)) throw error;
 }

@@ -1,9 +1,9 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 
-/** What the caller was doing: some statuses mean different things for different calls. */
+/** The kind of engine call. The same HTTP status can mean different things for different calls. */
 export type Doing = 'read' | 'pull' | 'create' | 'start' | 'change';
 
-/** An error as docker-modem makes it from an answer of the engine. */
+/** The error that docker-modem throws for an HTTP error response. */
 interface EngineAnswer {
   readonly statusCode: number;
   readonly message: string;
@@ -14,19 +14,19 @@ export const isEngineAnswer = (error: unknown): error is EngineAnswer =>
   error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number';
 
 /**
- * Where the status says too little. The engine answers 404 to a create for an image that is not there, and also for a volume
- * driver that is not; and to a start for a container that is not there, and also for its network.
+ * Errors that only the message identifies. A create returns 404 for a missing image or a missing volume driver, and a start
+ * returns 404 for a missing container or a missing network.
  */
 const sentences: readonly { readonly doing: Doing; readonly pattern: RegExp; readonly code: ErrorCode }[] = [
   { doing: 'create', pattern: /no such image/i, code: 'image-not-found' },
   { doing: 'start', pattern: /no such container/i, code: 'not-found' },
 ];
 
-/** A call's failure as an error of ours: by status, by sentence only where the status says too little. */
+/** Maps a failed call to a ShoalError by its HTTP status, or by its message where the status is ambiguous. */
 export function translate(error: unknown, doing: Doing): ShoalError {
   if (error instanceof ShoalError) return error;
   if (!isEngineAnswer(error)) {
-    // No answer at all: refused, reset, or the socket is not there.
+    // There was no response: the connection was refused or reset, or the socket does not exist.
     return new ShoalError('engine-unavailable', error instanceof Error ? error.message : String(error), {
       cause: error,
     });
@@ -56,24 +56,24 @@ function codeOf(status: number, doing: Doing): ErrorCode {
   }
 }
 
-/** The engine's words with a graph driver, and with containerd's image store. */
+/** Docker's message with a graph driver, and its message with the containerd image store. */
 const SPOILED = /layer verification failed|unexpected commit digest/;
 
-/** Whether a pull ended because a layer came with other bytes than its digest says. */
+/** Checks whether a pull failed because a layer did not match its digest. */
 export const isSpoiledLayer = (error: unknown): boolean =>
   error instanceof ShoalError && error.code === 'image-not-found' && SPOILED.test(error.message);
 
-/** The engine's own words, without what the library puts around them. */
+/** Extracts Docker's own message, without the prefix that docker-modem adds. */
 function reasonOf({ json, message }: EngineAnswer): string {
   const words = typeof json === 'object' && json !== null && 'message' in json ? json.message : undefined;
   const given = typeof words === 'string' && words !== '' ? words : message.replace(/^\(HTTP code \d+\) .*? - /, '');
   return mountFault(given) ?? given.trim();
 }
 
-/** What can't be mounted costs runc a paragraph full of paths of the host; people need to know where and why. */
+/** Shortens runc's mount error, a paragraph full of host paths, to the mount target and the cause. */
 function mountFault(text: string): string | undefined {
   const target = /error mounting ".*?" to rootfs at "([^"]+)"/.exec(text)?.[1];
-  // After the cause containerd 1 says "unknown"; 2 says nothing, and the engine may add a question.
+  // containerd 1 appends "unknown" to the cause and containerd 2 does not. Docker may append a question.
   const cause = /: ([a-z -]+)(?:: unknown\b|: Are you trying|$)/.exec(text)?.[1];
   if (target === undefined || cause === undefined) return undefined;
   const hint =

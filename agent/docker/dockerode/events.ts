@@ -2,13 +2,13 @@ import { sortedByKey } from '../../lib/core/order.ts';
 import type { EngineEvent } from '../engine.ts';
 import { healthOf } from './canonical.ts';
 
-/** What the engine is asked to tell. Not exec_*: a health check makes three of those each time. */
+/** The events to subscribe to. exec_* events are excluded because every health check causes three of them. */
 export const eventFilter = {
   type: ['container' as const],
   event: ['create', 'start', 'die', 'oom', 'health_status', 'destroy', 'stop', 'update', 'pause', 'unpause'],
 };
 
-/** One line of `GET /events`; undefined when it is not about a container. */
+/** Parses one line of `GET /events`. Returns undefined if it is not a container event. */
 export function engineEventOf(line: Record<string, unknown>): EngineEvent | undefined {
   const { Type: type, Action: action, Actor: actor, timeNano } = line;
   if (type !== 'container' || typeof action !== 'string' || !isActor(actor)) return undefined;
@@ -28,7 +28,7 @@ export function engineEventOf(line: Record<string, unknown>): EngineEvent | unde
 
 interface Actor {
   readonly ID: string;
-  /** Its labels, and what the event adds: image, name, exitCode ... */
+  /** The container's labels plus event attributes such as image, name and exitCode. */
   readonly Attributes?: Readonly<Record<string, string>>;
 }
 

@@ -1,13 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
 
-/** A process that is hung up has this long to end by itself. */
+/** A process gets 40 polls (2 seconds) to exit after SIGHUP. */
 const HANG_UP_LOOKS = 40;
 const LOOK_MS = 50;
 
 /**
- * Ends a process that the engine runs in a container: closing its connection would leave it running for ever, and the engine has no
- * call for it. An agent that can't see the engine's processes can't either: such a process ends with its container.
+ * Ends an exec process with signals. Docker has no API for this, and closing the connection leaves the process running.
+ * Does nothing if the process is not visible in the agent's /proc; it then runs until its container stops.
  */
 export async function endExec(docker: Docker, exec: Docker.Exec): Promise<void> {
   const found = await exec.inspect();
@@ -19,11 +19,11 @@ export async function endExec(docker: Docker, exec: Docker.Exec): Promise<void> 
     if (!(await exec.inspect()).Running) return;
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
-  // Looked up again: the number may be another process' by now.
+  // Look the process up again, in case its PID has been reused.
   if ((await pidOf(found)) === pid) await send(docker, found, pid, 'KILL');
 }
 
-/** The process as this agent numbers it: an engine may live in a PID namespace of its own, where the same number is another process'. */
+/** Finds the process's PID in the agent's PID namespace. Docker may run in a different one, where PIDs differ. */
 async function pidOf({ Pid, ContainerID }: Docker.ExecInspectInfo): Promise<number | undefined> {
   if (await isIn(Pid, ContainerID)) return Pid;
   for (const name of await readdir('/proc')) {
@@ -34,11 +34,11 @@ async function pidOf({ Pid, ContainerID }: Docker.ExecInspectInfo): Promise<numb
   return undefined;
 }
 
-/** Its cgroup names the container. */
+/** Checks whether the process's cgroup path contains the container id. */
 const isIn = async (pid: number, containerId: string): Promise<boolean> =>
   (await readFile(`/proc/${pid}/cgroup`, 'latin1').catch(() => '')).includes(containerId);
 
-/** Its numbers, from our namespace inwards to the container's. */
+/** Returns the process's PID in each namespace, from the agent's to the container's. */
 async function namespacePids(pid: number): Promise<readonly number[]> {
   const status = await readFile(`/proc/${pid}/status`, 'latin1').catch(() => '');
   return (/^NSpid:(.*)$/m.exec(status)?.[1] ?? '').trim().split(/\s+/).map(Number);
@@ -53,7 +53,7 @@ async function send(
   try {
     process.kill(pid, `SIG${signal}`);
   } catch {
-    // An agent without the right to signal other users' processes has a shell of the container do it; a program `kill` few images have.
+    // The agent may not signal other users' processes, so use the container's shell. Few images have a `kill` binary.
     const pids = await namespacePids(pid);
     if (pids.length < 2) return;
     const { user } = ProcessConfig;

@@ -5,13 +5,13 @@ import { translate } from './errors.ts';
 import { endExec } from './exec-end.ts';
 import { StreamFrames } from './log-frames.ts';
 
-/** The engine may tell of the end of the output a little before that of the process. */
+/** The exit code is polled, because Docker can close the output shortly before it records the exit. */
 const EXIT_LOOKS = 40;
 const EXIT_LOOK_MS = 50;
-/** What is told of a process whose exit code the engine never said. */
+/** The exit code to report if Docker never provides one. */
 const UNKNOWN_EXIT = 255;
 
-/** A process that the engine runs in a container, over a hijacked connection. */
+/** A process started with `docker exec`, attached through a hijacked HTTP connection. */
 export class DockerExec implements Exec {
   readonly #docker: Docker;
   readonly #exec: Docker.Exec;
@@ -23,7 +23,7 @@ export class DockerExec implements Exec {
     this.#exec = exec;
     this.#stream = stream;
     this.#request = request;
-    // Whoever reads or writes is told.
+    // Errors are reported by `output` and `write`.
     stream.on('error', () => {});
   }
 
@@ -72,12 +72,12 @@ export class DockerExec implements Exec {
     this.#stream.end();
   }
 
-  /** A process that is over has no size any more. */
+  /** Ignores errors, because a resize fails once the process has exited. */
   async resize(cols: number, rows: number): Promise<void> {
     await this.#exec.resize({ w: cols, h: rows }).catch(() => {});
   }
 
-  /** The engine answers a resize once the process runs, and for one that can't begin only after ten seconds: its end is looked for too. */
+  /** Waits until the process runs or has exited. A resize returns once it runs, but blocks for 10 seconds if it fails to start. */
   async #begun(cols: number, rows: number): Promise<void> {
     const hasSize = this.resize(cols, rows).then(() => true);
     const isOver = async () => {
@@ -101,7 +101,7 @@ export class DockerExec implements Exec {
     try {
       await endExec(this.#docker, this.#exec);
     } catch {
-      // Over already, or the engine is away: then nobody can.
+      // The process has already ended, or the engine is down and it cannot be ended.
     } finally {
       this.#stream.destroy();
     }

@@ -1,9 +1,9 @@
 import type { Readable } from 'node:stream';
 
-/** One line of the engine's streams; a longer one can only be garbage. Bytes. */
+/** Limit on one line of a stream. Docker never sends a valid line this long. */
 const LINE_MAX_BYTES = 1024 * 1024;
 
-/** The objects of a stream of JSON texts, one a line. Lines that are not JSON are skipped. */
+/** Parses a stream of newline-delimited JSON objects, skipping lines that are not JSON. */
 export async function* jsonLines(stream: Readable): AsyncGenerator<Record<string, unknown>> {
   let rest = '';
   stream.setEncoding('utf8');

@@ -1,7 +1,7 @@
 import type { LogMessage } from '../engine.ts';
 
 const HEADER_BYTES = 8;
-/** The engine cuts lines at 16 KiB. */
+/** A sanity limit on frame size. Docker splits lines at 16 KiB. */
 const FRAME_BYTES_MAX = 1024 * 1024;
 const NEWLINE = 10;
 const SPACE = 32;
@@ -9,11 +9,11 @@ const STDERR = 2;
 /** `2026-01-31T12:00:00.123456789Z` */
 const TIME_CHARS = 30;
 
-/** Cuts a stream of the engine into its frames (Docker Engine API, "Stream format"). */
+/** Splits a multiplexed stdout/stderr stream into frames (Docker Engine API, "Stream format"). */
 export class StreamFrames {
   #rest: Buffer = Buffer.alloc(0);
 
-  /** @throws RangeError when it is not such a stream */
+  /** @throws RangeError if the stream is not multiplexed */
   push(chunk: Buffer): { readonly stream: 'stdout' | 'stderr'; readonly bytes: Buffer }[] {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     const frames: { stream: 'stdout' | 'stderr'; bytes: Buffer }[] = [];
@@ -36,11 +36,11 @@ export class StreamFrames {
   }
 }
 
-/** Cuts the stream of an engine's log answer, asked for with timestamps, into its messages. */
+/** Splits a log response that was requested with timestamps into messages. */
 export class LogFrameReader {
   readonly #frames = new StreamFrames();
 
-  /** @throws RangeError when it is not such a stream */
+  /** @throws RangeError if the stream is not multiplexed */
   push(chunk: Buffer): LogMessage[] {
     return this.#frames.push(chunk).map(({ stream, bytes }) => messageOf(stream, bytes));
   }
@@ -58,21 +58,21 @@ function messageOf(stream: LogMessage['stream'], frame: Buffer): LogMessage {
   };
 }
 
-/** Some log drivers leave out zeros at the end. */
+/** Pads the fraction to nine digits, because some log drivers omit trailing zeros. */
 function inNanoseconds(time: string): string {
   const [seconds = '', fraction = ''] = time.replace(/Z$/, '').split('.');
   return `${seconds}.${fraction.slice(0, 9).padEnd(9, '0')}Z`;
 }
 
-/** A moment as the engine's queries want it: seconds since the epoch, with nanoseconds. */
+/** Converts an RFC 3339 time to the format of Docker's `since` and `until`: Unix seconds with nine fractional digits. */
 export function engineTime(moment: string): string {
   const [, fraction = ''] = /\.(\d+)Z$/.exec(moment) ?? [];
   return `${Math.floor(Date.parse(moment) / 1_000)}.${fraction.slice(0, 9).padEnd(9, '0')}`;
 }
 
 /**
- * The text of an engine's log answer: frames of `[stream, 0, 0, 0, length as 4 bytes big-endian]` and that many bytes
- * (Docker Engine API, "Stream format"); raw bytes when the container has a terminal.
+ * Decodes a complete log response as text. Each frame is `[stream, 0, 0, 0, length as 4 bytes big-endian]` and then the payload
+ * (Docker Engine API, "Stream format"). The log of a container with a TTY has no frames.
  */
 export function textOfLog(bytes: Buffer): string {
   const parts: Buffer[] = [];
@@ -86,7 +86,7 @@ export function textOfLog(bytes: Buffer): string {
   return Buffer.concat(parts).toString('utf8');
 }
 
-/** Text fit to be shown: no escape sequences and no control characters besides line ends and tabs. */
+/** Removes escape sequences and control characters, except newlines and tabs. */
 export const printable = (text: string): string =>
   text
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is to be removed

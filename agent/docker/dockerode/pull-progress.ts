@@ -1,13 +1,13 @@
 import type { PullProgress } from '../engine.ts';
 
 /**
- * Adds up the layers of a pull. The engine tells each layer's bytes as they arrive, but its size only once it has begun, so
- * the total grows for a while.
+ * Sums the progress of a pull over its layers. Docker reports a layer's size only once its download has begun, so the total
+ * grows during the pull.
  */
 export class PullMeter {
   readonly #layers = new Map<string, PullProgress>();
 
-  /** Takes one event of the engine; answers the sums when they changed. */
+  /** Applies one progress event. Returns the new totals, or undefined if the event does not affect them. */
   take(event: Record<string, unknown>): PullProgress | undefined {
     const { id, status, progressDetail } = event;
     if (typeof id !== 'string') return undefined;
@@ -32,7 +32,7 @@ export class PullMeter {
 
 const count = (value: unknown): number => (Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0);
 
-/** The reason in an event that says that the pull failed; the stream itself ends as if all were well. */
+/** Returns the error message if this event reports a failed pull. The stream itself ends normally even then. */
 export function failureOf(event: Record<string, unknown>): string | undefined {
   return typeof event.error === 'string' ? event.error : undefined;
 }

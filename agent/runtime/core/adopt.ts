@@ -6,14 +6,14 @@ import type { Effect, Sighting } from './messages.ts';
 import { onFallen } from './sighted.ts';
 
 /**
- * A container that never gets ready is given up within its first restarts, so one whose last start or end is this long after its
- * creation must have been ready before.
+ * A container that never becomes ready fails within its first few restarts. So if its last start or exit is at least this long
+ * after its creation, it must have been ready before.
  */
 const PROVEN_MS = 60_000;
 
 /**
- * A container of ours found on the engine by an agent that starts: half-made ones are carried on, running ones are taken
- * as they are, fallen ones start again by their policy. How often it restarted before is not known any more.
+ * Takes over a managed container that the agent finds on the engine, typically at startup. A created container is started, a
+ * running one is left running, and an exited one follows its restart policy. The earlier restart count is lost.
  */
 export function adopt(
   identity: ContainerIdentity,
@@ -22,11 +22,11 @@ export function adopt(
   ctx: Context,
 ): { readonly container: ManagedContainer; readonly effects: readonly Effect[] } {
   const c = newContainer(identity, wanted);
-  // With a health check a long run proves nothing: it may never have been healthy.
+  // With a health check, a long run does not prove readiness: the container may never have been healthy.
   const isChecked = c.checkedBy !== 'nobody' || found.hasHealthcheck;
   const lastMs = isChecked ? found.startedAtMs : Math.max(found.startedAtMs, found.finishedAtMs);
   c.hasBeenReady = lastMs - found.createdAtMs >= PROVEN_MS;
-  // Its start lies ahead when the clock was set back since.
+  // The start time is in the future if the clock has been set back.
   const seen = { ...found, startedAtMs: Math.min(found.startedAtMs, ctx.nowMs) };
   if (seen.hasHealthcheck && identity.spec.health === undefined) c.checkedBy = 'engine';
   if (seen.state === 'created') return { container: c, effects: onCreated(c, seen.engineId, ctx) };
@@ -48,8 +48,8 @@ export function adopt(
 }
 
 /**
- * One that this agent checks by itself: what it found before it stopped is not known any more, so one that runs for long is
- * taken as good until a check says otherwise.
+ * Adopts a running container whose health the agent checks. Earlier check results are lost, so a container that has been running
+ * for a long time counts as healthy until a check fails.
  */
 function takenAsGood(c: ManagedContainer, seen: Sighting, ctx: Context): ManagedContainer {
   c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= PROVEN_MS;

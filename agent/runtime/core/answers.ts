@@ -18,7 +18,7 @@ import {
 
 type Answer = Extract<ContainerEvent, { type: 'pull-progress' | 'done' | 'refused' | 'lost' }>;
 
-/** The engine's answer to the call in flight. */
+/** Handles the result of the engine call in flight. Results of any other call are ignored. */
 export function onAnswer(c: ManagedContainer, answer: Answer, ctx: Context): Effect[] {
   const { life } = c;
   if (!('call' in life) || life.call === NO_CALL || life.call !== answer.call) return [];
@@ -32,7 +32,7 @@ export function onAnswer(c: ManagedContainer, answer: Answer, ctx: Context): Eff
       if (answer.hasHealthcheck === true && c.identity.spec.health === undefined) c.checkedBy = 'engine';
       return onDone(c, answer.engineId, answer.output ?? '', ctx);
     case 'refused':
-      // The other half is for its last output.
+      // The other half of the limit is left for the container's last output.
       return onRefused(c, answer.code, answer.detail.slice(0, DETAIL_MAX / 2), ctx);
     case 'lost':
       c.life = { ...life, call: NO_CALL };
@@ -63,7 +63,7 @@ function onDone(c: ManagedContainer, engineId: string | undefined, output: strin
   }
 }
 
-/** stopping -> stopped, starting or backoff, as was wanted of the stop. */
+/** stopping -> stopped, starting or backoff, depending on why the container was stopped. */
 export function afterStop(
   c: ManagedContainer,
   { next, engineId }: { readonly next: 'stopped' | 'starting' | 'backoff'; readonly engineId: string },
@@ -79,11 +79,11 @@ export function afterStop(
   }
 }
 
-/** creating -> starting, or stopped when that is wanted of it by now. */
+/** creating -> starting, or stopped if a user has requested a stop in the meantime. */
 export const onCreated = (c: ManagedContainer, engineId: string, ctx: Context): Effect[] =>
   c.wanted === 'stopped' ? toStopped(c, engineId) : toStarting(c, engineId, ctx);
 
-/** starting -> running, and on to stopping when that is wanted of it by now. */
+/** starting -> running, and on to stopping if a user has requested a stop in the meantime. */
 export function onStarted(c: ManagedContainer, engineId: string, issuedAtMs: number, ctx: Context): Effect[] {
   const effects = toRunning(c, engineId, issuedAtMs, ctx);
   return c.wanted === 'stopped' ? [...effects, ...toStopping(c, engineId, 'stopped')] : effects;
@@ -100,7 +100,7 @@ function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Conte
       return toFailed(c, { code: code === 'image-not-found' ? code : 'create-failed', detail }, ctx);
     case 'starting':
       return onStartRefused(c, life.engineId, detail, ctx);
-    // What the engine will not do is tried again when its next list still shows the need.
+    // The call is retried if the next container list shows that it is still needed.
     case 'stopping':
     case 'burying':
       c.life = { ...life, call: NO_CALL };
@@ -115,8 +115,8 @@ function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Conte
 }
 
 /**
- * A container that was never ready is given up: what the engine objects to (no such program, a port in use) seldom passes,
- * and another host may do better. One that worked before is tried again a few times.
+ * Handles a start that Docker rejected. A container that was never ready fails at once: the cause (a missing executable, a port
+ * in use) is rarely temporary, and another host may succeed. A container that was ready before is retried a few times.
  */
 function onStartRefused(c: ManagedContainer, engineId: string, detail: string, ctx: Context): Effect[] {
   const reason: Reason = { code: 'create-failed', detail };
@@ -129,7 +129,7 @@ function onStartRefused(c: ManagedContainer, engineId: string, detail: string, c
 
 const DETAIL_MAX = 4_000;
 
-/** The reason with the container's last words. The newest output is kept when it is too long. */
+/** Appends the container's last output to the reason. If the output is too long, its end is kept. */
 function withOutput(reason: Reason, output: string): Reason {
   const words = output.trim();
   if (words === '') return reason;

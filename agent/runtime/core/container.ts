@@ -2,10 +2,10 @@ import type { ContainerId } from '../../../protocol/ids.ts';
 import type { ContainerState, PublishedPort, PullProgress } from '../../../protocol/schemas/host.ts';
 import type { HealthSpec, ResolvedSpec } from '../../../protocol/schemas/version.ts';
 
-/** What is fixed when a container is claimed; the engine keeps it in labels. */
+/** The properties of a container that are fixed when it is claimed. They are stored in its Docker labels. */
 export interface ContainerIdentity {
   readonly containerId: ContainerId;
-  /** `group-app-replica-xxxx`, its name in the engine. */
+  /** The Docker container name: `group-app-replica-xxxx`. */
   readonly name: string;
   readonly group: string;
   readonly app: string;
@@ -23,22 +23,22 @@ export interface ContainerIdentity {
 export type Health = ContainerState['health'];
 export type Wanted = ContainerState['wanted'];
 
-/** Why a container is given up: a code of the error table and one sentence. */
+/** Explains why a container failed or is restarting. */
 export interface Reason {
   readonly code: 'container-exited' | 'container-unhealthy' | 'image-not-found' | 'create-failed';
   readonly detail: string;
 }
 
 /**
- * Number of the engine call in flight; answers to any other call are stale and ignored. {@link NO_CALL} means that the
- * engine went away during it: what came of it is unknown until the engine's next list.
+ * The sequence number of the engine call in flight. Results of any other call are stale and ignored. {@link NO_CALL} means that no
+ * result is expected, for example because the engine went away during the call. The next container list then shows the outcome.
  */
 export type Call = number;
 export const NO_CALL: Call = 0;
 
-/** Where a container is in its life. Phases with a `call` wait for the engine, the others for an event or a time. */
+/** The phase of a container. Phases with a `call` wait for the engine; the others wait for an event or a timer. */
 export type Life =
-  /** The image is being looked for; `pulling` once it turned out to be absent. */
+  /** The agent is checking whether the image is present. If it is not, the phase becomes `pulling`. */
   | { readonly phase: 'claimed'; readonly call: Call }
   | { readonly phase: 'pulling'; readonly call: Call; readonly progress: PullProgress }
   | { readonly phase: 'creating'; readonly call: Call }
@@ -48,81 +48,81 @@ export type Life =
       readonly phase: 'stopping';
       readonly call: Call;
       readonly engineId: string;
-      /** `backoff`: it got unhealthy, and starts again after a delay. */
+      /** The phase after the stop. `backoff` means that the container became unhealthy and restarts after a delay. */
       readonly next: 'stopped' | 'starting' | 'backoff';
     }
   | { readonly phase: 'stopped'; readonly engineId: string }
   | { readonly phase: 'backoff'; readonly engineId: string; readonly untilMs: number }
   | { readonly phase: 'completed'; readonly engineId: string }
-  /** Given up: its last output is read, then it is removed from the engine. */
+  /** The container has failed for good. The agent reads its last output and then removes it from the engine. */
   | { readonly phase: 'burying'; readonly call: Call; readonly engineId: string; readonly reason: Reason }
   | { readonly phase: 'failed'; readonly reason: Reason; readonly untilMs: number }
-  /** Without `engineId` while it waits for a create in flight. */
+  /** `engineId` is undefined while a create call is still in flight. */
   | { readonly phase: 'removing'; readonly call: Call; readonly engineId: string | undefined; readonly why: string }
   | { readonly phase: 'removed' };
 
 export interface Running {
   readonly phase: 'running';
   readonly engineId: string;
-  /** When its start was asked for: exits before it belong to an earlier run. */
+  /** When the start was requested. Exits before this time belong to an earlier run. */
   readonly issuedAtMs: number;
   readonly startedAtMs: number;
   readonly health: Health;
   readonly isReady: boolean;
-  /** Of a container that this agent checks by itself. */
+  /** Set if the agent runs the container's health checks. */
   readonly check?: CheckState;
 }
 
-/** Where the checks of one run are. Times by the clock of events. */
+/** The state of the agent's health checks during one run of a container. Times are on the `Context.nowMs` clock. */
 export interface CheckState {
-  /** When the next check is due; undefined while one is under way. */
+  /** When the next check is due. Undefined while a check is running. */
   readonly dueMs: number | undefined;
-  /** Failures in a row that count. */
+  /** Consecutive failures that count toward `retries`. */
   readonly failures: number;
-  /** When a failure counted last: while it starts there are more checks than may count. */
+  /** When a failure was last counted. During startup, checks run more often than failures are counted. */
   readonly countedMs: number;
 }
 
-/** Who says whether it is healthy: nobody, the engine, or this agent by its own checks. */
+/** What runs the container's health checks: nothing, Docker, or the agent. */
 type CheckedBy = 'nobody' | 'engine' | 'agent';
 
-/** One container of ours: owned and updated in place by `step`. */
+/** The state of a container that Shoal manages. `step` updates it in place. */
 export interface ManagedContainer {
   readonly identity: ContainerIdentity;
   life: Life;
   wanted: Wanted;
   lastCall: Call;
   restarts: number;
-  /** Exits in a row before it was ever ready. */
+  /** Consecutive exits before the container was ever ready. */
   failures: number;
-  /** The longest of the runs that ended in those exits. Milliseconds. */
+  /** The longest run that ended in one of those exits. */
   longestFailedRunMs: number;
   hasBeenReady: boolean;
   checkedBy: CheckedBy;
-  /** Times it exited, got unhealthy or could not be started after it had been ready, without a long good run in between. */
+  /** Exits, health failures and failed starts since the container was first ready. A long run resets the count. */
   setbacks: number;
-  /** Why it starts again, when that is not its last exit. */
+  /** Why the container is restarting, if the cause is not its last exit. */
   trouble: Reason | undefined;
-  /** Doublings of the restart delay so far. */
+  /** How many times the restart delay has doubled. */
   backoffSteps: number;
-  /** The engine reported that the kernel killed something in it since its last start. */
+  /** True if Docker has reported an OOM kill in the container since its last start. */
   isOomSeen: boolean;
   lastExit: { readonly code: number; readonly isOomKilled: boolean } | undefined;
 }
 
-/** Up this long without a health check, a container counts as ready. */
+/** A container without a health check is ready after running this long. */
 export const SETTLE_MS = 1_000;
-/** A container that was never ready is given up after this many exits in a row. */
+/** A container that was never ready fails after this many consecutive exits. */
 export const FAILURES_MAX = 3;
 /**
- * One that was ready before is given up after this many setbacks in a row: something is wrong with it or its host that
- * starting it again does not mend, and another host may do better. With the delays between them that takes about 13 s.
+ * A container that was ready before fails after this many consecutive failures, which takes about 13 s with backoff. At that point
+ * restarting does not help, and another host may do better.
  */
 export const SETBACKS_MAX = 8;
-/** A failed container stays in the host's record this long, for people and controllers to see why. */
+/** A failed container stays in the host record this long, so that users and controllers can see the reason. */
 export const FAILED_RETENTION_MS = 5 * 60_000;
 
-/** A container at the moment of its claim. Feed it `run` to set it going. */
+/** Creates the state of a newly claimed container. Send it the `run` event to begin. */
 export function newContainer(identity: ContainerIdentity, wanted: Wanted = 'running'): ManagedContainer {
   return {
     identity,
@@ -142,19 +142,19 @@ export function newContainer(identity: ContainerIdentity, wanted: Wanted = 'runn
   };
 }
 
-/** Without a spec of its own the image may have a check, which the engine's look at it tells. */
+/** If the spec has no health check, the image may still have one. That becomes known when the image is fetched. */
 function checkedBy(health: HealthSpec | undefined): CheckedBy {
   if (health?.command !== undefined) return 'engine';
   return health?.http !== undefined || health?.tcp !== undefined ? 'agent' : 'nobody';
 }
 
-/** Its id in the engine, once there is one. */
+/** Returns the Docker container id, or undefined if the container does not exist on the engine. */
 export const engineIdOf = (life: Life): string | undefined => ('engineId' in life ? life.engineId : undefined);
 
-/** Whether the engine owes it an answer: a list made meanwhile says nothing about it. */
+/** Checks whether an engine call is in flight. A container list may be outdated for such a container. */
 export const isCalling = (life: Life): boolean => 'call' in life && life.call !== NO_CALL;
 
-/** When it next needs a `tick`; undefined when only an event can move it. */
+/** Returns when the container next needs a `tick`, or undefined if it only waits for events. */
 export function deadlineOf({ life }: ManagedContainer): number | undefined {
   switch (life.phase) {
     case 'backoff':

@@ -4,20 +4,20 @@ import { FAILURES_MAX, type ManagedContainer, type Reason, type Running, SETBACK
 import type { Effect } from './messages.ts';
 import { note, seconds, toBackoff, toBurying, toCompleted, toStopped } from './moves.ts';
 
-/** SIGKILL's exit code: with an out-of-memory report before it, the kernel killed the container itself and not a child. */
+/** The exit code for SIGKILL. After an OOM event, it means that the kernel killed the main process rather than a child. */
 const KILLED = 137;
 
-/** What the restart policy makes of an exit. */
+/** What happens to a container after it exits. */
 export type Verdict = 'restart' | 'completed' | 'failed';
 
-/** `on-failure` means a non-zero exit code; policy `never` never starts again, and a non-zero exit is then a failure. */
+/** Applies the restart policy to an exit code. Unless the policy is `always`, exit code 0 completes the container. */
 export function verdict(policy: 'always' | 'on-failure' | 'never', exitCode: number): Verdict {
   if (policy === 'always') return 'restart';
   if (exitCode === 0) return 'completed';
   return policy === 'on-failure' ? 'restart' : 'failed';
 }
 
-/** running -> backoff, completed, stopped or, when it never gets ready, given up. */
+/** running -> backoff, completed or stopped, or discarding if the container keeps exiting or must not restart. */
 export function onExit(c: ManagedContainer, running: Running, exitCode: number, ctx: Context): Effect[] {
   const { engineId } = running;
   const ranMs = Math.max(0, ctx.nowMs - running.startedAtMs);
@@ -50,7 +50,7 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   return [...notes, ...toBackoff(c, engineId, ctx)];
 }
 
-/** The kernel ran out of patience with it. On a busy host the engine may tell so after the exit. */
+/** Records an OOM kill. On a busy host, Docker may report it after the exit, so the failure reason is corrected. */
 export function onOom(c: ManagedContainer): Effect[] {
   c.isOomSeen = true;
   if (c.life.phase !== 'burying' || c.lastExit?.code !== KILLED) return [];

@@ -2,15 +2,15 @@ import type { HealthSpec } from '../../../protocol/schemas/version.ts';
 import type { Context } from '../../lib/core/context.ts';
 import type { CheckState, Health } from './container.ts';
 
-/** Health check times for versions that leave them open: quick enough for a deploy to wait for. Milliseconds. */
+/** Default health check settings. They are short, because deployments wait for the first healthy result. */
 export const healthDefaults = { intervalMs: 2_000, timeoutMs: 5_000, retries: 3, startPeriodMs: 0 } as const;
 
-/** A container that starts is looked at this often, so that nobody waits for it longer than need be. Milliseconds. */
+/** The check interval while a container is starting, so that it becomes ready as early as possible. */
 const STARTING_EVERY_MS = 250;
-/** Checks are spread by this share both ways, so that containers that started together are not checked together for ever. */
+/** Intervals vary by this fraction in both directions, so that containers that start together are not always checked together. */
 const JITTER = 0.1;
 
-/** The state of the checks when a run begins. */
+/** Returns the check state at the start of a run. */
 export const firstCheck = (_spec: HealthSpec, { nowMs, rng }: Context): CheckState => ({
   dueMs: nowMs + Math.round(STARTING_EVERY_MS * rng()),
   failures: 0,
@@ -18,12 +18,12 @@ export const firstCheck = (_spec: HealthSpec, { nowMs, rng }: Context): CheckSta
 });
 
 /**
- * What one check means. Checks come more often while the container starts; failures then count once an interval, and not at
- * all in the start period, so that `retries` mean what they say.
+ * Evaluates the result of one check. Checks run more often while the container is starting. To keep the meaning of `retries`,
+ * at most one failure per interval counts during that time, and none counts during the start period.
  *
- * @param isGood undefined when nothing was found out: that counts neither way
- * @param sinceStartMs how long this run lasts
- * @returns the state after it, and the health if that is known now; `undefined`: as before
+ * @param isGood undefined if the check was inconclusive, which counts as neither a pass nor a failure
+ * @param run the container's current health, and how long it has been running
+ * @returns the new check state, and the new health or undefined if it is unchanged
  */
 export function afterCheck(
   state: CheckState,

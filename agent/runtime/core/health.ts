@@ -4,10 +4,10 @@ import { afterCheck } from './health-check.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { note, toBurying, toReady, toStopping } from './moves.ts';
 
-/** A run of this length before it got unhealthy was a good one: what went wrong before it counts no more. */
+/** If a container ran this long before it became unhealthy, its failure count and restart delay are reset. */
 const GOOD_RUN_MS = 60_000;
 
-/** running -> running with another health; stopping or given up when it gets unhealthy. */
+/** Applies a new health status to a running container. An unhealthy container is restarted or fails. */
 export function onHealth(c: ManagedContainer, health: Health, { nowMs }: Context, why = ''): Effect[] {
   const { life } = c;
   if (life.phase !== 'running' || life.health === health) return [];
@@ -19,7 +19,7 @@ export function onHealth(c: ManagedContainer, health: Health, { nowMs }: Context
   return health === 'unhealthy' ? onUnhealthy(c, life, why, nowMs) : [];
 }
 
-/** One that was ready before starts again, unless it has done so too often or is never to. */
+/** Restarts a container that was ready before, unless it has failed too often or its restart policy is `never`. */
 function onUnhealthy(c: ManagedContainer, { engineId, startedAtMs }: Running, why: string, nowMs: number): Effect[] {
   const last = why === '' ? '' : `; last: ${why}`;
   if (!c.hasBeenReady) {
@@ -40,14 +40,14 @@ function onUnhealthy(c: ManagedContainer, { engineId, startedAtMs }: Running, wh
   return [...notes, ...toStopping(c, engineId, 'backoff')];
 }
 
-/** running -> running with its check under way. */
+/** running -> running, with a health check in progress. */
 export function toChecking(c: ManagedContainer, life: Running): Effect[] {
   if (life.check === undefined) return [];
   c.life = { ...life, check: { ...life.check, dueMs: undefined } };
   return [{ type: 'check', engineId: life.engineId, runMs: life.issuedAtMs }];
 }
 
-/** What a check found. Late ones, of an earlier run, say nothing. */
+/** Applies the result of a health check. Results from an earlier run are ignored. */
 export function onChecked(
   c: ManagedContainer,
   { runMs, isGood, detail }: Extract<ContainerEvent, { type: 'checked' }>,

@@ -1,63 +1,63 @@
 import type { PullProgress } from '../../../protocol/schemas/host.ts';
 import type { Call, Health } from './container.ts';
 
-/** A container as a list of the engine showed it. */
+/** The state of a container as observed in a container list from the engine. */
 export interface Sighting {
   readonly engineId: string;
-  /** `created`: never started. */
+  /** `created` means that it has never started. */
   readonly state: 'created' | 'up' | 'down';
   readonly health: Health;
   readonly exitCode: number;
   readonly isOomKilled: boolean;
   readonly createdAtMs: number;
-  /** Last start; 0 when it never started. */
+  /** The time of the last start, or 0 if it has never started. */
   readonly startedAtMs: number;
-  /** Last end; 0 when it never ended. */
+  /** The time of the last exit, or 0 if it has never exited. */
   readonly finishedAtMs: number;
-  /** The engine runs a health check in it. */
+  /** True if Docker runs a health check in the container. */
   readonly hasHealthcheck: boolean;
 }
 
 export type PowerAction = 'start' | 'stop' | 'restart' | 'kill' | 'remove';
 
-/** What can happen to a container. */
+/** An input to the container state machine. */
 export type ContainerEvent =
   | { readonly type: 'run' }
   /** The container's deadline has come, see `deadlineOf`. */
   | { readonly type: 'tick' }
-  // Answers to calls
+  // Results of calls
   | { readonly type: 'pull-progress'; readonly call: Call; readonly progress: PullProgress }
   | {
       readonly type: 'done';
       readonly call: Call;
       readonly engineId?: string;
       readonly output?: string;
-      /** Of a fetch: whether the image brings a health check that the engine runs. */
+      /** Set for a fetch: true if the image defines a health check that Docker runs. */
       readonly hasHealthcheck?: boolean;
     }
-  /** What a check of ours found, undefined: nothing, it is paused; `runMs` says of which run: {@link Running} `issuedAtMs`. */
+  /** The result of an agent health check. `isGood` is undefined for a paused container. `runMs` is the run's `issuedAtMs`. */
   | { readonly type: 'checked'; readonly runMs: number; readonly isGood: boolean | undefined; readonly detail: string }
-  /** The engine said no. */
+  /** The engine rejected the call. */
   | { readonly type: 'refused'; readonly call: Call; readonly code: string; readonly detail: string }
-  /** The engine went away or did not answer in time: the outcome is unknown. */
+  /** The engine went away or timed out, so the outcome of the call is unknown. */
   | { readonly type: 'lost'; readonly call: Call }
-  // What the engine tells as it happens
+  // Docker events
   | { readonly type: 'engine-start'; readonly atMs: number }
   | { readonly type: 'engine-die'; readonly exitCode: number; readonly atMs: number }
   | { readonly type: 'engine-oom' }
-  /** Somebody's stop came through, ours or not. */
+  /** A stop has completed, whether Shoal requested it or not. */
   | { readonly type: 'engine-stop' }
   | { readonly type: 'engine-health'; readonly health: Health }
   | { readonly type: 'engine-destroy' }
-  // What a list of the engine shows; `isAfterLoss`: the first one after the engine was away
+  // Results of a container list. `isAfterLoss` marks the first list after the engine was unreachable.
   | { readonly type: 'sighted'; readonly sighting: Sighting; readonly isAfterLoss: boolean }
   | { readonly type: 'absent' }
-  // What people want
+  // User requests
   | { readonly type: 'power'; readonly action: Exclude<PowerAction, 'remove'>; readonly signal?: string }
-  /** `why` is for the timeline, e.g. `surplus`. */
+  /** `why` is shown in the timeline, for example `surplus`. */
   | { readonly type: 'remove'; readonly why: string };
 
-/** Lines for the timeline. */
+/** The kinds of timeline events that containers emit. */
 export type NoteKind =
   | 'container.started'
   | 'container.started-externally'
@@ -73,23 +73,23 @@ export type NoteKind =
   | 'container.removed'
   | 'container.removed-externally';
 
-/** What the shell must do. Calls are answered by `done`, `refused` or `lost` with the same number. */
+/** An action for the services to perform. Each call results in `done`, `refused` or `lost` with the same call number. */
 export type Effect =
-  /** Make sure that the image is on the engine. */
+  /** Pull the image unless it is already present. */
   | { readonly type: 'fetch'; readonly call: Call }
-  /** Nobody waits for this fetch any more. */
+  /** Cancel a fetch that is no longer needed. */
   | { readonly type: 'abandon'; readonly call: Call }
   | { readonly type: 'create'; readonly call: Call }
   | { readonly type: 'start'; readonly call: Call; readonly engineId: string }
   | { readonly type: 'stop'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
-  /** Not answered: its exit is an event. */
+  /** Has no result. The exit arrives as a Docker event. */
   | { readonly type: 'kill'; readonly engineId: string; readonly signal: string }
-  /** Answered by `checked` with the same `runMs`. */
+  /** Results in `checked` with the same `runMs`. */
   | { readonly type: 'check'; readonly engineId: string; readonly runMs: number }
-  /** Stop politely, then remove. */
+  /** Stop the container gracefully, then remove it. */
   | { readonly type: 'remove'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
-  /** Read its last output, then remove it at once. */
+  /** Read the container's last output, then force-remove it. */
   | { readonly type: 'bury'; readonly call: Call; readonly engineId: string }
-  /** Its memory, CPU and ports are free again. */
+  /** Release the container's memory, CPU and ports. */
   | { readonly type: 'free' }
   | { readonly type: 'note'; readonly kind: NoteKind; readonly message: string };

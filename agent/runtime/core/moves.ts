@@ -4,12 +4,12 @@ import { type Call, FAILED_RETENTION_MS, type ManagedContainer, type Reason, typ
 import { firstCheck } from './health-check.ts';
 import type { Effect, NoteKind } from './messages.ts';
 
-/** Grace of a stop when the version names none, as Docker's own. Milliseconds. */
+/** The default stop grace period, the same as Docker's. */
 export const STOP_GRACE_MS = 10_000;
 
 export const graceMs = (c: ManagedContainer): number => c.identity.spec.stopGraceMs ?? STOP_GRACE_MS;
 
-/** A line for the timeline; the message starts with the container's name. */
+/** Creates a timeline event about the container. */
 export const note = (c: ManagedContainer, kind: NoteKind, words: string): Effect => ({
   type: 'note',
   kind,
@@ -21,7 +21,7 @@ const nextCall = (c: ManagedContainer): Call => {
   return c.lastCall;
 };
 
-/** (claimed | pulling) -> claimed: look for the image, again after the engine was away. */
+/** (claimed | pulling) -> claimed: fetches the image, either initially or after the engine was unreachable. */
 export function toFetching(c: ManagedContainer): Effect[] {
   const call = nextCall(c);
   c.life = { phase: 'claimed', call };
@@ -51,7 +51,7 @@ export function toRunning(c: ManagedContainer, engineId: string, issuedAtMs: num
   return [note(c, 'container.started', c.restarts === 0 ? 'started' : `started again (restart ${c.restarts})`)];
 }
 
-/** (stopped | backoff | completed) -> running: somebody's `docker start`. What people want of it here stays. */
+/** (stopped | backoff | completed) -> running, after a `docker start` outside Shoal. The desired state does not change. */
 export function toRunningByHand(c: ManagedContainer, engineId: string, atMs: number, ctx: Context): Effect[] {
   toRunning(c, engineId, atMs, ctx);
   return [note(c, 'container.started-externally', 'was started outside Shoal')];
@@ -78,7 +78,7 @@ export function toStopped(c: ManagedContainer, engineId: string): Effect[] {
   return [note(c, 'container.stopped', 'is stopped')];
 }
 
-/** running -> completed: it did its work, which is as good as ready. */
+/** running -> completed. A completed container counts as ready. */
 export function toCompleted(c: ManagedContainer, engineId: string): Effect[] {
   c.life = { phase: 'completed', engineId };
   c.hasBeenReady = true;
@@ -100,7 +100,7 @@ export function toBurying(c: ManagedContainer, engineId: string, reason: Reason)
   return [{ type: 'bury', call, engineId }];
 }
 
-/** (claimed | pulling | creating | burying) -> failed: nothing of it is left in the engine. */
+/** (claimed | pulling | creating | burying) -> failed. The container no longer exists on the engine. */
 export function toFailed(c: ManagedContainer, reason: Reason, ctx: Context): Effect[] {
   c.life = { phase: 'failed', reason, untilMs: ctx.nowMs + FAILED_RETENTION_MS };
   return [{ type: 'free' }, note(c, 'container.failed', `failed: ${reason.detail}`)];
@@ -113,16 +113,16 @@ export function toRemoving(c: ManagedContainer, engineId: string, why: string): 
   return [{ type: 'remove', call, engineId, graceMs: graceMs(c) }];
 }
 
-/** anything -> removed: the last phase, after which the shell forgets it. */
+/** anything -> removed. This is the final phase, and the supervisor then drops the container. */
 export function toRemoved(c: ManagedContainer, kind: NoteKind, words: string): Effect[] {
   const held = c.life.phase !== 'failed';
   c.life = { phase: 'removed' };
   return [...(held ? [{ type: 'free' } as const] : []), note(c, kind, words)];
 }
 
-/** anything -> removed: somebody's `docker rm`. */
+/** anything -> removed, after a `docker rm` outside Shoal. */
 export const toRemovedByHand = (c: ManagedContainer): Effect[] =>
   toRemoved(c, 'container.removed-externally', 'was removed outside Shoal');
 
-/** `1 s`, `0.3 s`: for people. */
+/** Formats a duration for messages, such as `1 s` or `0.3 s`. */
 export const seconds = (ms: number): string => `${ms < 1_000 ? Math.ceil(ms / 100) / 10 : Math.round(ms / 1_000)} s`;

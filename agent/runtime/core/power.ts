@@ -3,7 +3,7 @@ import { type ManagedContainer, NO_CALL } from './container.ts';
 import type { Effect, PowerAction } from './messages.ts';
 import { toRemoved, toRemoving, toStarting, toStopped, toStopping } from './moves.ts';
 
-/** What people do to a container. Doing it twice is the same as once. */
+/** Handles a user's start, stop, restart or kill request. Repeating a request that is in progress has no further effect. */
 export function onPower(
   c: ManagedContainer,
   action: Exclude<PowerAction, 'remove'>,
@@ -57,13 +57,13 @@ function stop(c: ManagedContainer): Effect[] {
     case 'stopping':
       c.life = { ...life, next: 'stopped' };
       return [];
-    // On its way up: it is stopped as soon as the call in flight is answered.
+    // A container that is still starting is stopped when the call in flight returns.
     default:
       return [];
   }
 }
 
-/** Also what does not end although it was asked to. */
+/** Also kills a container that is slow to stop or to be removed. */
 function kill({ life }: ManagedContainer, signal: string): Effect[] {
   const isUp = life.phase === 'running' || life.phase === 'stopping' || life.phase === 'removing';
   return isUp && life.engineId !== undefined ? [{ type: 'kill', engineId: life.engineId, signal }] : [];
@@ -77,7 +77,7 @@ function restart(c: ManagedContainer, ctx: Context): Effect[] {
   return toStopping(c, life.engineId, 'starting');
 }
 
-/** Gives it up for good: stopped politely, then removed. */
+/** Removes the container permanently, after a graceful stop. */
 export function onRemove(c: ManagedContainer, why: string): Effect[] {
   const { life } = c;
   switch (life.phase) {

@@ -1,7 +1,7 @@
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ContainerIdentity, Life, ManagedContainer } from './container.ts';
 
-/** The container as its host's record shows it. One that failed holds nothing any more: no memory, CPU or ports. */
+/** Converts a container to its entry in the host record. A failed container reserves no memory, CPU or ports. */
 export function report(c: ManagedContainer): ContainerState {
   const { identity, life } = c;
   return {
@@ -45,7 +45,7 @@ const held = ({ spec, ports }: ContainerIdentity) => ({
   ports: [...ports],
 });
 
-/** While it is being buried it is not settled yet: it shows as waiting, and as failed only with the whole reason. */
+/** A container that is being discarded shows as `backoff`. It shows as `failed` only once its reason includes the last output. */
 function visiblePhase(life: Life): ContainerState['phase'] {
   switch (life.phase) {
     case 'burying':

@@ -20,8 +20,8 @@ import {
 } from './moves.ts';
 
 /**
- * A list of the engine shows the container. It repairs what events missed and goes on with calls whose outcome is unknown;
- * a container whose call is in flight is left alone.
+ * Reconciles a container with its state in a container list. This recovers from missed events and resumes calls whose outcome is
+ * unknown. A container with a call in flight is left unchanged.
  */
 export function onSighted(c: ManagedContainer, seen: Sighting, isAfterLoss: boolean, ctx: Context): Effect[] {
   const { life } = c;
@@ -46,7 +46,7 @@ export function onSighted(c: ManagedContainer, seen: Sighting, isAfterLoss: bool
       return toBurying(c, seen.engineId, life.reason);
     case 'removing':
       return toRemoving(c, seen.engineId, life.why);
-    // Left over from a create whose answer never came; its claim is free already, so it must not run.
+    // Left over from a create whose response was lost. Its resources are already released, so it must not run.
     case 'failed':
       return [{ type: 'remove', call: NO_CALL, engineId: seen.engineId, graceMs: graceMs(c) }];
     case 'removed':
@@ -56,20 +56,20 @@ export function onSighted(c: ManagedContainer, seen: Sighting, isAfterLoss: bool
   }
 }
 
-/** (creating | starting) whose answer was lost -> wherever it got to. */
+/** Resumes from the observed state after the response to a create or start was lost. */
 function onUnknownOutcome(c: ManagedContainer, seen: Sighting, ctx: Context): Effect[] {
   if (seen.state === 'up') return onStarted(c, seen.engineId, seen.startedAtMs, ctx);
   return onCreated(c, seen.engineId, ctx);
 }
 
-/** running, and found to be down. The engine's own fall is no fault of the container, and it starts again at once. */
+/** Handles a running container that is found stopped. After an engine outage, this does not count as a failure. */
 function onDown(c: ManagedContainer, running: Running, seen: Sighting, isAfterLoss: boolean, ctx: Context): Effect[] {
   if (isAfterLoss) return onFallen(c, seen, ctx);
   c.isOomSeen ||= seen.isOomKilled;
   return onExit(c, { ...running, engineId: seen.engineId }, seen.exitCode, ctx);
 }
 
-/** Found down after the engine, the host or the agent was away: on by policy, without delay and without blame. */
+/** Handles a container that stopped while the engine, host or agent was down. The restart policy applies, with no delay or penalty. */
 export function onFallen(c: ManagedContainer, seen: Sighting, ctx: Context): Effect[] {
   c.lastExit = { code: seen.exitCode, isOomKilled: false };
   if (c.wanted === 'stopped') return toStopped(c, seen.engineId);
@@ -86,7 +86,7 @@ export function onFallen(c: ManagedContainer, seen: Sighting, ctx: Context): Eff
   }
 }
 
-/** The engine does not have it (any more). */
+/** Handles a container that does not exist on the engine. */
 export function onAbsent(c: ManagedContainer, ctx: Context): Effect[] {
   const { life } = c;
   if (isCalling(life)) return [];

@@ -11,8 +11,8 @@ import { onAbsent, onSighted } from './sighted.ts';
 const STOPPED_BY_HAND = 'was stopped outside Shoal, and starts again: a stop through Shoal lasts';
 
 /**
- * One step of a container's life: changes `c` in place and returns what the shell must do. Events that don't fit the
- * phase are late or repeated ones, and change nothing.
+ * Applies one event to a container: updates `c` in place and returns the effects to perform. Events that do not match the
+ * current phase are late or duplicated, and are ignored.
  */
 export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): Effect[] {
   switch (event.type) {
@@ -31,7 +31,7 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return onEngineDie(c, event.exitCode, event.atMs, ctx);
     case 'engine-oom':
       return onOom(c);
-    // Its exit was told before. While it waits to start again, the stop was none of ours, unless it was for its bad health.
+    // The exit has already been handled. In backoff, the stop came from outside Shoal unless the container was unhealthy.
     case 'engine-stop':
       return c.life.phase === 'backoff' && c.trouble?.code !== 'container-unhealthy'
         ? [note(c, 'container.stopped-externally', STOPPED_BY_HAND)]
@@ -55,7 +55,7 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
   }
 }
 
-/** Its deadline has come. The clock is not asked: it may have been set since the deadline was. */
+/** Handles the container's deadline. It does not compare times, because the clock may have been adjusted since. */
 function onTick(c: ManagedContainer, ctx: Context): Effect[] {
   const { life } = c;
   switch (life.phase) {
@@ -73,17 +73,17 @@ function onTick(c: ManagedContainer, ctx: Context): Effect[] {
   }
 }
 
-/** Its own end, or what came of our stop: that is told when the call is answered, which may be before this. */
+/** Handles an exit. If Shoal stopped the container, only the exit code is recorded: the stop call's result changes the phase. */
 function onEngineDie(c: ManagedContainer, exitCode: number, atMs: number, ctx: Context): Effect[] {
   const { life } = c;
-  // Times from before the clock was set back tell no runs apart.
+  // If the clock has been set back, timestamps cannot distinguish runs.
   const isOfThisRun = life.phase === 'running' && (atMs >= life.issuedAtMs || ctx.nowMs < life.issuedAtMs);
   if (isOfThisRun) return onExit(c, life, exitCode, ctx);
   if (life.phase === 'stopping' || life.phase === 'stopped') c.lastExit = { code: exitCode, isOomKilled: false };
   return [];
 }
 
-/** Ours, seen before the call's own answer, or somebody's `docker start`. */
+/** Handles a start event, either from Shoal's own call (before its response) or from a `docker start` outside Shoal. */
 function onEngineStart(c: ManagedContainer, atMs: number, ctx: Context): Effect[] {
   const { life } = c;
   switch (life.phase) {

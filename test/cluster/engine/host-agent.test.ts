@@ -76,7 +76,7 @@ describe('a host agent on a real engine', () => {
 
   const forEver = { command: ['sleep', '1000'], stopGraceMs: 1_000 };
 
-  it('runs three containers with a published port each, and promises their memory', async () => {
+  it('runs three containers with a published port each, and reserves their memory', async () => {
     const ids = await world.run({ ...forEver, ports: [{ container: 80 }] }, 3);
     await world.until('all are ready', () => world.areReady(ids));
     const containers = await world.engine.list(nobody);
@@ -89,7 +89,7 @@ describe('a host agent on a real engine', () => {
     expect(world.agent.record().capacity.promisedBytes).toBe(3 * 64 * 1024 ** 2);
   });
 
-  it('starts a killed container again, and notices one that was removed by hand', async () => {
+  it('restarts a killed container, and notices one removed with docker rm', async () => {
     const [first, second] = await world.run(forEver, 2);
     if (first === undefined || second === undefined) throw new Error('no containers');
     await world.until('both are ready', () => world.areReady([first, second]));
@@ -101,7 +101,7 @@ describe('a host agent on a real engine', () => {
     expect(world.agent.record().capacity.promisedBytes).toBe(64 * 1024 ** 2);
   });
 
-  it('has all its containers back after the engine was killed and started again', async () => {
+  it('restores all its containers after the engine is killed and restarted', async () => {
     const ids = await world.run(forEver, 3);
     await world.until('all are ready', () => world.areReady(ids));
     const engineIds = ids.map((id) => world.engineIdOf(id)).sort();
@@ -115,7 +115,7 @@ describe('a host agent on a real engine', () => {
     expect(world.kinds).toEqual(expect.arrayContaining(['engine.lost', 'engine.back']));
   });
 
-  it('adopts what an agent before it ran, stopped containers as stopped', async () => {
+  it('adopts the containers of the previous agent, and keeps stopped ones stopped', async () => {
     const [runs, stopped] = await world.run({ ...forEver, ports: [{ container: 80 }] }, 2);
     if (runs === undefined || stopped === undefined) throw new Error('no containers');
     await world.until('both are ready', () => world.areReady([runs, stopped]));
@@ -132,7 +132,7 @@ describe('a host agent on a real engine', () => {
     expect(shown(after)).toEqual(shown(before));
   });
 
-  it("fails what exits at once with its last words, and an image that nobody has with the engine's reason", async () => {
+  it("fails a crashing container with its last output, and a missing image with Docker's reason", async () => {
     const [exits] = await world.run({ command: ['sh', '-c', 'echo no database; exit 3'] });
     const [absent] = await world.run({ image: 'no-such-image:9' });
     await world.until('both failed', () => [exits, absent].every((id) => world.state(id)?.phase === 'failed'));

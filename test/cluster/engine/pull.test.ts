@@ -10,7 +10,7 @@ const host = new RealHost('engpull');
 const nobody = new AbortController().signal;
 const registries: ChildProcess[] = [];
 
-/** A registry of one image inside the host; answers the image's reference. */
+/** Starts a registry with one image inside the host, and returns the image's reference. */
 async function registry(port: number, layerBytes: number, delayMs: number): Promise<string> {
   const program = fileURLToPath(new URL('./tiny-registry.ts', import.meta.url));
   const words = ['exec', 'h1', '--name', host.name, '--', process.execPath, program, port, layerBytes, delayMs].map(
@@ -33,7 +33,7 @@ describe('pulls by a real engine', () => {
     for (const child of registries.splice(0)) child.kill();
   });
 
-  it('tell their bytes on the way, and the image is there afterwards', async () => {
+  it('report progress and make the image available', async () => {
     const image = await registry(5_001, 3_000_000, 100);
     const told: number[] = [];
     expect(await engine.findImage(image, nobody)).toBeUndefined();
@@ -45,14 +45,14 @@ describe('pulls by a real engine', () => {
     expect(told.at(-1)).toBeGreaterThanOrEqual(3_000_000);
   });
 
-  it("of a tag that is not there fail with the registry's reason", async () => {
+  it("of a missing tag fail with the registry's reason", async () => {
     await registry(5_002, 1_000, 0);
     const pull = engine.pull('127.0.0.1:5002/tiny:2', () => {}, nobody);
     const message = expect.stringMatching(hasNewEngine ? /tiny:2: not found/ : /manifest/);
     await expect(pull).rejects.toMatchObject({ code: 'image-not-found', message });
   });
 
-  it('end at once when nobody wants them any more', async () => {
+  it('end at once when aborted', async () => {
     const image = await registry(5_003, 3_000_000, 1_000);
     const caller = new AbortController();
     const pull = engine.pull(image, ({ bytes }) => bytes > 0 && caller.abort(), caller.signal);

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 /**
- * One host with a real Docker engine and without an agent, made by scripts/cluster. With SHOAL_TEST_DOCKER_SOCKET set, that
- * engine is used instead and no fault can be injected. It fails when neither is possible: these tests never skip themselves.
+ * One host from scripts/cluster, with a real Docker engine and no agent. If SHOAL_TEST_DOCKER_SOCKET is set, that engine is used
+ * instead and fault injection is unavailable. If neither works, the tests fail rather than skip.
  */
 export class RealHost {
   static readonly script = resolve(import.meta.dirname, '../../../scripts/cluster');
-  /** Of its cluster. */
+  /** The name of the host's cluster. */
   readonly name: string;
   readonly #given = process.env.SHOAL_TEST_DOCKER_SOCKET;
   #socketPath = this.#given ?? '';
@@ -36,10 +36,10 @@ export class RealHost {
     if (this.#given === undefined) await this.cluster('down');
   }
 
-  /** Runs scripts/cluster; answers what it printed. */
+  /** Runs scripts/cluster and returns its output. */
   async cluster(...words: string[]): Promise<string> {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-test-'));
-    // A file and not a pipe: the engines it starts keep what they were given open.
+    // Use a file rather than a pipe, because the engines that the script starts keep inherited descriptors open.
     const file = join(folder, 'output');
     const output = openSync(file, 'w');
     try {

@@ -4,14 +4,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateContainer, Engine, EngineContainer, EngineEvent, LogRange } from '../../../agent/docker/engine.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
 
-/** An engine to judge, and what the suite needs to know of it. */
+/** The engine under test, and what the suite needs to know about it. */
 export interface EngineUnderTest {
   readonly engine: Engine;
-  /** An image that it has, with a shell that knows echo, sleep, exit and trap. */
+  /** A local image with a shell that supports echo, sleep, exit and trap. */
   readonly image: string;
-  /** Another one, which it can lose. */
+  /** Another local image, which the suite may remove. */
   readonly spareImage: string;
-  /** Lets the engine's time pass. Milliseconds. */
+  /** Advances the engine's clock by this many milliseconds. */
   readonly pass: (ms: number) => Promise<void>;
   /** A folder whose files the engine can mount. */
   readonly folder: string;
@@ -21,7 +21,7 @@ const DEADLINE_MS = 20_000;
 const STEP_MS = 50;
 const MiB = 1024 ** 2;
 
-/** What every engine behind the port does. Containers are named after `prefix`, and removed after each test. */
+/** Tests the behavior that every Engine must have. Container names start with `prefix`, and containers are removed after each test. */
 export function engineSuite(name: string, open: () => Promise<EngineUnderTest>): void {
   describe(`engine port: ${name}`, () => {
     const stop = new AbortController();
@@ -38,7 +38,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       for (const id of made) await act(subject.engine.remove(id, signal));
     });
 
-    /** Waits for an answer while the engine's time passes. */
+    /** Awaits a call while advancing the engine's clock. */
     async function act<T>(promise: Promise<T>): Promise<T> {
       let isDone = false;
       const done = () => {
@@ -90,7 +90,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
     const inspect = (id: string) => subject.engine.inspect(id, signal);
     const state = async (id: string) => (await inspect(id))?.state;
 
-    /** Events from a stream that is open when this resolves. */
+    /** Collects events. The stream is open when this resolves. */
     async function listen() {
       const abort = new AbortController();
       const events: EngineEvent[] = [];
@@ -106,11 +106,11 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       return { events, of, close };
     }
 
-    it('says which release it is', async () => {
+    it('reports its version', async () => {
       expect(await act(subject.engine.version(signal))).toMatch(/^\d+\./);
     });
 
-    it('makes a container with its limits, labels and ports, and does not start it', async () => {
+    it('creates a container with its limits, labels and ports, without starting it', async () => {
       const port = ports++;
       const id = await create('sleep 1000', {
         labels: { b: '2', a: '1', 'shoal.test': 'conformance' },
@@ -130,26 +130,26 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       };
       const container = await inspect(id);
       expect(container).toMatchObject(expected);
-      // The image's own labels come on top.
+      // The image's own labels are added to these.
       const keys = Object.keys(container?.labels ?? {});
       expect(keys).toEqual([...keys].sort());
     });
 
-    describe('a file of the host', () => {
+    describe('a mounted host file', () => {
       const target = '/etc/app/app.conf';
       let source: string;
       beforeEach(() => {
         source = join(subject.folder, `file-${Math.random().toString(36).slice(2)}`);
       });
 
-      /** Runs a script with the file mounted; what it printed once it has ended. */
+      /** Runs a script with the file mounted, and returns its output. */
       async function output(script: string): Promise<string> {
         const id = await run(script, { files: [{ source, target }] });
         await until('the script ends', async () => (await state(id)) === 'exited');
         return act(subject.engine.logsTail(id, 20, signal));
       }
 
-      it('is read in the container and written by nobody', async () => {
+      it('is read-only in the container', async () => {
         writeFileSync(source, 'port = 80\n', { mode: 0o666 });
         const printed = await output(`echo hacked > ${target}; cat ${target}`);
         expect(printed).toContain('Read-only file system');
@@ -157,7 +157,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
         expect(readFileSync(source, 'utf8')).toBe('port = 80\n');
       });
 
-      it('is mounted anew with each start', async () => {
+      it('is mounted again on each start', async () => {
         writeFileSync(source, 'old');
         const id = await run(`cat ${target}; echo .`, { files: [{ source, target }] });
         await until('the script ends', async () => (await state(id)) === 'exited');
@@ -169,7 +169,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
         );
       });
 
-      it('that is missing keeps the container from being made', async () => {
+      it('that is missing makes the create fail', async () => {
         await expect(create('sleep 1', { files: [{ source, target }] })).rejects.toMatchObject({
           code: 'create-failed',
         });
@@ -177,14 +177,14 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       });
     });
 
-    it('lists what inspect shows, the same each time', async () => {
+    it('lists the same data as inspect, deterministically', async () => {
       const id = await run('sleep 1000');
       const first = await subject.engine.list(signal);
       expect(first.find((container) => container.engineId === id)).toEqual(await inspect(id));
       expect(JSON.stringify(await subject.engine.list(signal))).toBe(JSON.stringify(first));
     });
 
-    it('starts and stops, and doing it again is fine', async () => {
+    it('starts and stops idempotently', async () => {
       const id = await run('sleep 1000');
       await act(subject.engine.start(id, signal));
       expect(await inspect(id)).toMatchObject({ state: 'running', finishedAt: '' });
@@ -195,15 +195,15 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       expect(Date.parse(stopped?.finishedAt ?? '')).toBeGreaterThanOrEqual(Date.parse(stopped?.startedAt ?? ''));
     });
 
-    it('kills what does not stop in its grace time', async () => {
+    it('kills a container that does not stop within its grace period', async () => {
       const id = await run('trap "" TERM; sleep 1000');
-      // The shell must have come to its trap.
+      // Give the shell time to install its trap.
       await subject.pass(500);
       await act(subject.engine.stop(id, 1_000, signal));
       expect(await inspect(id)).toMatchObject({ state: 'exited', exitCode: 137 });
     });
 
-    it('keeps the exit code and the last output of one that ended, without control characters', async () => {
+    it('keeps the exit code and last output of an exited container, without control characters', async () => {
       const id = await run('echo first; echo last words; exit 3');
       await until('it has exited', async () => (await state(id)) === 'exited');
       expect(await inspect(id)).toMatchObject({ exitCode: 3, isOomKilled: false });
@@ -211,7 +211,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       expect(await subject.engine.logsTail(id, 10, signal)).toBe('first\nlast words');
     });
 
-    it('kills with a signal, and refuses to kill what does not run', async () => {
+    it('kills with a signal, and refuses to kill a stopped container', async () => {
       const id = await run('sleep 1000');
       await act(subject.engine.kill(id, 'SIGKILL', signal));
       await until('it has exited', async () => (await state(id)) === 'exited');
@@ -219,7 +219,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await expect(act(subject.engine.kill(id, 'SIGKILL', signal))).rejects.toMatchObject({ code: 'conflict' });
     });
 
-    it('removes a running container; absent is fine, and not found afterwards', async () => {
+    it('removes a running container idempotently', async () => {
       const id = await run('sleep 1000');
       await act(subject.engine.remove(id, signal));
       await act(subject.engine.remove(id, signal));
@@ -229,7 +229,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await expect(act(subject.engine.logsTail(id, 1, signal))).rejects.toMatchObject({ code: 'not-found' });
     });
 
-    it('refuses a name in use, an image it has not, and a port in use, each with its code', async () => {
+    it('rejects a name in use, a missing image and a port in use, each with its code', async () => {
       const port = ports++;
       const first = await run('sleep 1000', { ports: [{ container: 80, host: port, protocol: 'tcp' }] });
       const name = (await inspect(first))?.name ?? '';
@@ -241,7 +241,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await expect(act(subject.engine.start(second, signal))).rejects.toMatchObject({ code: 'create-failed' });
     });
 
-    it('knows its images, and says why one can not be pulled', async () => {
+    it('lists its images, and reports why a pull failed', async () => {
       expect(await subject.engine.findImage(subject.image, signal)).toEqual({ hasHealthcheck: false });
       expect(await subject.engine.findImage('no-such-image:9', signal)).toBeUndefined();
       expect(await subject.engine.images(signal)).toContain(subject.image);
@@ -249,7 +249,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await expect(pull).rejects.toMatchObject({ code: 'image-not-found', message: expect.stringMatching(/.+/) });
     });
 
-    it('removes an image once no container uses it, and no other; absent is fine', async () => {
+    it('removes only the given image, once no container uses it, idempotently', async () => {
       const { engine, image, spareImage } = subject;
       const id = await create('sleep 1000', { image: spareImage });
       await expect(act(engine.removeImage(spareImage, signal))).rejects.toMatchObject({ code: 'conflict' });
@@ -266,7 +266,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await expect(pull).rejects.toMatchObject({ code: 'image-not-found' });
     });
 
-    it("tells of a container's life as it happens, with labels and exit code", async () => {
+    it('streams container events with labels and exit code', async () => {
       const { events, of, close } = await listen();
       expect(events[0]).toMatchObject({ action: 'subscribed', engineId: '' });
       const id = await run('sleep 1; exit 5');
@@ -279,7 +279,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await close();
     });
 
-    it('tells of health, good and bad', async () => {
+    it('streams health status changes', async () => {
       const { of, close } = await listen();
       const check = { intervalMs: 200, timeoutMs: 1_000, retries: 2, startPeriodMs: 0 };
       const good = await run('sleep 1000', { health: { ...check, command: ['true'] } });
@@ -291,7 +291,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await close();
     });
 
-    it('ends a call as cancelled when its caller gives up, and a stream without an error', async () => {
+    it('cancels an aborted call, and ends an aborted stream without an error', async () => {
       const gone = AbortSignal.abort();
       await expect(act(subject.engine.list(gone))).rejects.toMatchObject({ code: 'cancelled' });
       await expect(act(subject.engine.create(describeContainer('true'), gone))).rejects.toMatchObject({
@@ -301,7 +301,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await close();
     });
 
-    /** All that was written so far, as `stream text`. */
+    /** Returns the log so far, as `stream text` lines. */
     async function written(id: string, range: Partial<LogRange> = {}): Promise<string[]> {
       const found: string[] = [];
       const read = async () => {
@@ -313,7 +313,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       return found;
     }
 
-    it('gives the log with its two outputs, its end, and what comes', async () => {
+    it('returns stdout and stderr logs, with tail and follow', async () => {
       const id = await run('echo one; echo two >&2; sleep 1; echo three; sleep 1');
       await until('two lines are there', async () => (await written(id)).length >= 2);
       expect((await written(id, { stream: 'stderr' }))[0]).toBe('stderr two');
@@ -336,7 +336,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       expect([out, await act(exec.exitCode())]).toEqual(['typed', 0]);
     });
 
-    it('says at once what keeps a process from running, also on a terminal', async () => {
+    it('reports at once why a process cannot start, with or without a TTY', async () => {
       const id = await run('sleep 1000');
       const request = { command: ['sh'], tty: true, cols: 80, rows: 24, user: 'ghost' };
       const attempt = async () => {
@@ -345,19 +345,19 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
         for await (const { bytes } of exec.output) out += Buffer.from(bytes);
         return `${await exec.exitCode()}: ${out}`;
       };
-      // Docker 20.10 tells it as the output of the process; 28 refuses to make one.
+      // Docker 20.10 reports the error as process output. Docker 28 rejects the exec.
       const told = await act(attempt().catch((error: ShoalError) => `${error.code}: ${error.message}`));
       expect(told).toMatch(/^(126|invalid-request): .*unable to find user ghost/s);
     });
 
-    it('ends a process that nobody wants any more', async () => {
+    it('kills a process', async () => {
       const id = await run('sleep 1000');
       const exec = await act(subject.engine.exec(id, { command: ['sh'], tty: true, cols: 80, rows: 24 }, signal));
       await act(exec.kill());
       expect(await act(exec.exitCode())).toBe(129);
     });
 
-    it('ends by its id a process that an earlier agent started; one that it never had is fine', async () => {
+    it('ends a process by id, and ignores an unknown id', async () => {
       const id = await run('sleep 1000');
       const told: string[] = [];
       const request = { command: ['sh'], tty: true, cols: 80, rows: 24 };
@@ -370,7 +370,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await act(subject.engine.endExec('0'.repeat(64), signal));
     });
 
-    it('runs nothing in a container that has stopped', async () => {
+    it('refuses to exec in a stopped container', async () => {
       const id = await run('exit 0');
       await until('it has ended', async () => (await state(id)) === 'exited');
       const asked = subject.engine.exec(id, { command: ['sh'], tty: true, cols: 80, rows: 24 }, signal);

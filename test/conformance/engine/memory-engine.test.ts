@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'shoal-engine-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const readFile = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
 
-engineSuite('in-memory twin', async () => {
+engineSuite('fake', async () => {
   const clock = new VirtualClock();
   const engine = new MemoryEngine({
     clock,

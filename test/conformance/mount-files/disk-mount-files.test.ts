@@ -29,11 +29,11 @@ mountFilesSuite('disk', async () => ({
   tamper: (path) => writeFileSync(path, 'hacked'),
 }));
 
-describe('files for containers on the disk', () => {
+describe('container files on disk', () => {
   const content = Buffer.from('x');
   const file = { sha256: createHash('sha256').update(content).digest('hex'), mode: '0640' };
 
-  it('have their mode and owner whatever the umask, in a directory for root alone', async () => {
+  it('have their mode and owner regardless of the umask, in a root-only directory', async () => {
     const directory = newFolder();
     const path = await new DiskMountFiles(directory).put({ ...file, uid: 12, gid: 34 }, content);
     expect(statSync(path)).toMatchObject({ uid: 12, gid: 34, mode: 0o100640 });
@@ -59,7 +59,7 @@ describe('files for containers on the disk', () => {
     ],
     ['nothing', (path) => rmSync(path)],
     ['half of it beside', (path) => writeFileSync(`${path}.new`, 'half')],
-  ])('with %s in their place are put right', async (_what, tamper) => {
+  ])('replaced by %s are restored', async (_what, tamper) => {
     const directory = newFolder();
     const files = new DiskMountFiles(directory);
     const path = await files.put(file, content);
@@ -71,7 +71,7 @@ describe('files for containers on the disk', () => {
     expect(readdirSync(directory)).toHaveLength(1);
   });
 
-  it('that the disk does not take are refused with its reason', async () => {
+  it('that cannot be written fail with the disk error', async () => {
     const inTheWay = newFolder();
     writeFileSync(inTheWay, '');
     const files = new DiskMountFiles(inTheWay);

@@ -1,7 +1,7 @@
 import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import { mountFilesSuite } from './mount-files.suite.ts';
 
-mountFilesSuite('in-memory twin', async () => {
+mountFilesSuite('fake', async () => {
   const files = new MemoryMountFiles();
   return { files, read: (path) => files.read(path), tamper: (path) => files.files.set(path, Buffer.from('hacked')) };
 });

@@ -4,9 +4,9 @@ import type { MountFiles } from '../../../agent/runtime/mount-files.ts';
 
 export interface MountFilesUnderTest {
   readonly files: MountFiles;
-  /** What an engine would mount. */
+  /** Reads the file as Docker would mount it. */
   readonly read: (path: string) => string | undefined;
-  /** Changes what is there behind its back. */
+  /** Modifies the stored file without going through the port. */
   readonly tamper: (path: string) => void;
 }
 
@@ -14,7 +14,7 @@ const text = 'port = 80\n';
 const file = { sha256: createHash('sha256').update(text).digest('hex'), mode: '0444' };
 const content = Buffer.from(text);
 
-/** What every keeper of files for containers does. */
+/** Tests the behavior that every MountFiles implementation must have. */
 export function mountFilesSuite(name: string, open: () => Promise<MountFilesUnderTest>): void {
   describe(`mount files port: ${name}`, () => {
     let subject: MountFilesUnderTest;
@@ -22,14 +22,14 @@ export function mountFilesSuite(name: string, open: () => Promise<MountFilesUnde
       subject = await open();
     });
 
-    it('finds what was put, where it was put', async () => {
+    it('finds a file at the path where it was written', async () => {
       expect(await subject.files.find(file)).toBeUndefined();
       const path = await subject.files.put(file, content);
       expect(await subject.files.find(file)).toBe(path);
       expect(subject.read(path)).toBe(text);
     });
 
-    it('does not find what was tampered with, and puts it right', async () => {
+    it('treats a modified file as missing, and rewrites it', async () => {
       const path = await subject.files.put(file, content);
       subject.tamper(path);
       expect(await subject.files.find(file)).toBeUndefined();
@@ -37,7 +37,7 @@ export function mountFilesSuite(name: string, open: () => Promise<MountFilesUnde
       expect(subject.read(path)).toBe(text);
     });
 
-    it('keeps one content apart by mode and owner', async () => {
+    it('stores the same content separately per mode and owner', async () => {
       const paths = await Promise.all(
         [file, { ...file, mode: '0400' }, { ...file, uid: 7 }, { ...file, gid: 7 }].map((each) =>
           subject.files.put(each, content),
@@ -47,7 +47,7 @@ export function mountFilesSuite(name: string, open: () => Promise<MountFilesUnde
       expect(await subject.files.find({ ...file, uid: 0, gid: 0 })).toBe(paths[0]);
     });
 
-    it('removes all but what is wanted', async () => {
+    it('deletes all files except the retained ones', async () => {
       await subject.files.retain([]);
       const kept = await subject.files.put(file, content);
       const gone = await subject.files.put({ ...file, mode: '0400' }, content);

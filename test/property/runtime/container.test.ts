@@ -16,7 +16,7 @@ const sighting = fc.record({
   startedAtMs: fc.nat(100_000),
 });
 
-/** Events in any order; answers name the call in flight, which is what an executor does. */
+/** Generates events in any order. Call results refer to the call in flight, as those of the executor do. */
 const happening = fc.oneof(
   fc.record({ kind: fc.constant('answer' as const), how: fc.constantFrom('done', 'refused', 'lost', 'pull-progress') }),
   fc.record({ kind: fc.constant('late' as const) }),
@@ -55,7 +55,7 @@ function answer(c: ManagedContainer, how: string): ContainerEvent {
 
 const restart = fc.constantFrom('always', 'on-failure', 'never');
 
-describe('a container, whatever happens in whatever order', () => {
+describe('a container, for any sequence of events', () => {
   it('frees its claim exactly once, makes one call at a time, and can always be reported', () => {
     fc.assert(
       fc.property(restart, fc.array(fc.tuple(happening, fc.nat(20_000)), { maxLength: 60 }), (policy, happenings) => {
@@ -86,7 +86,7 @@ describe('a container, whatever happens in whatever order', () => {
     );
   });
 
-  it('that is wanted removed is gone as soon as the engine answers', () => {
+  it('that is being removed is gone as soon as the engine responds', () => {
     fc.assert(
       fc.property(restart, fc.array(happening, { maxLength: 40 }), (policy, happenings) => {
         const c = newContainer(identityWith({ restart: policy }));
@@ -95,7 +95,7 @@ describe('a container, whatever happens in whatever order', () => {
           if (what.kind === 'event') step(c, what.event, ctx);
           else if (what.kind === 'answer') step(c, answer(c, what.how), ctx);
         step(c, { type: 'remove', why: 'surplus' }, ctx);
-        // At most: the create in flight, then the removal.
+        // At most two calls remain: the create in flight, then the removal.
         for (let answers = 0; answers < 2 && c.life.phase !== 'removed'; answers++) {
           if (isCalling(c.life)) step(c, answer(c, 'done'), ctx);
           else step(c, { type: 'absent' }, ctx);

@@ -15,7 +15,7 @@ const deployOfVersion = (version: number, change = {}) => ({
   resolvedImage: `team/web@${digestOf(version)}`,
 });
 
-/** Hosts sleep through most of it: a day of two hosts that are awake takes a minute. */
+/** Passes time with the hosts mostly suspended, because simulating a full day of two hosts takes a minute. */
 async function pass(mesh: MemoryMesh, ms: number): Promise<void> {
   for (let leftMs = ms; leftMs > 0; leftMs -= HOUR_MS) {
     mesh.clock.sleep(HOUR_MS);
@@ -26,13 +26,13 @@ async function pass(mesh: MemoryMesh, ms: number): Promise<void> {
 const none = new AbortController().signal;
 const imagesOn = (mesh: MemoryMesh, number: number) => mesh.settle(mesh.host(number).engine.images(none));
 
-/** Versions whose image is on an engine. */
+/** Returns the versions whose image is still on an engine. */
 async function versionsLeft(mesh: MemoryMesh): Promise<readonly number[]> {
   const images = [...(await imagesOn(mesh, 1)), ...(await imagesOn(mesh, 2))];
   return names.flatMap((name, index) => (images.includes(name) ? [index + 1] : []));
 }
 
-it('images of versions that nobody goes back to leave the engines after a day, and no others', async () => {
+it('removes only the images of versions that are no longer needed, after a day', async () => {
   const byHand = [`${registry}/team/web:mine`, `registry.test/web@${digestOf(3)}`];
   await onMesh({ hosts: 2, registry: [...names, ...byHand] }, async (mesh) => {
     for (const version of [1, 2]) await deployed(mesh, 1, deployOfVersion(version));
@@ -49,13 +49,13 @@ it('images of versions that nobody goes back to leave the engines after a day, a
     const pulls = () => mesh.hosts.map(({ engine }) => engine.calls.get('pull'));
     const before = pulls();
     await deployed(mesh, 1, { kind: 'app.rollback', group: 'team', app: 'web', cluster: 'default' });
-    // Which of the hosts has which replica is chance.
+    // Replicas are assigned to hosts at random.
     expect(onEngines(mesh, 'web').map((line) => line.replace(/@h\d/, ''))).toEqual(['0 v2', '1 v2']);
     expect(pulls()).toEqual(before);
   });
 });
 
-it('a preheated image waits a day for its deploy, also when it was there before', async () => {
+it('keeps a preheated image for a day, even if it was already present', async () => {
   const image = testImage('next', 1_000);
   const name = `${registry}/team/web@${image.digest}`;
   await onMesh({ hosts: 2, registry: [name] }, async (mesh) => {

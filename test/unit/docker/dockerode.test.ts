@@ -13,7 +13,7 @@ import { parseTakenPorts } from '../../../agent/lib/proc-net.ts';
 const answered = (statusCode: number, message: string) =>
   Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode, json: { message } });
 
-describe('errors of the engine', () => {
+describe('Docker errors', () => {
   it.each<[Doing, number, string, string]>([
     ['read', 404, 'No such container: x', 'not-found'],
     ['read', 500, 'oh', 'engine-unavailable'],
@@ -27,7 +27,7 @@ describe('errors of the engine', () => {
     ['start', 404, 'network x not found', 'create-failed'],
     ['start', 500, 'port is already allocated', 'create-failed'],
     ['pull', 500, 'no basic auth credentials', 'image-not-found'],
-  ])('%s, %i "%s" is %s, in the engine\'s words', (doing, status, message, code) => {
+  ])('%s, %i "%s" maps to %s and keeps the message', (doing, status, message, code) => {
     expect(translate(answered(status, message), doing)).toMatchObject({ code, message });
   });
 
@@ -40,7 +40,7 @@ describe('errors of the engine', () => {
     ['is so with containerd 2', 'not a directory: Are you trying to mount a directory?', 'not a directory (the image'],
     ['is too long', 'file name too long: unknown', 'file name too long'],
     ['is too long for containerd 2', 'file name too long', 'file name too long'],
-  ])('say where nothing can be mounted when the place %s, without the paths of the host', (_what, cause, told) => {
+  ])('name the mount target but no host paths when the target %s', (_what, cause, told) => {
     const runc =
       'failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: ' +
       'error during container init: error mounting "/host/path" to rootfs at "/etc": mount /host/path:/etc (via ' +
@@ -50,19 +50,19 @@ describe('errors of the engine', () => {
     expect(message).not.toContain('/host/path');
   });
 
-  it('without an answer mean that it is away', () => {
+  it('without a response mean that the engine is unavailable', () => {
     expect(translate(new Error('connect ECONNREFUSED'), 'create').code).toBe('engine-unavailable');
   });
 });
 
 describe('a call with a deadline', () => {
-  it('ends in time although the library never does', async () => {
+  it('times out even if dockerode never settles', async () => {
     const signal = new AbortController().signal;
     const call = withDeadline({ timeoutMs: 10, doing: 'read', signal }, () => new Promise(() => {}));
     await expect(call).rejects.toMatchObject({ code: 'timeout' });
   });
 
-  it('is cancelled by its caller, and tells the library so', async () => {
+  it('is cancelled by its caller and aborts the dockerode call', async () => {
     const caller = new AbortController();
     let told = false;
     const call = withDeadline({ timeoutMs: 60_000, doing: 'read', signal: caller.signal }, (signal) => {
@@ -77,15 +77,15 @@ describe('a call with a deadline', () => {
   });
 });
 
-describe('what the engine streams', () => {
-  it('is cut into objects wherever the chunks end, garbage left out', async () => {
+describe('Docker streams', () => {
+  it('are parsed into objects at any chunk boundary, skipping invalid lines', async () => {
     const found: unknown[] = [];
     for await (const line of jsonLines(Readable.from(['{"a":1}\n{"b"', ':"ü"}\r\nnonsense\n', '{"c":3}'])))
       found.push(line);
     expect(found).toEqual([{ a: 1 }, { b: 'ü' }, { c: 3 }]);
   });
 
-  it('has events of containers with exit code or health', () => {
+  it('yield container events with exit code or health', () => {
     const actor = { ID: 'e1', Attributes: { z: '1', a: '2', exitCode: '137' } };
     const line = { Type: 'container', Action: 'die', Actor: actor, timeNano: 1_700_000_000_123 * 1e6 };
     expect(engineEventOf(line)).toMatchObject({
@@ -102,7 +102,7 @@ describe('what the engine streams', () => {
     expect(engineEventOf({ Type: 'container', Action: 'die', Actor: 'nobody' })).toBeUndefined();
   });
 
-  it('has pulls whose layers add up, and a failure that is only a line of it', () => {
+  it('yield pull progress summed over layers, and pull errors', () => {
     const meter = new PullMeter();
     const down = (id: string, current: number, total: number) => ({
       id,
@@ -118,7 +118,7 @@ describe('what the engine streams', () => {
     expect(failureOf({ status: 'ok' })).toBeUndefined();
   });
 
-  it('has logs in frames, or raw from a terminal, and nothing in them moves a cursor', () => {
+  it('yield framed or raw TTY logs without escape sequences', () => {
     const frame = (stream: number, text: string) => {
       const head = Buffer.alloc(8);
       head[0] = stream;
@@ -132,8 +132,8 @@ describe('what the engine streams', () => {
   });
 });
 
-describe('what is asked of the engine', () => {
-  it('forbids swap and restarts, bounds logs, and names nanoseconds', () => {
+describe('the create request', () => {
+  it('disables swap and restarts, limits logs, and uses nanoseconds', () => {
     const options = createOptions({
       name: 'n',
       image: 'app:1',
@@ -181,7 +181,7 @@ describe("ports in the kernel's tables", () => {
     '',
   ].join('\n');
 
-  it('are those that listen for tcp, and all for udp', () => {
+  it('are listening TCP ports and all UDP ports', () => {
     expect(parseTakenPorts(table, 'tcp')).toEqual(['tcp/8080', 'tcp/80']);
     expect(parseTakenPorts(table, 'udp')).toEqual(['udp/8080', 'udp/50000', 'udp/80']);
     expect(parseTakenPorts('', 'tcp')).toEqual([]);
@@ -189,7 +189,7 @@ describe("ports in the kernel's tables", () => {
 });
 
 describe('the machine', () => {
-  it('has the distribution whose id os-release has', () => {
+  it('reads its distribution from os-release', () => {
     const texts = [
       'PRETTY_NAME="Debian GNU/Linux 12"\nVERSION_ID="12"\nID=debian\n',
       'ID="rhel"\nID_LIKE="fedora"',
@@ -198,7 +198,7 @@ describe('the machine', () => {
     expect(texts.map(distroOf)).toEqual(['debian', 'rhel', 'linux']);
   });
 
-  it('is virtual when its processor says so', () => {
+  it('is virtual if its CPU has the hypervisor flag', () => {
     const texts = ['processor\t: 0\nflags\t\t: fpu hypervisor lahf_lm\n', 'flags\t\t: fpu lahf_lm\n', ''];
     expect(texts.map(isVirtual)).toEqual([true, false, false]);
   });

@@ -9,7 +9,7 @@ import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 const { signal } = new AbortController();
 const MINUTE_MS = 60_000;
 
-/** Takes a pull and tells nothing of it until the test does. */
+/** A stub engine that accepts a pull and reports no progress until the test sends some. */
 const silentEngine = createServer();
 const nextPull = () => once(silentEngine, 'request') as Promise<[unknown, ServerResponse]>;
 let directory: string;
@@ -29,8 +29,8 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-describe('a pull of which the engine tells nothing', () => {
-  it('goes on while the image arrives at the host, be it a large piece in some minutes', async () => {
+describe('a pull for which Docker reports no progress', () => {
+  it('continues while the mesh transfer advances, even if one piece takes minutes', async () => {
     let arrivedBytes = 0;
     const pull = engine.pull(
       'app:1',
@@ -51,7 +51,7 @@ describe('a pull of which the engine tells nothing', () => {
   it.each([
     { what: 'when nothing is on its way', minutes: 1, arrivedBytes: undefined },
     { what: 'while some of it is on its way', minutes: 5, arrivedBytes: 7 },
-  ])('ends after $minutes min in which nothing arrives either $what', async ({ minutes, arrivedBytes }) => {
+  ])('times out after $minutes min without transfer progress $what', async ({ minutes, arrivedBytes }) => {
     let hasEnded = false;
     const pull = engine
       .pull(
@@ -73,7 +73,7 @@ describe('a pull of which the engine tells nothing', () => {
   });
 });
 
-describe('a pull of a layer that does not have its digest', () => {
+describe('a pull with a corrupt layer', () => {
   const spoiled = JSON.stringify({ error: 'filesystem layer verification failed for digest sha256:ab' });
 
   it.each([

@@ -9,7 +9,7 @@ import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 const { signal } = new AbortController();
 const byDigest = `127.0.0.1:5000/team/app@sha256:${'a'.repeat(64)}`;
 
-/** Has one image, under these tags besides its digest. */
+/** A stub engine with one image that has a digest and the given tags. */
 let tags: readonly string[];
 let removals: string[];
 const fakeEngine = createServer(({ method, url = '' }, answer) => {
@@ -33,7 +33,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-it('an image goes by its digest, without force', async () => {
+it('removes an image by digest, without force', async () => {
   tags = [];
   await engine.removeImage(byDigest, signal);
   expect(removals).toHaveLength(1);
@@ -41,7 +41,7 @@ it('an image goes by its digest, without force', async () => {
   expect(removals[0]).not.toContain('force');
 });
 
-it('one that somebody tagged stays, for some engines would take the tag along', async () => {
+it('keeps a tagged image, because some engines would remove the tag too', async () => {
   tags = ['127.0.0.1:5000/team/app:mine'];
   await expect(engine.removeImage(byDigest, signal)).rejects.toMatchObject({ code: 'conflict' });
   expect(removals).toEqual([]);

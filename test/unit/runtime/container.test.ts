@@ -43,7 +43,7 @@ function at(life: Life, { spec = {}, ...over }: Partial<ManagedContainer> & { sp
   return Object.assign(newContainer(identityWith(spec)), { life, lastCall: 1, ...over });
 }
 
-/** What came of one event: the phase it is in now, and what the shell has to do besides notes. */
+/** Applies one event, and returns the new phase and the effects other than timeline events. */
 function outcome(c: ManagedContainer, event: ContainerEvent) {
   const effects = step(c, event, ctx);
   return { phase: c.life.phase, does: effects.filter((e) => e.type !== 'note').map((e) => e.type) };
@@ -72,7 +72,7 @@ const refused: ContainerEvent = { type: 'refused', call: 1, code: 'create-failed
 const remove: ContainerEvent = { type: 'remove', why: 'surplus' };
 const die: ContainerEvent = { type: 'engine-die', exitCode: 1, atMs: T };
 
-describe('one step of a container', () => {
+describe('container state transitions', () => {
   it.each<[Name, string, ContainerEvent, string, string[]]>([
     // [from, why, event, to, effects]
     ['claimed', 'the image is there', done, 'creating', ['create']],
@@ -133,7 +133,7 @@ describe('one step of a container', () => {
     ['claimed', { type: 'done', call: 7 }],
     ['starting', { type: 'refused', call: 7, code: 'x', detail: '' }],
     ['removing', { type: 'done', call: 7 }],
-  ])('%s ignores the answer to another call', (from, event) => {
+  ])('%s ignores the result of another call', (from, event) => {
     expect(outcome(at(lives[from]), event)).toEqual({ phase: lives[from].phase, does: [] });
   });
 
@@ -141,12 +141,12 @@ describe('one step of a container', () => {
     ['starting', sighted('down')],
     ['creating', { type: 'absent' }],
     ['stopping', sighted('up')],
-  ])('%s, whose call is in flight, learns nothing from a list', (from, event) => {
+  ])('%s ignores a list while its call is in flight', (from, event) => {
     expect(outcome(at(lives[from]), event)).toEqual({ phase: lives[from].phase, does: [] });
   });
 });
 
-describe('after a call whose answer was lost, the next list decides', () => {
+describe('after a lost response, the next list decides', () => {
   it.each<[Name, ContainerEvent, string, string[]]>([
     ['claimed', { type: 'absent' }, 'claimed', ['fetch']],
     ['creating', { type: 'absent' }, 'claimed', ['fetch']],
@@ -167,12 +167,12 @@ describe('after a call whose answer was lost, the next list decides', () => {
     expect(outcome(at(lost(from)), event)).toEqual({ phase: to, does: effects });
   });
 
-  it('a container that failed and turns up after all is removed, for its memory is promised to others by then', () => {
+  it('a failed container that appears on the engine is removed, because its memory was released', () => {
     expect(outcome(at(lives.failed), sighted('created'))).toEqual({ phase: 'failed', does: ['remove'] });
   });
 });
 
-describe('what is wanted while it is on its way', () => {
+describe('requests made while a container is starting', () => {
   it.each<[Name, ContainerEvent, string, string[]]>([
     ['creating', created, 'stopped', []],
     ['starting', done, 'stopping', ['stop']],
@@ -195,21 +195,21 @@ describe('exits', () => {
     expect(verdict(policy, code)).toBe(expected);
   });
 
-  it('three in a row before it was ever ready are the end; once it was ready, never', () => {
+  it('fail a container after three in a row, but only if it was never ready', () => {
     const never = at(lives.running, { failures: 2 });
     expect(outcome(never, die)).toEqual({ phase: 'burying', does: ['bury'] });
     const proven = at(lives.running, { failures: 2, hasBeenReady: true });
     expect(outcome(proven, die)).toEqual({ phase: 'backoff', does: [] });
   });
 
-  it('count also when the clock was set back since the start', () => {
+  it('count even if the clock was set back since the start', () => {
     const nowMs = T - 3_600_000;
     const c = at(lives.running, { hasBeenReady: true });
     step(c, { type: 'engine-die', exitCode: 1, atMs: nowMs }, { ...ctx, nowMs });
     expect(c.life.phase).toBe('backoff');
   });
 
-  it('by the kernel for want of memory are named so, but not those with another code', () => {
+  it('are reported as out of memory only after an OOM event with exit code 137', () => {
     const oom: ContainerEvent = { type: 'engine-oom' };
     const killed = at(lives.running);
     step(killed, oom, ctx);
@@ -230,7 +230,7 @@ describe('exits', () => {
     );
   });
 
-  it('wait longer each time, until it is given up, and from the beginning after ten seconds of running', () => {
+  it('double the restart delay until the container fails, and a 10 s run resets it', () => {
     const c = at(lives.running, { hasBeenReady: true });
     const delays = Array.from({ length: 7 }, () => {
       c.life = { ...lives.running, startedAtMs: T - 1 };
@@ -245,7 +245,7 @@ describe('exits', () => {
     expect((deadlineOf(c) ?? 0) - T).toBe(100);
   });
 
-  it.each([0, 3, 9, 1_000])('the delay after %i restarts is spread by a fifth and capped', (steps) => {
+  it.each([0, 3, 9, 1_000])('the delay after %i restarts has 20 percent jitter and is capped', (steps) => {
     const full = Math.min(BACKOFF_CAP_MS, 100 * 2 ** steps);
     expect(backoffMs(steps, () => 0)).toBe(Math.round(full * 0.8));
     expect(backoffMs(steps, () => 0.999_999)).toBeLessThanOrEqual(full * 1.2);
@@ -253,7 +253,7 @@ describe('exits', () => {
 });
 
 describe('readiness', () => {
-  it('comes with a second of running without a health check, and the deadline says when', () => {
+  it('begins at the deadline, after one second of running without a health check', () => {
     const c = at(lives.running);
     expect(deadlineOf(c)).toBe(lives.running.startedAtMs + 1_000);
     expect(report(c).ready).toBe(false);
@@ -262,7 +262,7 @@ describe('readiness', () => {
     expect(deadlineOf(c)).toBeUndefined();
   });
 
-  it('goes with bad health and comes back with good', () => {
+  it('follows the health status', () => {
     const c = at(lives.running, { spec: { health: { command: ['true'] } } });
     step(c, { type: 'engine-health', health: 'healthy' }, ctx);
     expect(report(c)).toMatchObject({ ready: true, health: 'healthy' });
@@ -270,7 +270,7 @@ describe('readiness', () => {
     expect(report(c)).toMatchObject({ ready: false, reason: { code: 'container-unhealthy' } });
     step(c, { type: 'done', call: c.lastCall }, ctx);
     expect(report(c)).toMatchObject({ ready: false, phase: 'backoff', reason: { code: 'container-unhealthy' } });
-    // The engine tells of the stop after the exit.
+    // Docker sends the stop event after the exit event.
     expect(step(c, { type: 'engine-stop' }, ctx)).toEqual([]);
   });
 });
@@ -302,14 +302,14 @@ describe('adoption', () => {
     expect(effects.filter((e) => e.type !== 'note').map((e) => e.type)).toEqual(does);
   });
 
-  it('of one that started later than now, for the clock was set back, waits no longer for it than for others', () => {
+  it('of one whose start time is in the future takes no longer than usual', () => {
     const seen = { engineId, health: 'none', exitCode: 0, isOomKilled: false, state: 'up' } as const;
     const times = { hasHealthcheck: false, createdAtMs: T + 60 * M, startedAtMs: T + 60 * M, finishedAtMs: 0 };
     const { container } = adopt(identityWith(), { ...seen, ...times }, 'running', ctx);
     expect(deadlineOf(container)).toBe(T + 1_000);
   });
 
-  it('takes one that has run for a minute as proven, so that it is never given up', () => {
+  it('treats one that has run for a minute as having been ready', () => {
     const seen = { engineId, health: 'starting', exitCode: 0, isOomKilled: false, state: 'up' } as const;
     const sighting = { ...seen, hasHealthcheck: true, finishedAtMs: 0 };
     const proven = adopt(identityWith(), { ...sighting, createdAtMs: T - 2 * M, startedAtMs: T - M }, 'running', ctx);
@@ -317,7 +317,7 @@ describe('adoption', () => {
     expect([proven.container.hasBeenReady, young.container.hasBeenReady]).toEqual([true, false]);
   });
 
-  it('takes one that fell after a long run as proven, though it was started only once', () => {
+  it('treats one that exited after a single long run as having been ready', () => {
     const seen = { engineId, health: 'none', exitCode: 255, isOomKilled: false, state: 'down' } as const;
     const times = { hasHealthcheck: false, createdAtMs: T - 9 * M, startedAtMs: T - 9 * M, finishedAtMs: T - 1 };
     expect(adopt(identityWith(), { ...seen, ...times }, 'running', ctx).container.hasBeenReady).toBe(true);

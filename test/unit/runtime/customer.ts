@@ -7,11 +7,11 @@ import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 
 export const MiB = 1024 ** 2;
 
-/** Asks one host for containers, as an auctioneer does. */
+/** Requests containers from one host, as an auctioneer does. */
 export abstract class Customer {
   abstract readonly agent: HostAgent;
   abstract readonly clock: Clock;
-  /** Of containers that name no image. */
+  /** The default image. */
   readonly image: string = 'app:1';
 
   ask(spec: ResolvedSpec, replicas = 1): Promise<Bid> {
@@ -39,7 +39,7 @@ export abstract class Customer {
     };
   }
 
-  /** Asks and awards; returns the ids of the containers that are on their way. */
+  /** Requests a bid and awards it. Returns the ids of the new containers. */
   async run(spec: Partial<ResolvedSpec> = {}, replicas = 1): Promise<readonly ContainerId[]> {
     const whole: ResolvedSpec = { image: this.image, memoryBytes: 64 * MiB, ...spec };
     const bid = await this.ask(whole, replicas);

@@ -26,7 +26,7 @@ const inspected = {
   Config: { Image: 'app:1', Labels: {} },
 };
 
-/** An engine with a container of which it can tell nothing more than its list says. */
+/** A stub engine with a container that it lists but cannot inspect. */
 const engineServer = createServer(({ url }, answer) => {
   const json = (status: number, body: unknown) => answer.writeHead(status).end(JSON.stringify(body));
   if (url?.startsWith('/containers/json')) json(200, [line('whole'), line('damaged')]);
@@ -48,8 +48,8 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-describe('a list of the engine', () => {
-  it('has all containers, also one that the engine can not look into', async () => {
+describe('the container list', () => {
+  it('includes a container that the engine cannot inspect', async () => {
     const [damaged, whole] = await engine.list(signal);
     expect(whole).toMatchObject({ engineId: 'whole', memoryBytes: 1_024 });
     expect(damaged).toMatchObject({

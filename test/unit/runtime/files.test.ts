@@ -38,7 +38,7 @@ describe('a container with configuration files', () => {
     expect(await printed(id)).toBe(text.trim());
   });
 
-  it('fails with the file and the reason when the content is nowhere', async () => {
+  it('fails with the file and the reason if no member has the content', async () => {
     world.contents.clear();
     const id = await run();
     expect(world.state(id)).toMatchObject({
@@ -51,7 +51,7 @@ describe('a container with configuration files', () => {
     expect(await world.list()).toEqual([]);
   });
 
-  it('fails with the reason of a disk that takes nothing', async () => {
+  it('fails with the disk error if a file cannot be written', async () => {
     world.mountFiles.put = () => Promise.reject(new ShoalError('not-stored', 'no space left on device'));
     const id = await run();
     expect(world.state(id)).toMatchObject({
@@ -60,7 +60,7 @@ describe('a container with configuration files', () => {
     });
   });
 
-  it('gets them put right when it is started again, also by an agent that only has its labels', async () => {
+  it('has modified files restored on restart, even by a new agent', async () => {
     const id = await run();
     tamper();
     await world.agent.power(id, 'restart');
@@ -75,7 +75,7 @@ describe('a container with configuration files', () => {
     expect(await printed(id)).toBe('port = 80\nport = 80\nport = 80');
   });
 
-  it('starts without asking anybody while its files are there and whole', async () => {
+  it('starts without fetching files that are intact on disk', async () => {
     const id = await run();
     world.contents.clear();
     await world.agent.power(id, 'restart');
@@ -83,7 +83,7 @@ describe('a container with configuration files', () => {
     expect(world.state(id)?.phase).toBe('running');
   });
 
-  it('leaves its files when it goes, and only then', async () => {
+  it('has its files deleted only when it is removed', async () => {
     const id = await run();
     await world.agent.power(id, 'stop');
     await world.clock.advance(60_000);
@@ -93,7 +93,7 @@ describe('a container with configuration files', () => {
     expect(world.mountFiles.files.size).toBe(0);
   });
 
-  it('is known by a short label, whatever its files contain', async () => {
+  it('has a short spec label regardless of file size', async () => {
     await run();
     const [container] = await world.list();
     const label = container?.labels['shoal.spec'] ?? '';

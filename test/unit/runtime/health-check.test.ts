@@ -6,7 +6,7 @@ import type { HealthSpec } from '../../../protocol/schemas/version.ts';
 const spec: HealthSpec = { tcp: { port: 1 }, intervalMs: 1_000, retries: 3, startPeriodMs: 0 };
 const rng = () => 0.5;
 
-/** Feeds results at the moments that the state asks for, and says when which health was known. Milliseconds since the start. */
+/** Feeds each result in when its check is due, and returns the health changes with their times since the start. */
 function run(results: readonly (boolean | undefined)[], change: Partial<HealthSpec> = {}, first: Health = 'starting') {
   let health: Health = first;
   let state = firstCheck(spec, { nowMs: 0, rng });
@@ -24,31 +24,31 @@ function run(results: readonly (boolean | undefined)[], change: Partial<HealthSp
   return { seen, nextMs: nowMs };
 }
 
-describe('checks of a container that this agent makes', () => {
-  it('come often while it starts, so that it counts as soon as it works', () => {
+describe('agent health checks', () => {
+  it('run often during startup, so that the container is ready early', () => {
     expect(run([false, false, true])).toEqual({ seen: [[625, 'healthy']], nextMs: 1_625 });
   });
 
-  it('give it up after as many intervals as it may fail, however often it was looked at', () => {
+  it('count at most one failure per interval during startup', () => {
     const { seen } = run(Array(40).fill(false));
     expect(seen).toEqual([[3_125, 'unhealthy']]);
   });
 
-  it('do not count in the start period', () => {
+  it('do not count failures in the start period', () => {
     const { seen } = run(Array(80).fill(false), { startPeriodMs: 10_000 });
     expect(seen[0]?.[0]).toBeGreaterThanOrEqual(12_000);
   });
 
-  it('find a healthy one unhealthy after so many failures in a row, and only then', () => {
+  it('mark a healthy container unhealthy only after consecutive failures', () => {
     expect(run([true, false, false, true, false, false, false], {}, 'healthy').seen).toEqual([[6_125, 'unhealthy']]);
   });
 
-  it('that find out nothing count neither way', () => {
+  it('that are inconclusive count as neither a pass nor a failure', () => {
     const { seen } = run([undefined, undefined, undefined, false, false, undefined, false], {}, 'healthy');
     expect(seen).toEqual([[6_125, 'unhealthy']]);
   });
 
-  it('are spread, so that containers that started together part', () => {
+  it('are jittered, so that containers that started together drift apart', () => {
     const at = (random: number) =>
       afterCheck(
         firstCheck(spec, { nowMs: 0, rng }),

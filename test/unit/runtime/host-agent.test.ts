@@ -14,7 +14,7 @@ describe('awarded containers', () => {
     world = await new HostWorld().started();
   });
 
-  it('run within one create and one start, all at once, with one look for the image', async () => {
+  it('start concurrently, with one create and one start each and one shared image lookup', async () => {
     const ids = await world.run({}, 3);
     await world.clock.advance(160);
     expect(ids.map((id) => world.state(id)?.phase)).toEqual(['running', 'running', 'running']);
@@ -22,7 +22,7 @@ describe('awarded containers', () => {
     expect(world.engine.calls.get('inspect')).toBeUndefined();
   });
 
-  it('start as many at a time as the host has processors', async () => {
+  it('start one per CPU at a time', async () => {
     const ids = await world.run({}, 6);
     await world.clock.advance(160);
     const running = () => ids.filter((id) => world.state(id)?.phase === 'running').length;
@@ -31,7 +31,7 @@ describe('awarded containers', () => {
     expect(running()).toBe(6);
   });
 
-  it('start one at a time while many other tasks want the processors', async () => {
+  it('start one at a time on an overloaded host', async () => {
     world.machine.busyTasks = 17;
     await world.run({}, 3);
     await world.clock.advance(100);
@@ -41,7 +41,7 @@ describe('awarded containers', () => {
     expect(world.engine.calls.get('start')).toBe(3);
   });
 
-  it('do not wait for ever for others whose start takes long', async () => {
+  it('are not blocked by slow starts', async () => {
     const slow = await new HostWorld({ startMs: 8_000 }).started();
     await slow.run({}, 5);
     await slow.clock.advance(1_900);
@@ -50,7 +50,7 @@ describe('awarded containers', () => {
     expect(slow.engine.calls.get('start')).toBe(5);
   });
 
-  it('are ready after a second without a health check, and count as promised memory', async () => {
+  it('are ready after a second without a health check, and reserve their memory', async () => {
     const [id] = await world.run();
     await world.clock.advance(160);
     expect(world.state(id)?.ready).toBe(false);
@@ -67,7 +67,7 @@ describe('awarded containers', () => {
     expect(world.state(id)).toMatchObject({ health: 'healthy', ready: true });
   });
 
-  it('that crash come back in less than a second', async () => {
+  it('that crash restart in less than a second', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     world.engine.exit(world.engineIdOf(id), 1);
@@ -78,7 +78,7 @@ describe('awarded containers', () => {
     expect(world.kinds()).toContain('container.restarting');
   });
 
-  it('that never stay up fail with their last words, and leave nothing behind', async () => {
+  it('that keep exiting fail with their last output, and are cleaned up', async () => {
     const [id] = await world.run({ command: ['sh', '-c', 'echo no database; exit 3'] });
     await world.clock.advance(3_000);
     const state = world.state(id);
@@ -98,7 +98,7 @@ describe('awarded containers', () => {
     expect(world.state(id)).toMatchObject({ phase: 'failed', reason: { code: 'container-unhealthy' } });
   });
 
-  it('that are paused answer no check, and are left alone', async () => {
+  it('that are paused are not marked unhealthy', async () => {
     world.prober.set(80, true);
     const [id] = await world.run({ health: { tcp: { port: 80 } } });
     await world.clock.advance(5_000);
@@ -115,7 +115,7 @@ describe('awarded containers', () => {
     expect(world.state(id)?.restarts).toBeGreaterThan(0);
   });
 
-  it('that do their work and end are completed by policy never', async () => {
+  it('that exit successfully are completed under restart policy never', async () => {
     const [id] = await world.run({ restart: 'never', command: ['sh', '-c', 'sleep 1; exit 0'] });
     await world.clock.advance(2_000);
     expect(world.state(id)).toMatchObject({ phase: 'completed', ready: true, exitCode: 0 });
@@ -130,7 +130,7 @@ describe('awarded containers', () => {
     expect(world.state(id)?.phase).toBe('running');
   });
 
-  it("whose image nobody has fail with the engine's reason, once", async () => {
+  it("whose image does not exist fail once, with Docker's reason", async () => {
     world = await new HostWorld({ images: [] }).started();
     const ids = await world.run({}, 3);
     await world.clock.advance(100);
@@ -139,7 +139,7 @@ describe('awarded containers', () => {
     expect(world.engine.calls.get('pull')).toBe(1);
   });
 
-  it('are not run twice by an award that comes again', async () => {
+  it('are not duplicated by a repeated award', async () => {
     const spec = { image: 'app:1', memoryBytes: 64 * MiB };
     const bid = await world.ask(spec, 2);
     if (!bid.ok) throw new Error('refused');
@@ -156,7 +156,7 @@ describe('power operations', () => {
     world = await new HostWorld().started();
   });
 
-  it('stop a container for good, also across a new agent, until it is started again', async () => {
+  it('keep a container stopped, even across an agent restart, until it is started', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -172,7 +172,7 @@ describe('power operations', () => {
     expect(world.state(id)).toMatchObject({ phase: 'running', wanted: 'running', ready: true });
   });
 
-  it('start a container for good also when the disk was full at the first try', async () => {
+  it('persist a start on retry after the disk was full', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -185,7 +185,7 @@ describe('power operations', () => {
     expect(world.state(id)).toMatchObject({ phase: 'running', wanted: 'running' });
   });
 
-  it('start a container whose port is taken by now a few times, say why, and give it up', async () => {
+  it('retry a start whose port is now taken, report why, and then fail the container', async () => {
     const [id] = await world.run({ ports: [{ container: 80, host: 8080 }] });
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -207,7 +207,7 @@ describe('power operations', () => {
     expect(world.state(id)).toMatchObject({ phase: 'failed', reason });
   });
 
-  it('remove a container and free its claim; again is fine', async () => {
+  it('remove a container and free its claim, idempotently', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -230,7 +230,7 @@ describe('power operations', () => {
     expect(await world.engine.findImage('app:1', nobody)).toBeUndefined();
   });
 
-  it('kill a container, which comes back by its policy; restart it at once', async () => {
+  it('kill a container, which restarts by its policy, and restart one immediately', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -242,7 +242,7 @@ describe('power operations', () => {
     expect(world.state(id)).toMatchObject({ phase: 'running', restarts: 2 });
   });
 
-  it("refuse what can't be done with a code", async () => {
+  it('reject impossible requests with an error code', async () => {
     await expect(world.agent.power('ct_x' as never, 'stop')).rejects.toMatchObject({ code: 'not-found' });
     const [id] = await world.run({ image: 'absent:1' });
     await world.clock.advance(100);
@@ -251,13 +251,13 @@ describe('power operations', () => {
   });
 });
 
-describe('what happens to the engine', () => {
+describe('engine outages and changes made outside Shoal', () => {
   let world: HostWorld;
   beforeEach(async () => {
     world = await new HostWorld().started();
   });
 
-  it('a container removed by hand is reported and frees its claim', async () => {
+  it('a container removed with docker rm is reported and its claim is freed', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     await world.engine.remove(world.engineIdOf(id), nobody);
@@ -266,7 +266,7 @@ describe('what happens to the engine', () => {
     expect(world.agent.record()).toMatchObject({ containers: [], capacity: { promisedBytes: 0 } });
   });
 
-  it('a crash of the engine is seen, refuses asks, and its containers run again once it is back', async () => {
+  it('after an engine crash the host refuses to bid, and restarts its containers on recovery', async () => {
     const ids = await world.run({}, 3);
     await world.clock.advance(2_000);
     world.engine.crash();
@@ -283,7 +283,7 @@ describe('what happens to the engine', () => {
     expect((await world.list()).length).toBe(3);
   });
 
-  it('what an engine that is back has is known at once, also while checks go on', async () => {
+  it('containers are reconciled as soon as the engine recovers, even during health checks', async () => {
     world = await new HostWorld({ listMs: 300 }).started();
     world.prober.set(80, true);
     const [id] = await world.run({ health: { tcp: { port: 80 }, intervalMs: 200, retries: 50 } });
@@ -301,7 +301,7 @@ describe('what happens to the engine', () => {
     expect(world.state(id)?.startedAt).not.toBe(startedAt);
   });
 
-  it('one bad answer does not make it lost', async () => {
+  it('a single error does not mark the engine unreachable', async () => {
     await world.run();
     await world.clock.advance(2_000);
     vi.spyOn(world.engine, 'list').mockRejectedValueOnce(new ShoalError('engine-unavailable', 'layer is nil'));
@@ -311,7 +311,7 @@ describe('what happens to the engine', () => {
     expect(world.agent.record()).toMatchObject({ engine: { state: 'ready' }, containers: [{ phase: 'running' }] });
   });
 
-  it('a hung engine is seen by its silence, and what was asked of it meanwhile is done later', async () => {
+  it('a hung engine is detected by timeout, and pending work resumes later', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
@@ -325,7 +325,7 @@ describe('what happens to the engine', () => {
     expect(world.state(id)).toMatchObject({ phase: 'stopped', wanted: 'stopped' });
   });
 
-  it('an agent that comes after another adopts its containers, and starts what it had only created', async () => {
+  it('a new agent adopts existing containers, and starts those that were only created', async () => {
     const resolvedImage = RESOLVED;
     const ids = await world.run({ resolvedImage }, 2);
     await world.clock.advance(2_000);
@@ -342,7 +342,7 @@ describe('what happens to the engine', () => {
     expect((await world.list()).length).toBe(3);
   });
 
-  it('an agent that starts without an engine says what ran here, and that none of it is ready', async () => {
+  it('an agent that starts without an engine reports its last known containers as not ready', async () => {
     const ids = await world.run({}, 2);
     await world.clock.advance(10_000);
     world.engine.crash();
@@ -368,7 +368,7 @@ describe('what happens to the engine', () => {
     other.stop();
   });
 
-  it('a container that was removed while a list was on its way does not come back from that list', async () => {
+  it('an outdated list does not bring back a removed container', async () => {
     world = await new HostWorld({ listMs: 300 }).started();
     const [id] = await world.run();
     if (id === undefined) throw new Error('no container');
@@ -379,7 +379,7 @@ describe('what happens to the engine', () => {
     expect(world.kinds().filter((kind) => kind.startsWith('container.removed'))).toEqual(['container.removed']);
   });
 
-  it('a copy of a container made by hand is unmanaged, whatever its labels say', async () => {
+  it('a manual copy of a container is unmanaged despite its labels', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     const [ours] = await world.list();
@@ -394,7 +394,7 @@ describe('what happens to the engine', () => {
     expect(world.state(id)).toMatchObject({ phase: 'running', engineId: ours.engineId });
   });
 
-  it('a memory limit that was changed by hand is what the host counts', async () => {
+  it('a memory limit changed with docker update is counted', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     world.engine.limit(world.engineIdOf(id), 512 * MiB);
@@ -405,7 +405,7 @@ describe('what happens to the engine', () => {
     expect(world.agent.record().capacity.promisedBytes).toBe(512 * MiB);
   });
 
-  it('a container stopped by hand starts again, and people are told why', async () => {
+  it('a container stopped with docker stop restarts, and an event explains why', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
     await world.engine.stop(world.engineIdOf(id), 1_000, nobody);
@@ -424,8 +424,8 @@ describe('what happens to the engine', () => {
   });
 });
 
-describe('the record', () => {
-  it('fits its schema, and is told once per change, at most every 50 ms', async () => {
+describe('the host record', () => {
+  it('matches its schema, and is published once per change with rate limiting', async () => {
     const world = new HostWorld();
     const records: string[] = [];
     world.agent.onChange((record, json) => {
@@ -445,7 +445,7 @@ describe('the record', () => {
 });
 
 describe('ports', () => {
-  it('are chosen from the range, never one that something else listens on', async () => {
+  it('are chosen from the range, skipping ports in use', async () => {
     const world = await new HostWorld().started();
     for (let port = 20_000; port < 29_998; port++) world.machine.taken.add(`tcp/${port}`);
     const ids = await world.run({ ports: [{ container: 80 }] }, 2);

@@ -13,10 +13,10 @@ import { Customer } from './customer.ts';
 
 const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo' as HostId;
 const meshId = 'mesh-one' as MeshId;
-/** An image on the engine that was resolved by the mesh. */
+/** A local image whose reference was resolved by the mesh. */
 export const RESOLVED = `team/app@sha256:${'a'.repeat(64)}`;
 
-/** One host agent on the twin engine, under a virtual clock. */
+/** One host agent with a fake engine and a virtual clock. */
 export class HostWorld extends Customer {
   readonly clock = new VirtualClock();
   readonly store = new MemoryStore();
@@ -25,7 +25,7 @@ export class HostWorld extends Customer {
   readonly engine: MemoryEngine;
   readonly events: HostEvent[] = [];
   readonly mountFiles = new MemoryMountFiles();
-  /** Contents of files that the mesh has, by SHA-256. */
+  /** The file contents available from the mesh, by SHA-256. */
   readonly contents = new Map<string, Uint8Array>();
   agent: HostAgent;
 

@@ -2,7 +2,7 @@ import type { ContainerIdentity } from '../../../agent/runtime/core/container.ts
 import type { ContainerId } from '../../../protocol/ids.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 
-/** Some container's identity, with parts of its spec as a test needs them. */
+/** Builds a container identity with the given spec fields. */
 export const identityWith = (spec: Partial<ResolvedSpec> = {}): ContainerIdentity => ({
   containerId: 'ct_01J00000000000000000000000' as ContainerId,
   name: 'shop-web-0-0000',

@@ -3,7 +3,7 @@ import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
 import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { ImageFetcher } from '../../../agent/runtime/image-fetcher.ts';
 
-it('an image that nobody wants any more once an auction has looked for it is not pulled', async () => {
+it('does not pull an image if the caller aborts while an auction is looking it up', async () => {
   const clock = new VirtualClock();
   const engine = new MemoryEngine({ clock, registry: ['app:1'], pullMs: 1_000 });
   const fetcher = new ImageFetcher(engine, clock);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Limiter } from '../../../agent/runtime/limiter.ts';
 
-it('lets so many run, the others in turn, and refuses what finds too many waiting', async () => {
+it('limits concurrency, queues in order, and rejects tasks when the queue is full', async () => {
   const limiter = new Limiter(1, 1);
   const { promise, resolve } = Promise.withResolvers<string>();
   const first = limiter.run(() => promise);
