@@ -44,9 +44,9 @@ export const limits = {
   /** One join request or answer. */
   joinBodyBytes: 256 * KiB,
   /** Connections of strangers held open at once while a join token is usable. */
-  strangers: 16,
+  nonMemberConnections: 16,
   /** A stranger has this long to finish its join. */
-  strangerMs: 10_000,
+  nonMemberTimeoutMs: 10_000,
   /** Members of one mesh, and so hosts. */
   members: 1_000,
   /** Catalog records stamped further ahead than this are quarantined. */

@@ -15,7 +15,7 @@ export class LogPosition {
   /** @returns false for a line that an earlier connection brought, or was not asked for */
   take({ containerId, stream, at }: LogLine, nowMs: number): boolean {
     const output = `${containerId} ${stream}`;
-    const moment = momentKey(at);
+    const moment = timestampKey(at);
     if (moment <= (this.#shownOf.get(output) ?? this.#shownOf.get(containerId) ?? '')) return false;
     if (!this.#newestOf.has(containerId)) this.#newestOf.set(containerId, moment);
     if (moment > (this.#newestOf.get(output) ?? '')) this.#newestOf.set(output, moment);
@@ -38,7 +38,7 @@ export class LogPosition {
 }
 
 /** An RFC 3339 moment so that text order is time order: fractions of a second have up to nine digits, or none. */
-export function momentKey(at: string): string {
+export function timestampKey(at: string): string {
   const [whole = '', fraction = ''] = at.replace(/Z$/, '').split('.');
   return `${whole}.${fraction.padEnd(9, '0')}Z`;
 }

@@ -9,14 +9,14 @@ const ACK_BYTES = limits.shellWindowBytes / 8;
  * earlier builds send none, and may be quiet. Milliseconds.
  */
 const SILENCE_MS = 50_000;
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 
 /** What a shell says to whoever holds its link. */
 export interface ShellEvents {
   /** Called in order, without waiting. Resolves when it was shown: that is what is acknowledged. */
   output(bytes: Uint8Array, isError: boolean): Promise<void>;
   /** How much input may still be sent has grown. */
-  room(): void;
+  inputDrained(): void;
   /** What comes next is drawn for this size: the smallest of all who look. */
   resized?(cols: number, rows: number): void;
   /** Output goes on at `offset`, which was to be `expected`: what lies between is no longer kept. */
@@ -46,7 +46,7 @@ export class ShellLink {
   #sentInput = 0;
   #takenInput = 0;
   #end: LinkEnd = { type: 'broken' };
-  #hasSigns = false;
+  #hasHeartbeats = false;
   #deadAtMs = Date.now() + SILENCE_MS;
 
   constructor(url: URL, offset: number, events: ShellEvents) {
@@ -58,17 +58,17 @@ export class ShellLink {
     this.#socket.binaryType = 'arraybuffer';
     const over = this.#over;
     const { signal } = over;
-    const hear = ({ data }: MessageEvent): void => {
+    const onMessage = ({ data }: MessageEvent): void => {
       const frame = data instanceof ArrayBuffer ? decodeShellFrame(new Uint8Array(data)) : undefined;
-      this.#hasSigns ||= frame?.type === 'output' && frame.bytes.length === 0;
-      this.#deadAtMs = this.#hasSigns ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;
+      this.#hasHeartbeats ||= frame?.type === 'output' && frame.bytes.length === 0;
+      this.#deadAtMs = this.#hasHeartbeats ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;
       if (frame !== undefined) this.#take(frame);
     };
     // By the clock, not by a long timer: a machine that slept finds out when it wakes.
     const watch = setInterval(() => {
       if (Date.now() > this.#deadAtMs) over.abort();
-    }, LOOK_MS);
-    this.#socket.addEventListener('message', hear, { signal });
+    }, CHECK_INTERVAL_MS);
+    this.#socket.addEventListener('message', onMessage, { signal });
     this.#socket.addEventListener('close', () => over.abort(), { signal });
     this.#socket.addEventListener('error', () => over.abort(), { signal });
     this.ended = new Promise((resolve) => {
@@ -81,7 +81,7 @@ export class ShellLink {
   }
 
   /** False when the process should take some of its input first. */
-  get hasRoom(): boolean {
+  get canSendInput(): boolean {
     return this.#sentInput - this.#takenInput < limits.shellInputBytes / 2;
   }
 
@@ -127,7 +127,7 @@ export class ShellLink {
         this.#sentInput = Math.max(this.#sentInput, frame.offset);
         this.#takenInput = Math.max(this.#takenInput, frame.offset);
         this.#events.arrived?.(frame.offset);
-        if (this.hasRoom) this.#events.room();
+        if (this.canSendInput) this.#events.inputDrained();
         break;
       case 'exit':
         this.#end = frame;

@@ -2,7 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { App } from '../../protocol/schemas/app.ts';
-import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
+import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -11,7 +11,7 @@ import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { keys, prefixes } from '../mesh/core/records/keys.ts';
 import { requirementOf } from '../placement/auctioneer.ts';
-import { roomOn } from '../placement/core/room.ts';
+import { freeCapacity } from '../placement/core/free-capacity.ts';
 import type { Requirement } from '../placement/core/types.ts';
 
 export interface CapacityParts {
@@ -27,7 +27,7 @@ const ALL_HOSTS = 'default';
  *
  * @throws ShoalError not-found, invalid-request
  */
-export function capacityOf(parts: CapacityParts, asked: CapacityRequest): CapacityAnswer {
+export function capacityOf(parts: CapacityParts, asked: CapacityRequest): CapacityResponse {
   const { catalog, view, hostId } = parts;
   const cluster = asked.cluster ?? ALL_HOSTS;
   const selector = cluster === ALL_HOSTS ? [] : catalog.get<Cluster>(keys.cluster(cluster))?.value.selector;
@@ -43,7 +43,7 @@ export function capacityOf(parts: CapacityParts, asked: CapacityRequest): Capaci
     for (const { host, protocol } of container.ports) fact.ports.add(`${host}/${protocol}`);
   }
   const hosts = view.hosts().map((host) => hostItem(host, hostId));
-  const rooms = roomOn(
+  const rooms = freeCapacity(
     hosts,
     requirement,
     { selector },

@@ -17,7 +17,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { keys } from '../mesh/core/records/keys.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
-import { plannedAuction } from '../placement/core/planned.ts';
+import { plannedAuction } from '../placement/core/planned-auction.ts';
 import { hasVolume, isAllOrNothing, mayMakeRoom, planShare, STOPS_FOR_VOLUMES } from './controller/plan-share.ts';
 import type { PlaceAction, Plan } from './core/deploy/plan.ts';
 import { runningOperation } from './core/operations.ts';
@@ -29,7 +29,7 @@ export interface DeploymentPlannerParts {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'containersOf' | 'surroundings' | 'host'>;
-  readonly auctioneer: Pick<Auctioneer, 'rehearse'>;
+  readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
   readonly clock: Clock;
 }
 
@@ -62,7 +62,7 @@ export class DeploymentPlanner {
     const { app, deployment, containers } = share;
     const plan = this.#next(share, after);
     const places = plan.actions.filter((action) => action.type === 'place');
-    const auctions = await Promise.all(places.map((action) => this.#rehearse(share, action, after, context.signal)));
+    const auctions = await Promise.all(places.map((action) => this.#dryRun(share, action, after, context.signal)));
     const rollout = rolloutOf(share, plan, auctions);
     const isPlaced = auctions.every(
       ({ wanted, placed, refusals }, index) =>
@@ -143,7 +143,7 @@ export class DeploymentPlanner {
     });
   }
 
-  async #rehearse(share: Share, action: PlaceAction, after: ModelView, signal: AbortSignal): Promise<PlannedAuction> {
+  async #dryRun(share: Share, action: PlaceAction, after: ModelView, signal: AbortSignal): Promise<PlannedAuction> {
     const { app, deployment } = share;
     const { replicas, home, avoid, leaving } = action;
     const version = after.get<Version>(keys.version(app.group, app.name, action.version));
@@ -156,8 +156,8 @@ export class DeploymentPlanner {
       );
     }
     const allOrNothing = isAllOrNothing(share, action);
-    const outcome = await this.#parts.auctioneer.rehearse(
-      { app, deployment, version, selector, replicas, home, avoid, leaving, allOrNothing },
+    const outcome = await this.#parts.auctioneer.dryRun(
+      { app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
       signal,
     );
     if (outcome.kind === 'cancelled') throw new ShoalError('timeout', 'The plan was not ready in time; ask again.');

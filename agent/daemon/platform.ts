@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { HostId, MeshId, OperationId } from '../../protocol/ids.ts';
 import type { App } from '../../protocol/schemas/app.ts';
-import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
+import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Credential, Role } from '../../protocol/schemas/credential.ts';
@@ -158,7 +158,7 @@ export interface Platform {
   events(filter?: EventFilter): readonly Event[];
   members(): readonly Member[];
   /** How many more replicas would fit. @throws ShoalError not-found, invalid-request */
-  capacity(asked: CapacityRequest): CapacityAnswer;
+  capacity(asked: CapacityRequest): CapacityResponse;
   /** Moves that would use hosts evenly, best first, at most so many. */
   rebalancePlan(maxMoves: number): readonly Move[];
   tokens(): readonly Token[];

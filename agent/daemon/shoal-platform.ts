@@ -1,7 +1,7 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId, OperationId } from '../../protocol/ids.ts';
 import type { App } from '../../protocol/schemas/app.ts';
-import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
+import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Credential } from '../../protocol/schemas/credential.ts';
@@ -336,7 +336,7 @@ export class ShoalPlatform implements Platform {
     });
   }
 
-  capacity(asked: CapacityRequest): CapacityAnswer {
+  capacity(asked: CapacityRequest): CapacityResponse {
     return capacityOf(this.#parts, asked);
   }
 

@@ -1,10 +1,10 @@
+import { staleReason } from '../../protocol/container-status.ts';
 import { ShoalError } from '../../protocol/errors.ts';
-import { whyOutOfSight } from '../../protocol/out-of-sight.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 
 /** Looks before its host is asked for what only its engine can give. @throws ShoalError host-unreachable, engine-unavailable */
 export function checkInSight(container: Pick<Container, 'hostStatus' | 'hostEngine' | 'hostName'>): void {
-  const why = whyOutOfSight(container);
+  const why = staleReason(container);
   const { hostStatus, hostName } = container;
   if (why === 'host-lost') throw new ShoalError('host-unreachable', `Its host ${hostName} is ${hostStatus}.`);
   if (why === 'engine-silent')

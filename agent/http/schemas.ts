@@ -12,7 +12,7 @@ import {
   ScaleRequest,
   VersionRequest,
 } from '../../protocol/schemas/app.ts';
-import { CapacityAnswer } from '../../protocol/schemas/capacity.ts';
+import { CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import { Cluster, ClusterChange } from '../../protocol/schemas/cluster.ts';
 import { Problem } from '../../protocol/schemas/common.ts';
 import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
@@ -72,7 +72,7 @@ export const namedSchemas: readonly object[] = [
   CodedMessage,
   Problem,
   Group,
-  CapacityAnswer,
+  CapacityResponse,
   RolloutPolicy,
   Rollout,
   RolloutView,

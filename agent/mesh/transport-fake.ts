@@ -307,7 +307,7 @@ class MemoryTransport implements Transport {
       this.#joinHandler,
       from,
       request.slice(),
-      AbortSignal.timeout(limits.strangerMs),
+      AbortSignal.timeout(limits.nonMemberTimeoutMs),
       limits.joinBodyBytes,
     );
   }

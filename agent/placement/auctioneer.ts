@@ -18,7 +18,7 @@ import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 const TICK_MS = 50;
 
 /** What to place. */
-export interface Wanted {
+export interface PlacementRequest {
   readonly app: App;
   readonly deployment: Deployment;
   /** The one that the deployment names. */
@@ -27,7 +27,7 @@ export interface Wanted {
   readonly selector: Cluster['selector'];
   readonly replicas: readonly number[];
   /** The one host that may have them; undefined: any. */
-  readonly home?: HostId | undefined;
+  readonly volumeHost?: HostId | undefined;
   /** Hosts that they leave. */
   readonly avoid?: readonly HostId[];
   /** Containers of the app that are about to go: replicas are spread as if they were gone. */
@@ -36,7 +36,7 @@ export interface Wanted {
   readonly allOrNothing: boolean;
 }
 
-export interface AuctioneerParts {
+export interface AuctioneerDeps {
   readonly hostId: HostId;
   readonly view: Pick<MeshView, 'hosts' | 'containersOf'>;
   readonly hosts: Pick<HostCalls, 'ask' | 'quote' | 'award' | 'release'>;
@@ -46,24 +46,24 @@ export interface AuctioneerParts {
 
 /** Carries out auctions: the core decides what to ask and whom to award, this makes the calls. */
 export class Auctioneer {
-  readonly #parts: AuctioneerParts;
+  readonly #deps: AuctioneerDeps;
   readonly #running = new Set<() => void>();
   #isStopped = false;
 
-  constructor(parts: AuctioneerParts) {
-    this.#parts = parts;
+  constructor(deps: AuctioneerDeps) {
+    this.#deps = deps;
   }
 
   /** Places replicas of a deployment. Ends within the core's bounds, whatever the hosts do. */
-  place(wanted: Wanted): Promise<AuctionOutcome> {
-    return this.#run(this.#open(wanted), headOf(wanted), this.#parts.hosts);
+  place(wanted: PlacementRequest): Promise<AuctionOutcome> {
+    return this.#run(this.#open(wanted), headOf(wanted), this.#deps.hosts);
   }
 
   /** How {@link place} would end now: the same auction with the same hosts, which hold and claim nothing for it. */
-  rehearse(wanted: Wanted, signal: AbortSignal): Promise<AuctionOutcome> {
+  dryRun(wanted: PlacementRequest, signal: AbortSignal): Promise<AuctionOutcome> {
     const given = new Map<HostId, readonly ContainerId[]>();
     const bidders: Bidders = {
-      ask: (hostId, ask) => this.#parts.hosts.quote(hostId, { ...ask, given: given.get(hostId) ?? [] }, signal),
+      ask: (hostId, ask) => this.#deps.hosts.quote(hostId, { ...ask, given: given.get(hostId) ?? [] }, signal),
       award: async (hostId, { assignments: claims }) => {
         given.set(hostId, [...(given.get(hostId) ?? []), ...claims.map(({ containerId }) => containerId)]);
         return { ok: true, claims };
@@ -73,12 +73,12 @@ export class Auctioneer {
     return this.#run(this.#open(wanted), headOf(wanted), bidders, signal);
   }
 
-  #open(wanted: Wanted): Auction {
-    const { view, hostId, clock } = this.#parts;
+  #open(wanted: PlacementRequest): Auction {
+    const { view, hostId, clock } = this.#deps;
     const { app, deployment, version, selector } = wanted;
     const requirement = requirementOf(app, deployment, version, selector);
     const hosts = view.hosts().map((host) => hostItem(host, hostId));
-    const limits = { home: wanted.home, avoid: wanted.avoid ?? [] };
+    const limits = { volumeHost: wanted.volumeHost, avoid: wanted.avoid ?? [] };
     const { candidates, refusals } = chooseCandidates(hosts, requirement, { selector, ...limits }, () =>
       clock.random(),
     );
@@ -117,7 +117,7 @@ export class Auctioneer {
   }
 
   #run(auction: Auction, head: AwardHead, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const { promise, resolve } = Promise.withResolvers<AuctionOutcome>();
     // Deadlines must not feel a clock that is set back, and stamps must look like the clock's.
     const startMs = clock.nowMs() - clock.monotonicMs();
@@ -138,7 +138,7 @@ export class Auctioneer {
   }
 
   #carryOut(effect: AuctionEffect, { auction, head, bidders, context, apply, resolve }: RunningAuction): void {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     switch (effect.type) {
       case 'ask':
         // Also after the end: the core then gives back what a late offer holds.
@@ -146,7 +146,7 @@ export class Auctioneer {
           (bid) => apply(auction.bid(effect.hostId, bid, context())),
           (error: unknown) => {
             log.debug({ hostId: effect.hostId, error }, 'a host did not answer an ask');
-            apply(auction.noAnswer(effect.hostId, context()));
+            apply(auction.askFailed(effect.hostId, context()));
           },
         );
         break;
@@ -154,7 +154,7 @@ export class Auctioneer {
         const award: Award = { ...head, reservationId: effect.reservationId, assignments: effect.assignments };
         // A failed call is not an answer: the core sends the award again.
         bidders.award(effect.hostId, award).then(
-          (answer) => apply(auction.awardAnswered(effect.reservationId, answer, context())),
+          (answer) => apply(auction.awardReplied(effect.reservationId, answer, context())),
           (error: unknown) => log.debug({ hostId: effect.hostId, error }, 'a host did not answer an award'),
         );
         break;
@@ -190,7 +190,7 @@ interface RunningAuction {
 
 type AwardHead = Omit<Award, 'reservationId' | 'assignments'>;
 
-const headOf = ({ app, deployment, version }: Wanted): AwardHead => ({
+const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   operationId: deployment.operationId as OperationId,
   group: app.group,
   app: app.name,

@@ -5,7 +5,7 @@ import type { Context } from '../lib/core/context.ts';
 import { ask, type HostFacts, quote } from '../placement/core/ask.ts';
 import { memoryCapacity } from '../placement/core/capacity.ts';
 import {
-  type AwardAnswer,
+  type AwardResult,
   adopt,
   award,
   createLedger,
@@ -126,7 +126,7 @@ export class Bidder {
     };
   }
 
-  award(request: Award): AwardAnswer {
+  award(request: Award): AwardResult {
     return award(this.ledger, request, this.#deps.clock.nowMs());
   }
 

@@ -2,7 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
 import type { ContainerState, HostRecord, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { EngineEvent } from '../docker/engine.ts';
-import type { AwardAnswer } from '../placement/core/ledger.ts';
+import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import { Bidder, defaultPortRange, defaultReserveBytes } from './bidder.ts';
 import { containerEventOf } from './container-events.ts';
@@ -165,7 +165,7 @@ export class HostAgent implements HostDuties {
   }
 
   /** Turns a reservation into containers on their way. Awarding the same again changes nothing. */
-  award(request: Award): AwardAnswer {
+  award(request: Award): AwardResult {
     const answer = this.#bidder.award(request);
     if (!answer.ok) return answer;
     const replicas = new Map(request.assignments.map(({ containerId, replica }) => [containerId, replica]));

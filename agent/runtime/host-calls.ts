@@ -6,7 +6,7 @@ import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { askCodec, awardCodec, bidCodec, claimsCodec, releaseCodec } from '../placement/auction-codec.ts';
-import type { AwardAnswer } from '../placement/core/ledger.ts';
+import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import type { PowerAction } from './core/messages.ts';
 
@@ -23,7 +23,7 @@ export interface HostDuties {
   ask(ask: Ask): Promise<Bid>;
   /** The answer to an ask without its reservation. */
   quote(ask: Ask): Promise<Bid>;
-  award(award: Award): AwardAnswer;
+  award(award: Award): AwardResult;
   release(reservationId: ReservationId): void;
   /** @throws ShoalError not-found, conflict, engine-unavailable; to remove what is absent is fine */
   power(containerId: ContainerId, action: PowerAction, how?: PowerManner): Promise<void>;
@@ -66,7 +66,7 @@ export class HostCalls {
   }
 
   /** @throws ShoalError host-unreachable or timeout: then it is unknown whether the host has claimed */
-  async award(hostId: HostId, award: Award): Promise<AwardAnswer> {
+  async award(hostId: HostId, award: Award): Promise<AwardResult> {
     if (hostId === this.#transport.hostId) return this.#own.award(award);
     try {
       const reply = await this.#call(hostId, 'host.award', awardCodec.encode(award), AWARD_MS);

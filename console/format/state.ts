@@ -1,4 +1,4 @@
-import { whyOutOfSight, workingReplicas } from '../../protocol/out-of-sight.ts';
+import { countReadyReplicas, staleReason } from '../../protocol/container-status.ts';
 import { phaseOf } from '../../protocol/rollout-phase.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
@@ -28,7 +28,7 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
 
 /** Combines a container's phase, its health and its host's status into one status. */
 export function containerState(container: Container): Shown {
-  const why = whyOutOfSight(container);
+  const why = staleReason(container);
   if (why !== undefined) return { tone: 'bad', word: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
   if (container.hostStatus === 'suspect') return { tone: 'warn', word: 'container.unsure' };
   if (container.phase !== 'running') return { tone: phases[container.phase], word: `container.${container.phase}` };
@@ -76,7 +76,7 @@ export function appState(
   containers: readonly Container[],
 ): Shown & { readonly ready: number; readonly wanted: number } {
   const wanted = app.deployments.reduce((sum, { replicas }) => sum + replicas, 0);
-  const ready = workingReplicas(containers);
+  const ready = countReadyReplicas(containers);
   const shown = (tone: Tone, word: MessageKey) => ({ tone, word, ready, wanted });
   if (app.state === 'deleting') return shown('busy', 'app.deleting');
   const phases = app.deployments.flatMap(({ rollout }) => (rollout === undefined ? [] : phaseOf(rollout)));

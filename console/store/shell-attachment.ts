@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
+import { PendingInput } from '../../protocol/pending-input.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import type { ShellTicket } from '../../protocol/schemas/shell.ts';
 import { ShellLink } from '../../protocol/shell-link.ts';
-import { TypedInput } from '../../protocol/typed-input.ts';
 import { shellTicket } from '../api/actions.ts';
 import { newKey } from '../api/client.ts';
 import { isProblem, problemOf, unreachable } from '../api/problem.ts';
@@ -45,7 +45,7 @@ export class ShellAttachment {
   #isToldSize = false;
   /** Identifies this tab across reconnects, so that input that did not arrive can be sent again. */
   readonly #client = newKey();
-  readonly #typed = new TypedInput();
+  readonly #typed = new PendingInput();
   /** Input that has not been sent on the current connection yet. */
   #waiting: Uint8Array[] = [];
   /** Set once the session has reported how much input it received. No input is sent before that. */
@@ -85,7 +85,7 @@ export class ShellAttachment {
   }
 
   #pass(): void {
-    while (this.#isReady && this.#link?.hasRoom === true) {
+    while (this.#isReady && this.#link?.canSendInput === true) {
       const bytes = this.#waiting.shift();
       if (bytes === undefined) return;
       this.#link.send({ type: 'input', bytes });
@@ -134,7 +134,7 @@ export class ShellAttachment {
     url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
     const link = new ShellLink(url, offset, {
       output: (bytes) => this.#display.output(bytes),
-      room: () => this.#pass(),
+      inputDrained: () => this.#pass(),
       resized: (cols, rows) => {
         this.#isToldSize = true;
         this.#display.resize(cols, rows);

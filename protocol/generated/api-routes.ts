@@ -5,7 +5,7 @@ interface Schemas {
   App: Static<typeof import('../schemas/app.ts').App>;
   AppChange: Static<typeof import('../schemas/app.ts').AppChange>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
-  CapacityAnswer: Static<typeof import('../schemas/capacity.ts').CapacityAnswer>;
+  CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
@@ -180,7 +180,7 @@ export interface RouteTypes {
   };
   getCapacity: {
     request: { params?: never; query?: { memoryBytes?: number; cpuMilli?: number; cluster?: string; app?: string }; body?: never };
-    response: Schemas['CapacityAnswer'];
+    response: Schemas['CapacityResponse'];
   };
   getCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };

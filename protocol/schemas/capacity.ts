@@ -22,7 +22,7 @@ export const CapacityRequest = Type.Object(
 export type CapacityRequest = Type.Static<typeof CapacityRequest>;
 
 /** How many more replicas fit, by host with the rule that limits it, as the answering member sees the mesh. */
-export const CapacityAnswer = Type.Object(
+export const CapacityResponse = Type.Object(
   {
     memoryBytes: Bytes,
     cpuMilli: CpuMilli,
@@ -44,6 +44,6 @@ export const CapacityAnswer = Type.Object(
       { maxItems: limits.members },
     ),
   },
-  { $id: 'CapacityAnswer' },
+  { $id: 'CapacityResponse' },
 );
-export type CapacityAnswer = Type.Static<typeof CapacityAnswer>;
+export type CapacityResponse = Type.Static<typeof CapacityResponse>;

@@ -262,7 +262,7 @@ export const Transfer = Type.Object(
 export type Transfer = Type.Static<typeof Transfer>;
 
 /** What a host keeps for the mesh takes this part of its store at most: it can't be evicted, so beyond that the cache would be emptied again and again. */
-export const KEPT_SHARE = 0.6;
+export const PINNED_SHARE_MAX = 0.6;
 
 /** The blob store of one host. */
 export const BlobUsage = Type.Object(

@@ -19,7 +19,7 @@ import { keys } from '../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
-import type { CapacityAnswer } from '../../protocol/schemas/capacity.ts';
+import type { CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
@@ -182,7 +182,7 @@ export class FakePlatform implements Platform {
     return { cluster, version: 1, isNewVersion: true, replicas, fits: true, auctions: [], removals: [] };
   };
 
-  capacity = (): CapacityAnswer => ({ memoryBytes: 0, cpuMilli: 0, cluster: 'default', total: 0, hosts: [] });
+  capacity = (): CapacityResponse => ({ memoryBytes: 0, cpuMilli: 0, cluster: 'default', total: 0, hosts: [] });
   rebalancePlan = () => this.moves;
   operation = (id: string) => this.operations().find((operation) => operation.id === id);
   events = (filter: EventFilter = {}) =>

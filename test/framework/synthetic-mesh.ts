@@ -5,7 +5,7 @@ import { humanBytes } from '../../agent/lib/core/format.ts';
 import { framed } from '../../agent/terminal/frame-stream.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { ulid } from '../../protocol/ids.ts';
-import type { CapacityAnswer, CapacityRequest } from '../../protocol/schemas/capacity.ts';
+import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { LogEntry, LogLine } from '../../protocol/schemas/logs.ts';
 import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
@@ -122,7 +122,7 @@ export class SyntheticMesh extends FakePlatform {
     );
 
   /** Room by memory alone, as far as hosts live. */
-  override capacity = ({ memoryBytes = 256 * MiB, cluster = 'default' }: CapacityRequest = {}): CapacityAnswer => {
+  override capacity = ({ memoryBytes = 256 * MiB, cluster = 'default' }: CapacityRequest = {}): CapacityResponse => {
     const hosts = this.allHosts.map(({ id, name, zone, status, capacity }) => {
       const { allocatableBytes, promisedBytes, heldBytes } = capacity;
       const isAlive = status === 'alive';

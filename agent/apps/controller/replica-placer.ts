@@ -112,7 +112,7 @@ export class ReplicaPlacer {
     const { replicas, home, avoid, leaving } = action;
     const allOrNothing = isAllOrNothing(share, action);
     const outcome = await auctioneer.place({
-      ...{ app, deployment, version, selector, replicas, home, avoid, leaving, allOrNothing },
+      ...{ app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
     });
     // Only this agent's own end cancels an auction: the heir begins anew.
     if (outcome.kind === 'cancelled') return true;

@@ -1,5 +1,5 @@
+import { staleReason } from '../../../protocol/container-status.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
-import { whyOutOfSight } from '../../../protocol/out-of-sight.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -92,7 +92,7 @@ export class MoveController {
     const drainedAt = new Map(own.map(({ value }) => [value.hostId, value.drainedAt]));
     return view
       .containers()
-      .filter((c) => whyOutOfSight(c) === undefined && !isGone(c))
+      .filter((c) => staleReason(c) === undefined && !isGone(c))
       .filter(({ hostId, createdAt }) => Date.parse(createdAt) < Date.parse(drainedAt.get(hostId) ?? ''));
   }
 

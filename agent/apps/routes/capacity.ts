@@ -1,4 +1,4 @@
-import { CapacityAnswer, CapacityRequest } from '../../../protocol/schemas/capacity.ts';
+import { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/capacity.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';
 
@@ -12,7 +12,7 @@ export const capacityRoutes: Routes = (app, { platform }) => {
           'How many more replicas of a size, or of an app, would fit, and what limits each host. Nothing is reserved.',
         tags: ['hosts'],
         querystring: CapacityRequest,
-        response: answers({ 200: ref(CapacityAnswer) }),
+        response: answers({ 200: ref(CapacityResponse) }),
       },
     },
     (request) => platform.capacity(request.query),

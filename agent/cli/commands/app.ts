@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { workingReplicas } from '../../../protocol/out-of-sight.ts';
+import { countReadyReplicas } from '../../../protocol/container-status.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
@@ -60,7 +60,7 @@ export function addApp(program: Command, perform: Perform): void {
 const appRoute = (name: ReturnType<typeof parseApp>) => route`/v1/groups/${name.group}/apps/${name.app}`;
 
 const workingOf = (app: App, cluster: string, containers: readonly Container[]): number =>
-  workingReplicas(containers.filter((c) => c.appUid === app.uid && c.cluster === cluster));
+  countReadyReplicas(containers.filter((c) => c.appUid === app.uid && c.cluster === cluster));
 
 /** What is wanted of an app, and how much of that works when it is less. */
 const runs = (app: App, containers: readonly Container[]): string =>

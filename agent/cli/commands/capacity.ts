@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CapacityAnswer } from '../../../protocol/schemas/capacity.ts';
+import type { CapacityResponse } from '../../../protocol/schemas/capacity.ts';
 import { usage } from '../failure.ts';
 import { parseApp, parseCpu, parseMemory, parseName } from '../parse/values.ts';
 import type { Perform } from '../perform.ts';
@@ -36,7 +36,7 @@ async function showCapacity(session: Session, flags: CapacityFlags): Promise<voi
     ...(flags.cluster === undefined ? {} : { cluster: parseName(flags.cluster, 'cluster') }),
   });
   const api = await session.api();
-  const answer = await api.get<CapacityAnswer>(`/v1/capacity?${query}`);
+  const answer = await api.get<CapacityResponse>(`/v1/capacity?${query}`);
   if (session.options.json === true) return session.json(answer);
   session.table(
     [

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
+import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { whyOutOfSight } from '../../../protocol/out-of-sight.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { route } from '../client/api.ts';
 import { CliFailure } from '../failure.ts';
@@ -49,12 +49,12 @@ const ports = (container: Container): string =>
 
 /** What a person wants to know first: the phase, its health, why it does not run. */
 function stateOf(container: Container): string {
-  if (whyOutOfSight(container) !== undefined) return 'unknown';
+  if (staleReason(container) !== undefined) return 'unknown';
   return container.phase === 'running' && container.health !== 'none' ? container.health : container.phase;
 }
 
 function noteOf(container: Container): string {
-  const why = whyOutOfSight(container);
+  const why = staleReason(container);
   if (why !== undefined) return why === 'host-lost' ? 'its host is lost' : 'the Docker engine of its host is silent';
   if (container.phase === 'pulling' && container.pull !== undefined) {
     return amount(container.pull) + sources(container.pull);

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import { type HostImageUsage, KEPT_SHARE } from '../../../protocol/schemas/image.ts';
+import { type HostImageUsage, PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Mesh } from '../../../protocol/schemas/member.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
@@ -134,7 +134,7 @@ function fullStore({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: HostIma
       },
     ];
   }
-  const mostBytes = quotaBytes * KEPT_SHARE;
+  const mostBytes = quotaBytes * PINNED_SHARE_MAX;
   if (pinnedBytes < mostBytes * ALMOST_FULL) return [];
   const detail = `host ${hostName} can hardly keep more images for the mesh: it has ${formatBytes(pinnedBytes)} of ${formatBytes(mostBytes)}`;
   return [

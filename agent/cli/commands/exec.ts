@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { whyOutOfSight } from '../../../protocol/out-of-sight.ts';
+import { PendingInput } from '../../../protocol/pending-input.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { ShellTicket } from '../../../protocol/schemas/shell.ts';
 import { ShellLink } from '../../../protocol/shell-link.ts';
-import { TypedInput } from '../../../protocol/typed-input.ts';
 import { type Api, route } from '../client/api.ts';
 import { ApiFailure, CliFailure, usage } from '../failure.ts';
 import { parseApp } from '../parse/values.ts';
@@ -86,7 +86,7 @@ export async function containersOf(api: Api, target: string): Promise<readonly [
   const replica = parts.length > 2 ? parts.slice(2).join('/') : undefined;
   const found = (await api.list<Container>('/v1/containers', { group, app }))
     .filter((container) => replica === undefined || String(container.replica) === replica)
-    .filter((container) => container.phase === 'running' && whyOutOfSight(container) === undefined)
+    .filter((container) => container.phase === 'running' && staleReason(container) === undefined)
     .sort((a, b) => a.replica - b.replica);
   const [first, ...others] = found.map(({ id }) => id);
   if (first !== undefined) return [first, ...others];
@@ -106,7 +106,7 @@ export class Terminal {
   readonly #api: Api;
   readonly #path: string;
   readonly #flags: TerminalFlags;
-  readonly #typed = new TypedInput();
+  readonly #typed = new PendingInput();
   /** Tells the session that it is the same client which comes back. */
   readonly #client = randomUUID();
   #link: ShellLink | undefined;
@@ -170,7 +170,7 @@ export class Terminal {
         screen.write(bytes);
         await screen.hasRoom?.();
       },
-      room: () => {
+      inputDrained: () => {
         if (this.#flags.interactive === true && this.#hasRoom) input.resume();
       },
       arrived: (arrived) => {
@@ -192,7 +192,7 @@ export class Terminal {
   }
 
   get #hasRoom(): boolean {
-    return this.#typed.heldBytes < limits.shellInputBytes / 2 && this.#link?.hasRoom !== false;
+    return this.#typed.heldBytes < limits.shellInputBytes / 2 && this.#link?.canSendInput !== false;
   }
 
   #send(bytes: Uint8Array): void {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { whyOutOfSight, workingReplicas } from '../../../protocol/out-of-sight.ts';
+import { countReadyReplicas, staleReason } from '../../../protocol/container-status.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import type { Mesh } from '../../../protocol/schemas/member.ts';
@@ -37,7 +37,7 @@ async function showStatus(session: Session): Promise<void> {
       hosts: tally(hosts, (host) => host.status),
       apps: apps.length,
       containers: tally(containers, phaseOf),
-      ready: workingReplicas(containers),
+      ready: countReadyReplicas(containers),
       wanted,
       operations: running.map((operation) => operation.id),
     });
@@ -60,7 +60,7 @@ async function showStatus(session: Session): Promise<void> {
     ['apps', apps.length],
     [
       'containers',
-      `${workingReplicas(containers)} ready, ${wanted} wanted${others(tally(containers, phaseOf), 'running')}`,
+      `${countReadyReplicas(containers)} ready, ${wanted} wanted${others(tally(containers, phaseOf), 'running')}`,
     ],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
@@ -70,8 +70,7 @@ async function showStatus(session: Session): Promise<void> {
   if (apps.length === 0) session.suggest('shoal deploy demo/hello --create-group --image nginx --memory 64m -p 80');
 }
 
-const phaseOf = (container: Container): string =>
-  whyOutOfSight(container) === undefined ? container.phase : 'unknown';
+const phaseOf = (container: Container): string => (staleReason(container) === undefined ? container.phase : 'unknown');
 
 function tally<T>(items: readonly T[], word: (item: T) => string): Record<string, number> {
   const counts: Record<string, number> = {};

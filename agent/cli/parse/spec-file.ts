@@ -1,4 +1,4 @@
-import { readWrittenSpec } from '../../../protocol/written-spec.ts';
+import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { usage } from '../failure.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import type { DraftSpec } from './spec.ts';
@@ -24,7 +24,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   if (!isMapping(document)) throw usage(`${name}: expected fields like 'image: nginx', got something else`);
   const { replicas, cluster, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
-  const read = readWrittenSpec(written, { memory: parseMemory, cpu: parseCpu, stopGrace: parseDuration });
+  const read = expandShorthands(written, { memory: parseMemory, cpu: parseCpu, stopGrace: parseDuration });
   if (!read.ok) throw usage(`${name}: ${read.detail}`);
   const spec: Record<string, unknown> = { ...read.spec };
   if ('files' in spec) spec.files = filesOfSpec(spec.files, name, readFile);

@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { KEPT_SHARE } from '../../../protocol/schemas/image.ts';
+import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { Rounds } from '../../lib/rounds.ts';
@@ -140,7 +140,7 @@ export class Keeper {
       .map(([digest, sizeBytes]) => ({ digest, sizeBytes }));
     if (kept.length === 0) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
-    let tooManyBytes = pinnedBytes - quotaBytes * KEPT_SHARE;
+    let tooManyBytes = pinnedBytes - quotaBytes * PINNED_SHARE_MAX;
     const surplus: SizedBlob[] = [];
     for (const blob of kept.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
       if (tooManyBytes <= 0 || surplus.length === RELIEVED_MAX) break;

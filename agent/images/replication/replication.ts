@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { KEPT_SHARE } from '../../../protocol/schemas/image.ts';
+import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { humanBytes } from '../../lib/core/format.ts';
 import type { Log } from '../../lib/log.ts';
@@ -82,11 +82,11 @@ export class Replication {
     const { blobs, holdings } = this.#parts;
     if (holdings.isPinned(digest)) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
-    if (pinnedBytes + sizeBytes <= quotaBytes * KEPT_SHARE) return;
+    if (pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
     this.#promises.forgetCopy(digest);
     throw new ShoalError(
       'not-stored',
-      `Raise SHOAL_IMAGES_QUOTA there, or delete images: the host may keep ${humanBytes(quotaBytes * KEPT_SHARE)} for the mesh, keeps ${humanBytes(pinnedBytes)}, and ${humanBytes(sizeBytes)} more do not fit.`,
+      `Raise SHOAL_IMAGES_QUOTA there, or delete images: the host may keep ${humanBytes(quotaBytes * PINNED_SHARE_MAX)} for the mesh, keeps ${humanBytes(pinnedBytes)}, and ${humanBytes(sizeBytes)} more do not fit.`,
     );
   }
 

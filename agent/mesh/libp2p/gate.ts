@@ -53,7 +53,7 @@ export class Gate {
     if (this.isMember(hostId)) return true;
     const isEvicted = this.farewell(hostId) !== undefined;
     const guests = isEvicted ? this.#evicted : this.#strangers;
-    if ((isEvicted || this.isJoinOpen()) && guests.size < limits.strangers) {
+    if ((isEvicted || this.isJoinOpen()) && guests.size < limits.nonMemberConnections) {
       this.#watch(hostId, connection, guests);
       return true;
     }
@@ -63,7 +63,7 @@ export class Gate {
 
   #watch(hostId: HostId, connection: MultiaddrConnection, guests: Set<MultiaddrConnection>): void {
     guests.add(connection);
-    const cancel = this.#clock.after(limits.strangerMs, () => {
+    const cancel = this.#clock.after(limits.nonMemberTimeoutMs, () => {
       // It may have become a member over this very connection.
       if (this.isMember(hostId)) guests.delete(connection);
       else connection.abort(new Error('a stranger stayed too long'));

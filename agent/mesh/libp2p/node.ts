@@ -46,7 +46,7 @@ export async function createNode(
     connectionMonitor: { enabled: false },
     connectionManager: {
       // Two for each member while both dial each other.
-      maxConnections: 2 * limits.members + limits.strangers,
+      maxConnections: 2 * limits.members + limits.nonMemberConnections,
       maxParallelDials: 100,
       dialTimeout: DIAL_MS,
       addressDialTimeout: DIAL_MS,

@@ -38,7 +38,7 @@ export function affinityLimits(
 }
 
 /** Containers here of apps that replicas would rather be with, and of those that they would rather be apart from. */
-export function companyOf(
+export function preferredAffinityCounts(
   ledger: Ledger,
   { affinity = [] }: Requirement,
 ): { readonly companions?: number; readonly rivals?: number } {

@@ -3,7 +3,7 @@ import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import type { Refusal, RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import type { Context } from '../../lib/core/context.ts';
-import { affinityLimits, companyOf, countIn } from './affinity.ts';
+import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
 import { award, expire, type Ledger, portsInUse, RESERVATION_MS, type Reservation, totals } from './ledger.ts';
 import { choosePorts, fitsSpecs, type PortKey, type PortRange, portKey } from './ports.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
@@ -34,8 +34,8 @@ export interface HostFacts {
  * An auction has one reservation per host. Asking again renews and may enlarge it under the same id, and never shrinks it, so
  * a repeated or late ask does no harm.
  */
-export function ask(ledger: Ledger, wish: Ask, facts: HostFacts, ctx: Context): Bid {
-  const { auctionId, requirement, replicas } = wish;
+export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context): Bid {
+  const { auctionId, requirement, replicas } = request;
   expire(ledger, ctx.nowMs);
   const held = takeBack(ledger, auctionId, requirement);
   const verdict = verdictOnHost(requirement, facts);
@@ -74,11 +74,11 @@ export function ask(ledger: Ledger, wish: Ask, facts: HostFacts, ctx: Context): 
       reservationId,
       expiresInMs: RESERVATION_MS,
       slots: granted,
-      appReplicas: stayingReplicas(ledger, wish),
+      appReplicas: stayingReplicas(ledger, request),
       memoryFreeBytes: ledger.capacity.allocatableBytes - before.promisedBytes - before.heldBytes,
       memoryAllocatableBytes: ledger.capacity.allocatableBytes,
       imagePresent: facts.hasImage,
-      ...companyOf(ledger, requirement),
+      ...preferredAffinityCounts(ledger, requirement),
       ...spreadValuesOf(requirement, facts),
       containers: ledger.claims.size + facts.unmanagedContainers,
       recentFailures: facts.recentFailures,
@@ -88,17 +88,17 @@ export function ask(ledger: Ledger, wish: Ask, facts: HostFacts, ctx: Context): 
 }
 
 /** The answer to an ask as it would be now, after awards of what is `given`: an offer that holds nothing. */
-export function quote(ledger: Ledger, wish: Ask, facts: HostFacts, ctx: Context): Bid {
+export function quote(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context): Bid {
   const copy = { ...ledger, claims: new Map(ledger.claims), reservations: new Map(ledger.reservations) };
-  const { given = [], requirement } = wish;
-  const before = given.length === 0 ? undefined : ask(copy, { ...wish, replicas: given.length }, facts, ctx);
+  const { given = [], requirement } = request;
+  const before = given.length === 0 ? undefined : ask(copy, { ...request, replicas: given.length }, facts, ctx);
   if (before?.ok === true) {
     const { appUid, image, memoryBytes, cpuMilli, ports } = requirement;
     const spec = { image, memoryBytes, cpuMilli, ports: [...ports] };
     const assignments = given.map((containerId, replica) => ({ containerId, replica }));
     award(copy, { reservationId: before.offer.reservationId, appUid, spec, assignments }, ctx.nowMs);
   }
-  return ask(copy, wish, facts, ctx);
+  return ask(copy, request, facts, ctx);
 }
 
 function stayingReplicas(ledger: Ledger, { requirement, leaving }: Ask): number {

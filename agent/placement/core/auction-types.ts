@@ -2,7 +2,7 @@ import type { ContainerId, HostId, ReservationId } from '../../../protocol/ids.t
 import type { Decision, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { SpreadTarget } from './fill.ts';
 import type { Candidate } from './filter.ts';
-import type { AwardAnswer } from './ledger.ts';
+import type { AwardResult } from './ledger.ts';
 import type { Ask, Assignment, Claim, Offer, Requirement } from './types.ts';
 
 export interface AuctionSetup {
@@ -41,7 +41,7 @@ export type AuctionEffect =
 /** The answer to an award, as far as an auction looks. */
 export type AwardReply =
   | { readonly ok: true; readonly claims: readonly Pick<Claim, 'containerId'>[] }
-  | Extract<AwardAnswer, { ok: false }>;
+  | Extract<AwardResult, { ok: false }>;
 
 export interface Placement {
   readonly replica: number;

@@ -102,7 +102,7 @@ export class Auction {
   }
 
   /** An ask failed: no need to wait for its deadline. The same edges as {@link bid}. */
-  noAnswer(hostId: HostId, ctx: Context): AuctionEffect[] {
+  askFailed(hostId: HostId, ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     if (phase.kind !== 'asking' || !phase.waiting.delete(hostId)) return [];
     this.#silent(hostId);
@@ -113,7 +113,7 @@ export class Auction {
    * A host answered an award. awarding -> asking, backing-off or ended when it was the last one.
    * Replicas without a claim are missing again. A failed call is not an answer: say nothing, the award is sent again.
    */
-  awardAnswered(reservationId: ReservationId, answer: AwardReply, ctx: Context): AuctionEffect[] {
+  awardReplied(reservationId: ReservationId, answer: AwardReply, ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     const award = phase.kind === 'awarding' ? phase.pending.get(reservationId) : undefined;
     if (phase.kind !== 'awarding' || award === undefined) return [];

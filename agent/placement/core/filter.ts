@@ -37,7 +37,7 @@ export interface HostLimits {
   /** The cluster's rules, which `requirement.constraints` repeats; told apart only to name the right rule. */
   readonly selector: readonly Constraint[];
   /** The one host that holds the replicas' volumes; undefined: any host. */
-  readonly home?: HostId | undefined;
+  readonly volumeHost?: HostId | undefined;
   /** Hosts that the replicas leave. */
   readonly avoid?: readonly HostId[];
 }
@@ -69,11 +69,12 @@ const toCandidate = (host: HostView): Candidate => ({ hostId: host.id, hostName:
 
 /** Why a host is not to be asked at all, by what gossip says of it; undefined when it may be. */
 export function refuseHost(host: HostView, requirement: Requirement, limited: HostLimits): Refusal | undefined {
-  const { selector, home, avoid = [] } = limited;
+  const { selector, volumeHost, avoid = [] } = limited;
   if (host.status === 'dead' || host.status === 'left') return refusal(host, 'not-alive', `the host is ${host.status}`);
   const inCluster = match(host.labels, selector);
   if (!inCluster.ok) return refusal(host, 'not-in-cluster', `cluster ${requirement.cluster} ${inCluster.detail}`);
-  if (home !== undefined && home !== host.id) return refusal(host, 'volume', 'its volumes are on another host');
+  if (volumeHost !== undefined && volumeHost !== host.id)
+    return refusal(host, 'volume', 'its volumes are on another host');
   if (host.drainedBy !== undefined) return refusal(host, 'draining', 'the host is being drained');
   if (host.cordoned) return refusal(host, 'cordoned', 'the host is cordoned: it gets no new containers');
   if (avoid.includes(host.id)) return refusal(host, 'draining', 'it is to leave this host');

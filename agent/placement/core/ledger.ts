@@ -52,7 +52,7 @@ export interface Totals {
   readonly heldCpuMilli: number;
 }
 
-export type AwardAnswer =
+export type AwardResult =
   | { readonly ok: true; readonly claims: readonly Claim[] }
   /** `invalid-request`: the award does not fit what was reserved. Codes of the error table. */
   | { readonly ok: false; readonly reason: 'reservation-expired' | 'invalid-request' };
@@ -86,7 +86,7 @@ export function award(
   ledger: Ledger,
   { reservationId, appUid, spec, assignments }: Pick<Award, 'reservationId' | 'appUid' | 'spec' | 'assignments'>,
   nowMs: number,
-): AwardAnswer {
+): AwardResult {
   const earlier = assignments.flatMap(({ containerId }) => ledger.claims.get(containerId) ?? []);
   if (earlier.some((claim) => claim.appUid !== appUid)) return { ok: false, reason: 'invalid-request' };
   if (earlier.length > 0) return { ok: true, claims: earlier };

@@ -1,5 +1,5 @@
 import { parse, stringify, YAMLError } from 'yaml';
-import { readWrittenSpec } from '../../../protocol/written-spec.ts';
+import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { parseBytes, parseCores, parseDuration } from '../../format/quantity.ts';
 
 /** The parsed value, or a description of the error. */
@@ -31,7 +31,7 @@ export function parseYaml(text: string, wordsOf: (fault: YamlFault) => string = 
   const { replicas, cluster, ...fields } = document;
   const request = 'spec' in document ? document : { replicas, cluster, spec: fields };
   if (!isMapping(request.spec)) return { ok: true, value: request };
-  const read = readWrittenSpec(request.spec, readers);
+  const read = expandShorthands(request.spec, readers);
   return read.ok ? { ok: true, value: { ...request, spec: read.spec } } : read;
 }
 

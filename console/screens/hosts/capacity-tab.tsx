@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { CapacityAnswer } from '../../../protocol/schemas/capacity.ts';
+import type { CapacityResponse } from '../../../protocol/schemas/capacity.ts';
 import { formatBytes, parseBytes, parseCores } from '../../format/quantity.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useClusters } from '../../store/lists.ts';
@@ -74,7 +74,7 @@ export function CapacityTab() {
 }
 
 function Answer({ question }: { readonly question: string }) {
-  const reading = useItem<CapacityAnswer>(`/v1/capacity?${question}`, ['hosts', 'containers', 'apps']);
+  const reading = useItem<CapacityResponse>(`/v1/capacity?${question}`, ['hosts', 'containers', 'apps']);
   return (
     <ReadingView of={reading}>
       {({ total, hosts }) => (
@@ -95,7 +95,7 @@ function Answer({ question }: { readonly question: string }) {
   );
 }
 
-type Room = CapacityAnswer['hosts'][number];
+type Room = CapacityResponse['hosts'][number];
 
 const columns = (): readonly Column<Room>[] => [
   { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },

@@ -1,4 +1,4 @@
-import { workingReplicas } from '../../../protocol/out-of-sight.ts';
+import { countReadyReplicas } from '../../../protocol/container-status.ts';
 import { appState, hostState } from '../../format/state.ts';
 import { useApps, useContainers, useEvents, useHosts, useOperations } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
@@ -26,7 +26,7 @@ export function OverviewScreen() {
   const states = apps.map((app) => appState(app, byApp.get(`${app.group}/${app.name}`) ?? []));
   const warnings = warningsOf(hosts, apps, byApp);
   const alive = hosts.filter((host) => hostState(host).tone === 'ok').length;
-  const working = workingReplicas(containers);
+  const working = countReadyReplicas(containers);
   const wanted = states.reduce((sum, state) => sum + state.wanted, 0);
   return (
     <>

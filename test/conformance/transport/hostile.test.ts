@@ -144,7 +144,7 @@ describe('libp2p transport against hostile peers', () => {
   it('holds few strangers at once, each for a short time', async () => {
     const leaving: (() => void)[] = [];
     const after: Clock['after'] = (delayMs, callback) => {
-      if (delayMs !== limits.strangerMs) return systemClock.after(delayMs, callback);
+      if (delayMs !== limits.nonMemberTimeoutMs) return systemClock.after(delayMs, callback);
       leaving.push(callback);
       return () => {};
     };
@@ -154,7 +154,7 @@ describe('libp2p transport against hostile peers', () => {
     const host = await open.member();
     const address = multiaddr(`${host.transport.addresses()[0]}/p2p/${host.hostId}`);
     const strangers = await Promise.all(
-      Array.from({ length: limits.strangers + 3 }, async () => {
+      Array.from({ length: limits.nonMemberConnections + 3 }, async () => {
         const node = await createNode(privateKeyFromProtobuf(slow.keyOf(await slow.newHost())), [], {});
         await node.start();
         nodes.push(node);

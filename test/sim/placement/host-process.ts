@@ -2,7 +2,7 @@ import { assertNever, type Context } from '../../../agent/lib/core/context.ts';
 import { ask, type HostFacts } from '../../../agent/placement/core/ask.ts';
 import { Auction } from '../../../agent/placement/core/auction.ts';
 import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../agent/placement/core/auction-types.ts';
-import { type AwardAnswer, award, expire, type Ledger, release } from '../../../agent/placement/core/ledger.ts';
+import { type AwardResult, award, expire, type Ledger, release } from '../../../agent/placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../../../agent/placement/core/types.ts';
 import type { HostId, ReservationId } from '../../../protocol/ids.ts';
 import type { Process } from '../framework/world.ts';
@@ -18,7 +18,7 @@ export type Message =
       readonly type: 'award-answer';
       readonly auctionId: string;
       readonly reservationId: ReservationId;
-      readonly answer: AwardAnswer;
+      readonly answer: AwardResult;
     }
   | { readonly type: 'release'; readonly reservationId: ReservationId };
 
@@ -73,7 +73,7 @@ export class HostProcess implements Process<Message> {
       case 'award-answer': {
         const known = this.#auctions.get(message.auctionId);
         if (known === undefined) break;
-        this.#carryOut(known.setup, known.auction.awardAnswered(message.reservationId, message.answer, context));
+        this.#carryOut(known.setup, known.auction.awardReplied(message.reservationId, message.answer, context));
         break;
       }
       default:

@@ -42,7 +42,7 @@ export class Trial {
   }
 
   fails(host: string): void {
-    this.#take(this.auction.noAnswer(host as HostId, this.#context()));
+    this.#take(this.auction.askFailed(host as HostId, this.#context()));
   }
 
   /** Answers every award that is not answered yet. */
@@ -57,12 +57,12 @@ export class Trial {
     const claims = award.assignments.map(({ containerId }) => {
       return { containerId, app: 'shop/web', appUid: 'ap_web', memoryBytes: 0, cpuMilli: 0, ports: [] };
     });
-    this.#take(this.auction.awardAnswered(award.reservationId, { ok: true, claims }, this.#context()));
+    this.#take(this.auction.awardReplied(award.reservationId, { ok: true, claims }, this.#context()));
   }
 
   expired(host: string): void {
     const answer = { ok: false, reason: 'reservation-expired' } as const;
-    this.#take(this.auction.awardAnswered(`rs_${host}` as ReservationId, answer, this.#context()));
+    this.#take(this.auction.awardReplied(`rs_${host}` as ReservationId, answer, this.#context()));
   }
 
   /** Lets time pass in ticks of 50 ms. */

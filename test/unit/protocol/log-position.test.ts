@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { LogPosition, momentKey } from '../../../protocol/log-position.ts';
+import { LogPosition, timestampKey } from '../../../protocol/log-position.ts';
 import type { LogLine } from '../../../protocol/schemas/logs.ts';
 
 const lineOf = (hostName: string, time: string, change: Partial<LogLine> = {}): LogLine => ({
@@ -48,6 +48,6 @@ describe('a log that goes on after a broken connection', () => {
 });
 
 it('moments compare as text, however many digits they have', () => {
-  const moments = ['00Z', '00.05Z', '00.5Z', '00.51Z'].map((seconds) => momentKey(`2030-01-01T00:00:${seconds}`));
+  const moments = ['00Z', '00.05Z', '00.5Z', '00.51Z'].map((seconds) => timestampKey(`2030-01-01T00:00:${seconds}`));
   expect([...moments].sort()).toEqual(moments);
 });

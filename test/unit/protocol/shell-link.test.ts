@@ -29,7 +29,7 @@ afterEach(() => {
 });
 
 it('a shell of a member that gives no signs of life may be quiet', async () => {
-  const link = new ShellLink(new URL('ws://h1/'), 0, { output: async () => {}, room: () => {} });
+  const link = new ShellLink(new URL('ws://h1/'), 0, { output: async () => {}, inputDrained: () => {} });
   let isOver = false;
   void link.ended.then(() => {
     isOver = true;
@@ -46,7 +46,7 @@ it('a connection to a shell without any sign of life is over, and what comes lat
     output: async (bytes) => {
       shown += Buffer.from(bytes).toString();
     },
-    room: () => {},
+    inputDrained: () => {},
   });
   let isOver = false;
   void link.ended.then(() => {

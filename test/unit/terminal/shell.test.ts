@@ -7,8 +7,8 @@ import { FrameCutter, framed } from '../../../agent/terminal/frame-stream.ts';
 import { ShellSession, type ShellSessionParts } from '../../../agent/terminal/shell-session.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { PendingInput } from '../../../protocol/pending-input.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
-import { TypedInput } from '../../../protocol/typed-input.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const request = { tty: true, cols: 80, rows: 24 };
@@ -217,7 +217,7 @@ describe('a shell session', () => {
 
 describe('input that may not have arrived', () => {
   it('is what is left after what has, also in the middle of a piece', () => {
-    const typed = new TypedInput();
+    const typed = new PendingInput();
     typed.add(Buffer.from('abc'));
     typed.add(Buffer.from('def'));
     typed.arrived(4);

@@ -2,7 +2,7 @@
 const spellings = { memory: 'memoryBytes', cpu: 'cpuMilli', stopGrace: 'stopGraceMs' } as const;
 type Spelling = keyof typeof spellings;
 
-export type WrittenSpec =
+export type ExpandedSpec =
   | { readonly ok: true; readonly spec: Readonly<Record<string, unknown>> }
   | { readonly ok: false; readonly detail: string };
 
@@ -14,10 +14,10 @@ const isSpelling = (key: string): key is Spelling => Object.hasOwn(spellings, ke
  *
  * @param read what the text of each friendlier field stands for
  */
-export function readWrittenSpec(
+export function expandShorthands(
   written: Readonly<Record<string, unknown>>,
   read: Readonly<Record<Spelling, (text: string) => unknown>>,
-): WrittenSpec {
+): ExpandedSpec {
   const spec: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(written)) {
     if (!isSpelling(key)) spec[key] = value;

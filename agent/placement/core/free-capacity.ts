@@ -6,7 +6,7 @@ import { type HostLimits, type HostView, refuseHost } from './filter.ts';
 import type { Requirement } from './types.ts';
 
 /** How many more replicas of one size a host would take, and what limits it. */
-export interface HostRoom {
+export interface HostFreeCapacity {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly zone: string;
@@ -19,7 +19,7 @@ export interface HostRoom {
 }
 
 /** What the host runs already, as far as rules ask for it. */
-export interface RoomFacts {
+export interface HostContents {
   /** Replicas of the app there. */
   readonly appReplicas: number;
   /** Containers there of any app, by `group/name`. */
@@ -38,13 +38,13 @@ interface Bound {
  * How many more replicas each host would take by what gossip says of it: what an auction asks the hosts themselves. The
  * tightest rule is named.
  */
-export const roomOn = (
+export const freeCapacity = (
   hosts: readonly HostView[],
   requirement: Requirement,
   limited: HostLimits,
-  factsOf: (hostId: HostId) => RoomFacts,
+  factsOf: (hostId: HostId) => HostContents,
   containersMax: number,
-): readonly HostRoom[] =>
+): readonly HostFreeCapacity[] =>
   hosts.map((host) => {
     const refused = refuseHost(host, requirement, limited);
     const bounds = boundsOf(host, requirement, factsOf(host.id), containersMax);
@@ -63,7 +63,7 @@ export const roomOn = (
 function boundsOf(
   { capacity, containers }: HostView,
   { memoryBytes, cpuMilli, maxPerHost, ports, affinity = [] }: Requirement,
-  { appReplicas, countOf, ports: taken }: RoomFacts,
+  { appReplicas, countOf, ports: taken }: HostContents,
   containersMax: number,
 ): readonly [Bound, ...Bound[]] {
   const freeBytes = Math.max(0, capacity.allocatableBytes - capacity.promisedBytes - capacity.heldBytes);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { plannedAuction } from '../../../agent/placement/core/planned.ts';
+import { plannedAuction } from '../../../agent/placement/core/planned-auction.ts';
 import { Trial } from './trial.ts';
 
 /** What people are shown of a rehearsed auction. */

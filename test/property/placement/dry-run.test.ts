@@ -73,7 +73,7 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
     const host = facts({ hostId, hostName: hostId, zone, labels: { zone } });
     switch (effect.type) {
       case 'ask': {
-        if (isSilent) return auction.noAnswer(hostId, context(auctionRng));
+        if (isSilent) return auction.askFailed(hostId, context(auctionRng));
         const wish = { ...effect.ask, given: given.get(hostId) ?? [] };
         const bid = (isReal ? ask : quote)(ledger, wish, host, context(hostRng));
         return auction.bid(hostId, bid, context(auctionRng));
@@ -85,7 +85,7 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
           ? award(ledger, { ...effect, appUid, spec }, nowMs)
           : { ok: true, claims: effect.assignments };
         given.set(hostId, [...(given.get(hostId) ?? []), ...effect.assignments.map(({ containerId }) => containerId)]);
-        return auction.awardAnswered(effect.reservationId, reply, context(auctionRng));
+        return auction.awardReplied(effect.reservationId, reply, context(auctionRng));
       }
       case 'release':
         if (isReal) release(ledger, effect.reservationId);

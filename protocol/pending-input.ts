@@ -1,5 +1,5 @@
 /** Input of a shell that may not have arrived yet: after a broken connection it is sent again. */
-export class TypedInput {
+export class PendingInput {
   #chunks: Uint8Array[] = [];
   #start = 0;
   #heldBytes = 0;
