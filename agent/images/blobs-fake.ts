@@ -11,7 +11,7 @@ import type { MemoryUpstream } from './upstream/upstream-fake.ts';
 
 export interface MemoryBlobsOptions {
   readonly hostId: HostId;
-  /** Outlives the agent, as a disk does. */
+  /** Survives an agent restart, like a disk. */
   readonly store: BlobStore;
   readonly network: MemoryPieceNetwork;
   readonly upstream: MemoryUpstream;
@@ -20,8 +20,8 @@ export interface MemoryBlobsOptions {
 const NO_CAPS: TransferCaps = { uploadBytesPerS: undefined, downloadBytesPerS: undefined, originBytesPerS: undefined };
 
 /**
- * The Blobs port's in-memory twin, for simulations of whole agents: the store is a twin too, bytes travel through a
- * `MemoryPieceNetwork`, other registries are a `MemoryUpstream`, and all that takes time takes the clock's.
+ * An in-memory `Blobs` for simulations of whole agents. Pieces travel through a `FakePieceNetwork`, upstream registries
+ * are a `FakeUpstream`, and all delays use the given clock.
  */
 export class MemoryBlobs implements Blobs {
   readonly piecePort = 7_422;
@@ -34,7 +34,7 @@ export class MemoryBlobs implements Blobs {
   readonly #stopStore: () => void;
   readonly #got = { downloadedBytes: 0, originBytes: 0, wastedBytes: 0 };
 
-  /** Of a host that has one already it takes the place: a restart. */
+  /** Replaces any earlier instance for the same host, which simulates a restart. */
   constructor({ hostId, store, network, upstream }: MemoryBlobsOptions) {
     this.upstream = upstream;
     this.#store = store;
@@ -55,7 +55,7 @@ export class MemoryBlobs implements Blobs {
     network.attach(this.#end);
   }
 
-  /** Ends at once, as its process does: transfers end, peers find nobody. */
+  /** Simulates a killed process: transfers abort and peers can no longer connect. */
   stop(): void {
     this.#network.detach(this.#end);
     this.#stopStore();
@@ -135,7 +135,7 @@ export class MemoryBlobs implements Blobs {
     }
   }
 
-  /** One request for each run of neighbours. A broken connection is not taken up again: what is down here stays down. */
+  /** Makes one request per run of consecutive pieces. Unlike the real implementation, it does not retry. */
   async fetchOrigin(
     { digest, sizeBytes, access, repository, pieces }: FetchOrigin,
     onPiece: (piece: number, sha256: string) => void,

@@ -3,10 +3,10 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { BlobPieces, BlobStoreEvent, StoredBlob, StoreUsage } from './blob-store/blob-store.ts';
 import type { Upstream, UpstreamAccess } from './upstream/upstream.ts';
 
-/** Where another member hands out pieces. */
+/** The address of another member's piece server. */
 export interface PieceSource {
   readonly hostId: HostId;
-  /** IP addresses or names to try, best first. */
+  /** IP addresses or host names to try, in order of preference. */
   readonly addresses: readonly string[];
   readonly port: number;
 }
@@ -15,7 +15,7 @@ export interface FetchPiece {
   readonly digest: Digest;
   readonly sizeBytes: number;
   readonly piece: number;
-  /** What it must hash to, lower-case hex. */
+  /** The expected hash of the piece, in lower-case hex. */
   readonly sha256: string;
   readonly from: PieceSource;
 }
@@ -25,10 +25,11 @@ export type FetchedPiece =
   | {
       readonly ok: false;
       /**
-       * - corrupt: the bytes have another hash
-       * - absent: the peer does not have it, or does not let us have it
-       * - unreachable, stalled: no connection; no byte for some seconds
-       * - cancelled: by the caller's signal
+       * - corrupt: the data does not match the expected hash
+       * - absent: the peer does not have the piece, or refuses to send it
+       * - unreachable: the connection failed
+       * - stalled: the peer sent no data for several seconds
+       * - cancelled: the caller's signal was aborted
        * - not-stored: this host's disk or quota is full
        */
       readonly reason: 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'not-stored';
@@ -38,35 +39,35 @@ export interface FetchOrigin {
   readonly digest: Digest;
   readonly sizeBytes: number;
   readonly access: UpstreamAccess;
-  /** As the upstream knows it. */
+  /** The repository name in the upstream registry. */
   readonly repository: string;
-  /** In this order; neighbours share one request, so one blob is one request as a rule. */
+  /** The pieces to fetch, in order. Consecutive pieces share one HTTP request, so a blob usually takes one request. */
   readonly pieces: readonly number[];
 }
 
-/** Bytes each second, for everything together; undefined: no bound. */
+/** Bandwidth limits of this host in bytes per second, shared by all transfers. Undefined means unlimited. */
 export interface TransferCaps {
   readonly uploadBytesPerS: number | undefined;
   readonly downloadBytesPerS: number | undefined;
   readonly originBytesPerS: number | undefined;
 }
 
-/** Since the start. */
+/** Transfer counters since the agent started. */
 export interface TransferStats {
   readonly uploadedBytes: number;
   readonly downloadedBytes: number;
   readonly originBytes: number;
-  /** Bytes of pieces that were thrown away: corrupt, late or double. */
+  /** Bytes that were downloaded but discarded because they were corrupt, late or duplicates. */
   readonly wastedBytes: number;
   readonly uploadsOpen: number;
 }
 
 /**
- * The bytes of images on this host, and their way between hosts, as the decisions see them. The real one works in a thread of
- * its own, so every method is a message to it; what it stores is a `BlobStore`.
+ * The main thread's interface to this host's blob store and to blob transfers. The real implementation runs in the image
+ * worker thread, so every method call is a message to that thread. See `BlobStore` for the storage methods.
  */
 export interface Blobs {
-  /** Port at which this host hands out pieces. */
+  /** The port of this host's piece server. */
   readonly piecePort: number;
   readonly upstream: Upstream;
   list(): Promise<readonly StoredBlob[]>;
@@ -77,7 +78,7 @@ export interface Blobs {
   open(digest: Digest, sizeBytes: number): Promise<BlobPieces>;
   complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }>;
   fail(digest: Digest, error: Error): Promise<void>;
-  /** A small blob that is complete here. @throws ShoalError not-found, too-large */
+  /** Reads a small, complete blob into memory. @throws ShoalError not-found, too-large */
   readAll(digest: Digest, maxBytes: number): Promise<Uint8Array>;
   write(bytes: Uint8Array): Promise<Digest>;
   pin(digests: readonly Digest[], isPinned: boolean): Promise<void>;
@@ -85,13 +86,13 @@ export interface Blobs {
   remove(digests: readonly Digest[]): Promise<void>;
   verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'>;
 
-  /** Brings one piece of an open blob here from another member, checks and stores it. Never throws for what a peer does. */
+  /** Downloads, verifies and stores one piece of an open blob from another member. Peer failures are returned, not thrown. */
   fetchPiece(request: FetchPiece, signal: AbortSignal): Promise<FetchedPiece>;
   /**
-   * Brings pieces of an open blob here from an upstream; a broken connection is taken up where it broke.
+   * Downloads pieces of an open blob from an upstream registry. An interrupted download resumes where it stopped.
    *
-   * @param onPiece called with each piece once it is stored, and its hash
-   * @throws ShoalError as `Upstream` does, or not-stored
+   * @param onPiece called with each piece's index and hash after the piece is stored
+   * @throws ShoalError the errors of `Upstream`, or not-stored
    */
   fetchOrigin(
     request: FetchOrigin,
@@ -99,7 +100,7 @@ export interface Blobs {
     signal: AbortSignal,
   ): Promise<void>;
 
-  /** Who may have pieces from here; connections of all others are ended at once. */
+  /** Sets the hosts that may exchange pieces with this one, and closes the connections of all other hosts immediately. */
   setMembers(members: readonly HostId[]): Promise<void>;
   setCaps(caps: TransferCaps): Promise<void>;
 }

@@ -6,7 +6,7 @@ import { syncFolder } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
 import { encodeMetadata, type Metadata } from './metadata.ts';
 
-/** The files of complete blobs. What resolves here survives a power cut. */
+/** Writes and deletes the files of complete blobs. A write that has resolved survives a power failure. */
 export class BlobFiles {
   readonly #layout: Layout;
   readonly #folders = new Set<string>();
@@ -16,8 +16,8 @@ export class BlobFiles {
   }
 
   /**
-   * Makes a file, whose bytes are synced, the bytes of a blob. When it fails the file is where it was. Metadata goes first: bytes
-   * without it would have to be hashed again at the next start, it without bytes is nothing, also half of it.
+   * Moves a synced file into place as a blob's data. On failure the file stays where it was. The metadata is written first:
+   * at startup, data without metadata must be re-hashed, while metadata without data (even if truncated) is simply deleted.
    */
   async commit(digest: Digest, metadata: Metadata, from: string): Promise<void> {
     const folder = this.#layout.blobFolder(digest);
@@ -44,7 +44,7 @@ export class BlobFiles {
     }
   }
 
-  /** Bytes first: metadata alone is dropped at the next start, bytes alone would come back. */
+  /** Deletes the data first. At startup, leftover metadata is cleaned up, but leftover data would restore the blob. */
   async remove(digest: Digest): Promise<void> {
     await rm(this.#layout.blob(digest), { force: true });
     await rm(this.#layout.metadata(digest), { force: true });

@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { DiskBlob } from './disk-blob.ts';
 
-/** All blobs of the store by digest, with their sums at hand. */
+/** Indexes the store's blobs by digest and keeps their total size. */
 export class BlobIndex {
   readonly #blobs = new Map<Digest, DiskBlob>();
   #totalBytes = 0;
@@ -10,7 +10,7 @@ export class BlobIndex {
     return this.#blobs.size;
   }
 
-  /** A partial blob counts with all that it will need. */
+  /** A partial blob counts at its full size. */
   get totalBytes(): number {
     return this.#totalBytes;
   }

@@ -1,9 +1,8 @@
 import { type PieceSet, pieceBytesOf, pieceRange } from '../core/pieces.ts';
 
 /**
- * How far a blob has come, and who reads it: gives readers the stretches that may be read by now and lets them wait for more.
- * The last piece of a partial blob is held back until the whole was checked. Shared by the store and its twin, so that their
- * readers can not differ.
+ * Tracks which pieces of a blob have arrived, and lets readers wait for the rest. The last piece of a partial blob is
+ * held back until the digest is verified. The disk store and the fake share this class, so their readers behave alike.
  */
 export class BlobProgress {
   readonly sizeBytes: number;
@@ -13,7 +12,7 @@ export class BlobProgress {
   #readers = 0;
   #failures = 0;
   #failure: Error | undefined;
-  /** It failed, and nobody has tried again since. */
+  /** The download failed and has not been retried since. */
   #isFailed = false;
   #end: Error | undefined;
   readonly #waiting = new Set<() => void>();
@@ -32,7 +31,7 @@ export class BlobProgress {
     return this.#readers > 0;
   }
 
-  /** Bytes of the pieces that are there. */
+  /** The total size of the stored pieces. */
   get heldBytes(): number {
     if (this.have.isFull) return this.sizeBytes;
     const lastPiece = this.have.count - 1;
@@ -51,7 +50,7 @@ export class BlobProgress {
     }
   }
 
-  /** Stretches `[start, end)` of at most `chunkBytes`, in order, each given once it may be read. */
+  /** Yields consecutive ranges `[start, end)` of at most `chunkBytes`, each as soon as it is readable. */
   async *walk(
     range: { readonly start: number; readonly end: number },
     chunkBytes: number,
@@ -69,7 +68,7 @@ export class BlobProgress {
           yield { start, end };
           start = end;
         } else {
-          // Also a failure that came while this reader was busy with what was there, or before it began.
+          // This includes a failure that happened before the reader started, or while it was reading earlier pieces.
           if (this.#isFailed || failures !== this.#failures) throw this.#failure;
           await this.#change(signal);
         }
@@ -79,32 +78,32 @@ export class BlobProgress {
     }
   }
 
-  /** Whether it was not there before. */
+  /** Marks a piece as stored. Returns whether it is new. */
   add(piece: number): boolean {
     const isNew = this.have.add(piece);
     if (isNew) this.#wake();
     return isNew;
   }
 
-  /** Its pieces have the digest together: readers get the last one, and do not wait for the disk. */
+  /** Marks the digest as verified, so that readers get the last piece without waiting for the fsync. */
   checked(): void {
     this.#isChecked = true;
     this.#wake();
   }
 
-  /** The whole was checked, and is stored for good. */
+  /** Marks the blob as verified and durably stored. */
   complete(): void {
     for (let piece = 0; piece < this.have.count; piece++) this.have.add(piece);
     this.#isComplete = true;
     this.#wake();
   }
 
-  /** Its pieces are wanted, maybe again: readers from now on may wait for them. */
+  /** Clears a failure because the download is starting again, so that new readers wait for pieces. */
   wanted(): void {
     this.#isFailed = false;
   }
 
-  /** Readers end with this error as soon as they have to wait; later ones too, until it is wanted again. */
+  /** Fails every reader that has to wait for a piece, until `clearFailure` is called. */
   fail(error: Error): void {
     this.#isFailed = true;
     this.#failures++;
@@ -112,13 +111,13 @@ export class BlobProgress {
     this.#wake();
   }
 
-  /** The blob is gone: all readers end. */
+  /** Fails all readers because the blob was removed. */
   end(error: Error): void {
     this.#end = error;
     this.#wake();
   }
 
-  /** How far `[start, end)` may be read by now. */
+  /** Returns the end of the part of `[start, end)` that is readable now. */
   #readableEnd(start: number, end: number): number {
     if (this.#isComplete || this.#isChecked) return end;
     const pieceBytes = pieceBytesOf(this.sizeBytes);

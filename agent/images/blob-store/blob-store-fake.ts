@@ -31,7 +31,7 @@ interface MemoryUpload {
   isBusy: boolean;
 }
 
-/** The BlobStore port's in-memory twin, for tests and simulations: the same behaviour, on a disk of the size of its quota. */
+/** An in-memory `BlobStore` for tests and simulations. It behaves like a `DiskStore` on a disk as large as its quota. */
 export class MemoryBlobStore implements BlobStore {
   readonly #clock: Clock;
   #quotaBytes: number;
@@ -61,7 +61,7 @@ export class MemoryBlobStore implements BlobStore {
     return { blobs: this.#blobs.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: quotaBytes - usedBytes };
   }
 
-  /** For tests: from now on there is room for that much. */
+  /** Changes the quota. For tests. */
   setQuota(quotaBytes: number): void {
     this.#quotaBytes = quotaBytes;
   }
@@ -185,7 +185,7 @@ export class MemoryBlobStore implements BlobStore {
     return 'damaged';
   }
 
-  /** What a bad disk does: changes one byte. For tests. */
+  /** Flips one bit to simulate disk corruption. For tests. */
   damage(digest: Digest, position: number): void {
     const { bytes } = this.#get(digest);
     bytes[position] = (bytes[position] ?? 0) ^ 1;
@@ -258,7 +258,7 @@ export class MemoryBlobStore implements BlobStore {
     return blob;
   }
 
-  /** Makes bytes with this digest a complete blob; there is room for them. */
+  /** Stores verified data as a complete blob. The space must already be available. */
   #store(digest: Digest, bytes: Uint8Array): void {
     const sizeBytes = bytes.length;
     if (this.#blobs.get(digest)?.progress.sizeBytes !== sizeBytes) {
@@ -308,7 +308,7 @@ export class MemoryBlobStore implements BlobStore {
     );
   }
 
-  /** Whether what must be freed was. */
+  /** Evicts blobs. Returns whether it freed the required amount. */
   #free(shortage: Shortage): boolean {
     const chosen = chooseEvictions(this.#evictables(), shortage, this.#clock.nowMs());
     for (const digest of chosen ?? []) this.#remove(digest, 'The blob was evicted');
@@ -330,7 +330,7 @@ export class MemoryBlobStore implements BlobStore {
     return upload;
   }
 
-  /** Those that stood still for so long. Returns how many there were. */
+  /** Aborts the uploads that made no progress for `stalledMs`. Returns how many there were. */
   #endUploads(stillMs: number): number {
     const oldestMs = this.#clock.nowMs() - stillMs;
     const still = [...this.#uploads.values()].filter(({ movedAtMs }) => movedAtMs <= oldestMs);

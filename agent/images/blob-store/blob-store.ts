@@ -1,33 +1,33 @@
 import type { Digest } from '../../../protocol/digest.ts';
 
-/** A blob on this host's disk, whole or partly there. */
+/** A complete or partial blob on this host's disk. */
 export interface StoredBlob {
   readonly digest: Digest;
   readonly sizeBytes: number;
-  /** False while pieces are missing, or the whole was not checked against its digest yet. */
+  /** False while pieces are missing or the digest has not been verified yet. */
   readonly isComplete: boolean;
-  /** Kept for the mesh: never evicted. */
+  /** A pinned blob is one of the mesh's replicas and is never evicted. */
   readonly isPinned: boolean;
-  /** Bytes of it on the disk. */
+  /** How many of its bytes are on disk. */
   readonly heldBytes: number;
-  /** Last time that somebody asked for it. Milliseconds since the epoch; survives a restart. */
+  /** When the blob was last used, in milliseconds since the epoch. Survives a restart. */
   readonly usedAtMs: number;
   readonly addedAtMs: number;
 }
 
-/** What is there of a blob, piece by piece. Pieces are cut by `core/images/pieces.ts`. */
+/** Which pieces of a blob this host has. `core/pieces.ts` defines the piece boundaries. */
 export interface BlobPieces {
   readonly sizeBytes: number;
   readonly isComplete: boolean;
-  /** One bit a piece, as `PieceSet.bits`. */
+  /** A bitfield with one bit per piece, in the format of `PieceSet.bits`. */
   readonly have: Uint8Array;
-  /** SHA-256 of each piece, lower-case hex; empty for pieces that are not there. */
+  /** The SHA-256 of each piece in lower-case hex, or an empty string for a missing piece. */
   readonly sha256: readonly string[];
 }
 
 export type PutPiece =
   | { readonly ok: true }
-  /** The bytes do not have the hash that they should. */
+  /** The data does not match the expected hash. */
   | { readonly ok: false; readonly reason: 'corrupt' };
 
 export interface StoreUsage {
@@ -38,25 +38,28 @@ export interface StoreUsage {
   readonly diskFreeBytes: number;
 }
 
-/** A push that is under way. */
+/** A blob upload in progress. */
 export interface Upload {
   readonly id: string;
-  /** Bytes taken so far. */
+  /** Bytes received so far. */
   readonly offsetBytes: number;
 }
 
-/** What changed, in the order in which it did, and before the answer to whoever caused it: all that is needed to know what is here. */
+/** A change in the store. Events are emitted in order, before the call that caused them returns, so a listener can mirror the store. */
 export type BlobStoreEvent =
   | { readonly type: 'stored'; readonly digest: Digest; readonly sizeBytes: number }
-  /** Evicted, found to be damaged, or removed on request. */
+  /** The blob was evicted, found to be damaged, or removed on request. */
   | { readonly type: 'removed'; readonly digest: Digest };
 
 /**
- * Content-addressed blobs on one host's disk. What is complete was synced and has its digest; a partial blob keeps a
- * journal of its pieces, so that a restart costs no more than what was in flight. Unpinned blobs are evicted, longest unused
- * first, down to 70 % of the quota when a write or the end of a pin would leave them over 90 % of it; what is being read stays.
+ * Stores content-addressed blobs on one host's disk. A complete blob is synced to disk and matches its digest. A partial
+ * blob has a journal of its pieces, so a restart loses only the pieces in flight.
  *
- * Errors are ShoalErrors: `not-stored` (disk or quota full), `not-ready` (full until others have been read), `not-found`, `invalid-request`, `conflict`, `too-large`.
+ * When a write or an unpin would take usage above 90 % of the quota, the least recently used unpinned blobs are evicted
+ * until usage is 70 %. Blobs that are being read are not evicted.
+ *
+ * Errors are ShoalErrors: `not-stored` (disk or quota full), `not-ready` (full until current reads finish), `not-found`,
+ * `invalid-request`, `conflict`, `too-large`.
  */
 export interface BlobStore {
   list(): readonly StoredBlob[];
@@ -64,27 +67,31 @@ export interface BlobStore {
   usage(): Promise<StoreUsage>;
   onEvent(handler: (event: BlobStoreEvent) => void): () => void;
 
-  /** Small blobs made here: manifests. Synced when it resolves. */
+  /** Stores a small blob, such as a manifest. Resolves after it is synced to disk. */
   write(bytes: Uint8Array): Promise<Digest>;
-  /** Makes room for a blob whose pieces will come, or goes on with what is there; also for complete ones. @throws conflict when the size differs */
+  /**
+   * Reserves space for a blob that will arrive in pieces, or returns the pieces of an existing partial or complete blob.
+   *
+   * @throws ShoalError conflict if the existing blob has a different size
+   */
   open(digest: Digest, sizeBytes: number): Promise<BlobPieces>;
-  /** Stores one piece after checking its hash. A piece that is there is fine. */
+  /** Verifies and stores one piece. Succeeds if the piece is already stored. */
   putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string): Promise<PutPiece>;
   /**
-   * Once every piece is there: checks the whole. When it is not what it should be, the partial blob is dropped, and its readers
-   * end with `ifFalse`: what they were given must not be taken further.
+   * Verifies the digest of a blob that has all its pieces. On a mismatch the partial blob is deleted and its readers fail
+   * with `mismatchError`, so that they discard the data they have read.
    */
   complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }>;
   /**
-   * Readers that wait for missing pieces of a partial blob end with this error, those that begin before it is opened again too;
-   * its pieces stay.
+   * Fails the readers that wait for missing pieces of a partial blob, now and until the blob is opened again. The stored
+   * pieces are kept.
    */
   fail(digest: Digest, error: Error): void;
 
   /**
-   * The bytes `[start, end)` in order. Of a partial blob it waits for pieces that are not here yet, and gives the last piece only
-   * once the whole has its digest. Ends with an error when the blob fails or is removed. At most 1 MiB a chunk, whose memory is used
-   * again for the next one.
+   * Streams the bytes `[start, end)`. For a partial blob it waits for missing pieces, and holds back the last piece until
+   * the digest is verified. It throws if the blob fails or is removed. Chunks are at most 1 MiB, and each chunk's buffer is
+   * reused for the next one.
    */
   read(
     digest: Digest,
@@ -93,31 +100,35 @@ export interface BlobStore {
   ): AsyncIterable<Uint8Array>;
 
   /**
-   * The stored bytes of one piece, also of a partial blob; undefined when it is not here.
+   * Reads one piece of a complete or partial blob. Returns undefined if the piece is missing.
    *
-   * @param into takes the bytes; as long as the piece is
+   * @param into the buffer to read into, which must be exactly as long as the piece
    */
   readPiece(digest: Digest, piece: number, into?: Uint8Array): Promise<Uint8Array | undefined>;
 
   pin(digests: readonly Digest[], isPinned: boolean): Promise<void>;
-  /** Counts as used now. */
+  /** Marks blobs as used now, which delays their eviction. */
   touch(digests: readonly Digest[]): void;
-  /** Absent ones are fine. */
+  /** Removes blobs. Unknown digests are ignored. */
   remove(digests: readonly Digest[]): Promise<void>;
-  /** Reads it all again; a damaged one is removed. */
+  /** Re-hashes a blob and removes it if it is damaged. */
   verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'>;
 
-  /** @throws rate-limited when too many are open */
+  /** Starts an upload. @throws ShoalError rate-limited if too many uploads are open */
   beginUpload(): Promise<Upload>;
   upload(id: string): Upload | undefined;
   /**
-   * Appends a body. One at a time for each upload.
+   * Appends a request body to an upload. Only one append may run per upload at a time.
    *
-   * @throws conflict when `offsetBytes` is given and is not where the upload stands, too-large, not-stored
+   * @throws ShoalError conflict if `offsetBytes` is given and is not the upload's current offset; too-large; not-stored
    */
   append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload>;
-  /** Makes it a blob; synced when it resolves. @throws invalid-request when the bytes do not have the digest; the upload is gone then */
+  /**
+   * Turns an upload into a blob. Resolves after it is synced to disk.
+   *
+   * @throws ShoalError invalid-request if the data does not match the digest; the upload is then discarded
+   */
   finishUpload(id: string, digest: Digest): Promise<StoredBlob>;
-  /** Absent is fine. Uploads that stand still end by themselves: after ten minutes, or after a minute when others need their room. */
+  /** Discards an upload, if it exists. Idle uploads expire after 10 minutes, or after 1 minute if their space is needed. */
   cancelUpload(id: string): Promise<void>;
 }

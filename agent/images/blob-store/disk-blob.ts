@@ -6,17 +6,17 @@ import { HASH_BYTES } from './file-bytes.ts';
 import type { Metadata } from './metadata.ts';
 import type { PartialFile } from './partial-file.ts';
 
-/** What the store knows of one blob without asking the disk. */
+/** The in-memory state of one blob on disk. */
 export class DiskBlob {
   readonly digest: Digest;
   readonly progress: BlobProgress;
   readonly addedAtMs: number;
   usedAtMs: number;
   isPinned = false;
-  /** Undefined once it is complete. */
+  /** Undefined once the blob is complete. */
   partial: PartialFile | undefined;
   completing: Promise<{ readonly ok: boolean }> | undefined;
-  /** Counts up when its bytes moved to another file: a push brought the whole of a partial blob. */
+  /** Incremented when the data moves to a different file, which happens when an upload completes a partial blob. */
   fileNumber = 0;
   #sha256: Buffer;
 
@@ -48,7 +48,7 @@ export class DiskBlob {
     return this.progress.isComplete;
   }
 
-  /** The hashes of all pieces are in place. */
+  /** Valid only when all piece hashes are set. */
   get metadata(): Metadata {
     const { sizeBytes, addedAtMs, isPinned } = this;
     return { sizeBytes, addedAtMs, isPinned, pieces: this.#sha256 };

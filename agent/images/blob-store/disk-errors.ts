@@ -1,15 +1,15 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 
-/** The system's code of a failed file operation, like `ENOSPC`; undefined for every other error. */
+/** Returns the errno code of a failed file operation, such as `ENOSPC`, or undefined for any other error. */
 export const systemCodeOf = (error: unknown): string | undefined =>
   error instanceof Error && 'syscall' in error && 'code' in error && typeof error.code === 'string'
     ? error.code
     : undefined;
 
-/** The file is gone, or its sectors are. */
+/** Returns whether the error means that the file is missing or unreadable. */
 export const isDamage = (error: unknown): boolean => ['ENOENT', 'EIO'].includes(systemCodeOf(error) ?? '');
 
-/** Runs an action that writes: what the system refuses leaves as `not-stored`, everything else as it is. */
+/** Runs a disk write and converts file system errors to `not-stored`. Other errors pass through. */
 export async function writing<T>(action: () => Promise<T>): Promise<T> {
   try {
     return await action();
@@ -27,6 +27,6 @@ function notStored(error: unknown): ShoalError {
   return new ShoalError('not-stored', detail, { cause: error });
 }
 
-/** The system's reason, without the name of the file: `EIO: i/o error, write` gives `i/o error`. */
+/** Returns the reason without the file name: `EIO: i/o error, write` becomes `i/o error`. */
 const wordsOf = (error: unknown): string =>
   error instanceof Error ? (error.message.split(': ')[1]?.split(',')[0] ?? error.message) : String(error);

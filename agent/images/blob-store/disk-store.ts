@@ -18,19 +18,19 @@ import { Shelf } from './shelf.ts';
 import { Uploads } from './uploads.ts';
 
 export interface DiskStoreOptions {
-  /** Belongs to one store of one process; made when missing. */
+  /** The store's directory, created if missing. No other store or process may use it. */
   readonly directory: string;
   readonly quotaBytes: number;
-  /** Bytes of the disk that stay free for others. By default 5 % of it, at least 512 MiB and at most 8 GiB. */
+  /** Disk space to leave free. Default: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
   readonly reserveBytes?: number;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /**
- * The BlobStore port on a directory. Any read, put or touch counts as a use. Events: `stored` once for each blob that became
- * complete, by `write`, `complete` or `finishUpload`; `removed` for whatever leaves, but not for a `complete` that found another
- * digest.
+ * Implements `BlobStore` on a directory. Every read, put or touch counts as a use. It emits `stored` once for each blob
+ * that becomes complete (by `write`, `complete` or `finishUpload`). It emits `removed` for each blob that is deleted,
+ * except when `complete` finds a digest mismatch.
  */
 export class DiskStore implements BlobStore {
   readonly #layout: Layout;
@@ -51,9 +51,9 @@ export class DiskStore implements BlobStore {
   }
 
   /**
-   * Opens the store in a directory with what is there, and cleans up what an end in the middle left.
+   * Opens the store, loads the existing blobs, and cleans up after any earlier crash.
    *
-   * @throws ShoalError not-stored when the directory can not be used
+   * @throws ShoalError not-stored if the directory cannot be used
    */
   static async open(options: DiskStoreOptions): Promise<DiskStore> {
     const layout = new Layout(options.directory);
@@ -146,7 +146,7 @@ export class DiskStore implements BlobStore {
     this.#shelf.index.get(digest)?.progress.fail(error);
   }
 
-  /** Begins with the first pull; until it ends, the blob is not evicted. */
+  /** Reading starts on the first iteration. The blob is not evicted until the iteration ends. */
   read(
     digest: Digest,
     range: { readonly start: number; readonly end: number },
@@ -193,13 +193,13 @@ export class DiskStore implements BlobStore {
     return this.#uploads.get(id);
   }
 
-  /** When the body breaks, the bytes before that are kept and its error is thrown. */
+  /** If the body stream fails, the bytes received so far are kept and the stream's error is thrown. */
   async append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload> {
     this.#assertOpen();
     return this.#uploads.append(id, body, offsetBytes);
   }
 
-  /** The upload is gone afterwards, whatever comes out. */
+  /** The upload is discarded afterwards, on success and on failure. */
   async finishUpload(id: string, digest: Digest): Promise<StoredBlob> {
     this.#assertOpen();
     checkedDigest(digest);
@@ -210,7 +210,7 @@ export class DiskStore implements BlobStore {
     return this.#uploads.cancel(id);
   }
 
-  /** Ends readers and pushes; what is there is synced and found again by the next `open`. */
+  /** Aborts readers and uploads, and syncs partial blobs so that the next `open` can resume them. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -229,7 +229,7 @@ export class DiskStore implements BlobStore {
   }
 }
 
-/** Digests become names of files, so what is none must not get that far. */
+/** Digests are used as file names, so anything else must be rejected first. */
 function checkedDigest(text: string): Digest {
   if (!isDigest(text)) throw new ShoalError('invalid-request', 'A digest is sha256: or sha512: and its hex digits');
   return text;

@@ -3,14 +3,14 @@ import type { FileHandle } from 'node:fs/promises';
 import { open } from 'node:fs/promises';
 import { pieceCountOf, pieceRange } from '../core/pieces.ts';
 
-/** Bytes of one read or write. Large enough that the thread pool costs little, small enough to be held by many. */
+/** The size of one read or write. It is large enough to keep thread pool overhead low, and small enough for many readers. */
 export const CHUNK_BYTES = 512 * 1024;
-/** Of a SHA-256. */
+/** The length of a SHA-256 hash. */
 export const HASH_BYTES = 32;
 
 export const sha256Of = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 
-/** Fills `buffer` from `position` on; fewer bytes are given back when the file ends before. */
+/** Fills `buffer` from `position`. Returns the number of bytes read, which is smaller only at the end of the file. */
 export async function readFully(file: FileHandle, buffer: Uint8Array, position: number): Promise<number> {
   let length = 0;
   while (length < buffer.length) {
@@ -29,7 +29,7 @@ export async function writeFully(file: FileHandle, bytes: Uint8Array, position: 
   }
 }
 
-/** Makes renames and new files in a folder survive a power cut. */
+/** Syncs a directory, so that renames and new files in it survive a power failure. */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
   try {
@@ -39,21 +39,21 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
-/** The SHA-256 of one piece as it lies in the file; undefined when the file is too short. */
+/** Returns the SHA-256 of one piece of a file, or undefined if the file is too short. */
 export async function hashPiece(file: FileHandle, sizeBytes: number, piece: number): Promise<Buffer | undefined> {
   const hash = createHash('sha256');
   const isThere = await eachChunk(file, pieceRange(sizeBytes, piece), (chunk) => hash.update(chunk));
   return isThere ? hash.digest() : undefined;
 }
 
-/** What a file hashes to: the whole in hex, and the SHA-256 of each piece one behind the other. */
+/** The hashes of a file: the whole file's in hex, and the concatenated SHA-256 hashes of its pieces. */
 export interface FileHashes {
-  /** Undefined when no algorithm was asked for. */
+  /** Undefined if no algorithm was requested. */
   readonly whole: string | undefined;
   readonly pieces: Buffer;
 }
 
-/** Reads a file once. Undefined when it is shorter than `sizeBytes`. */
+/** Hashes a file in one pass. Returns undefined if the file is shorter than `sizeBytes`. */
 export async function hashFile(
   file: FileHandle,
   sizeBytes: number,
@@ -76,7 +76,7 @@ export async function hashFile(
   return { whole: whole?.digest('hex'), pieces };
 }
 
-/** Whether all of the range was there. The chunk is only good until `take` returns. */
+/** Returns false if the file ends before the range does. Each chunk is valid only until `take` returns. */
 async function eachChunk(
   file: FileHandle,
   range: { readonly start: number; readonly end: number },

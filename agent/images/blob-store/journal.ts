@@ -7,21 +7,21 @@ const HEAD = /^shoal-partial 1 (\d{1,15}) (\d{1,15})$/;
 const PIECE = /^(\d{1,6}) ([0-9a-f]{64})$/;
 const SYNCED = /^synced (\d{1,6})$/;
 
-/** What a journal tells of a partial blob. */
+/** The parsed journal of a partial blob. */
 export interface JournalRecord {
   readonly sizeBytes: number;
   readonly addedAtMs: number;
   readonly isPinned: boolean;
-  /** SHA-256 of each piece that was written, lower-case hex. */
+  /** The SHA-256 of each written piece, in lower-case hex. */
   readonly pieces: ReadonlyMap<number, string>;
-  /** Of these, those whose bytes were synced before the journal said so. */
+  /** The pieces that a `synced` line covers. Their data is known to be on disk. */
   readonly vouched: ReadonlySet<number>;
-  /** Where the journal goes on: a line that was torn is written over. */
+  /** The offset for the next line. An incomplete last line is overwritten. */
   readonly endBytes: number;
   readonly pieceLines: number;
 }
 
-/** A journal that vouches for these pieces. */
+/** Returns the text of a journal that lists these pieces as synced. */
 export function journalText({
   sizeBytes,
   addedAtMs,
@@ -35,7 +35,7 @@ export function journalText({
   return `${lines.join('\n')}\n`;
 }
 
-/** Reads as far as the lines are whole; undefined when not even the head is. */
+/** Parses a journal up to the first incomplete or invalid line. Returns undefined if the header is invalid. */
 export function parseJournal(text: string): JournalRecord | undefined {
   const end = text.indexOf('\n');
   const [, sizeText, addedText] = HEAD.exec(text.slice(0, Math.max(0, end))) ?? [];
@@ -67,8 +67,8 @@ export function parseJournal(text: string): JournalRecord | undefined {
 }
 
 /**
- * The lines of one partial blob's journal, appended one after the other. A line that failed is written over by the next, so a
- * disk that was full leaves nothing torn in between.
+ * Appends lines to a partial blob's journal, one at a time. If a write fails, the next line overwrites it, so a full disk
+ * never leaves an incomplete line in the middle.
  */
 export class Journal {
   #endBytes: number;
@@ -80,7 +80,7 @@ export class Journal {
     this.#pieceLines = pieceLines;
   }
 
-  /** Lines of pieces so far: what a sync that begins now can vouch for. */
+  /** The number of piece lines so far. An fsync that starts now covers all of them. */
   get pieceLines(): number {
     return this.#pieceLines;
   }
@@ -91,7 +91,7 @@ export class Journal {
     });
   }
 
-  /** The bytes behind the first `pieceLines` lines of pieces are on the disk. */
+  /** Records that the data of the first `pieceLines` pieces is on disk. */
   synced(file: FileHandle, pieceLines: number): Promise<void> {
     return this.#append(file, `synced ${pieceLines}\n`);
   }

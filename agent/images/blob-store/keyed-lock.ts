@@ -1,4 +1,4 @@
-/** Lets actions on the same key run one after the other. */
+/** Runs actions that have the same key one at a time. */
 export class KeyedLock {
   readonly #last = new Map<string, Promise<unknown>>();
 

@@ -5,7 +5,13 @@ export const ALGORITHMS = ['sha256', 'sha512'] as const;
 const METADATA_SUFFIX = '.meta';
 const JOURNAL_SUFFIX = '.journal';
 
-/** Where everything of a blob store lies below its directory. */
+/**
+ * Builds the paths inside a blob store's directory:
+ *
+ * - `blobs/<algorithm>/<2 hex digits>/<hex>`: a complete blob, with its `.meta` file next to it
+ * - `partial/<algorithm>-<hex>`: a partial blob as a sparse file, with its `.journal` file next to it
+ * - `uploads/<id>`: an upload in progress, or a small blob that is being written
+ */
 export class Layout {
   readonly blobs: string;
   readonly partial: string;
@@ -17,7 +23,7 @@ export class Layout {
     this.uploads = join(directory, 'uploads');
   }
 
-  /** The folder of a complete blob and its metadata. */
+  /** Returns the directory of a complete blob and its metadata. */
   blobFolder(digest: Digest): string {
     const { algorithm, hex } = digestParts(digest);
     return join(this.blobs, algorithm, hex.slice(0, 2));
@@ -45,14 +51,14 @@ export class Layout {
   }
 }
 
-/** What a name in a folder of complete blobs stands for; undefined for names that this store does not give. */
+/** Parses a file name in a directory of complete blobs. Returns undefined for a name that the store did not create. */
 export function blobFileOf(algorithm: string, name: string): { digest: Digest; isMetadata: boolean } | undefined {
   const isMetadata = name.endsWith(METADATA_SUFFIX);
   const digest = `${algorithm}:${isMetadata ? name.slice(0, -METADATA_SUFFIX.length) : name}`;
   return isDigest(digest) ? { digest, isMetadata } : undefined;
 }
 
-/** The digest of a partial blob whose journal has this name. */
+/** Returns the digest for a journal's file name, or undefined for any other name. */
 export function journalDigestOf(name: string): Digest | undefined {
   if (!name.endsWith(JOURNAL_SUFFIX)) return undefined;
   const digest = name.slice(0, -JOURNAL_SUFFIX.length).replace('-', ':');

@@ -12,8 +12,8 @@ import { decodeMetadata } from './metadata.ts';
 import { PartialFile } from './partial-file.ts';
 
 /**
- * All blobs that a directory holds, made when missing. Removes what an end in the middle left: uploads, metadata without bytes,
- * partial blobs whose journal can not be read. Bytes whose metadata is damaged are hashed again rather than thrown away.
+ * Loads all blobs of a store, creating its directories if needed. Deletes what a crash left behind: uploads, metadata
+ * without data, and partial blobs with an unreadable journal. Data with damaged metadata is re-hashed, not deleted.
  */
 export async function loadBlobs(layout: Layout, nowMs: number, log: Log): Promise<DiskBlob[]> {
   await makePrivateDirectory(layout.partial);
@@ -60,11 +60,11 @@ async function loadComplete(layout: Layout, digest: Digest, nowMs: number, log: 
   }
   const blob = bytes && (await hashAgain(layout, digest, bytes.size, nowMs).catch(() => undefined));
   if (blob === undefined) await new BlobFiles(layout).remove(digest);
-  if (bytes !== undefined) log.warn({ digest, isSound: blob !== undefined }, 'A blob had no sound metadata');
+  if (bytes !== undefined) log.warn({ digest, isIntact: blob !== undefined }, 'A blob had missing or invalid metadata');
   return blob;
 }
 
-/** Undefined when the bytes are not what their name says. */
+/** Rebuilds a blob's metadata. Returns undefined if the data does not match the digest. */
 async function hashAgain(
   layout: Layout,
   digest: Digest,
@@ -92,7 +92,7 @@ async function loadPartials(layout: Layout, complete: ReadonlyMap<Digest, DiskBl
     const digest = journalDigestOf(name);
     if (digest === undefined || complete.has(digest)) continue;
     const blob = await loadPartial(layout, digest).catch((error: unknown) => {
-      log.warn({ digest, error }, 'A partial blob could not be taken up again');
+      log.warn({ digest, error }, 'Could not resume a partial blob');
       return undefined;
     });
     if (blob === undefined) continue;
@@ -129,7 +129,7 @@ async function loadPartial(layout: Layout, digest: Digest): Promise<DiskBlob | u
   }
 }
 
-/** Writes the journal anew, with nothing but pieces that are on the disk. */
+/** Rewrites the journal so that it lists only the pieces that are intact on disk. */
 async function settle(layout: Layout, blob: DiskBlob, file: FileHandle): Promise<JournalRecord> {
   await file.datasync();
   const { sizeBytes, addedAtMs, isPinned } = blob;
@@ -137,6 +137,6 @@ async function settle(layout: Layout, blob: DiskBlob, file: FileHandle): Promise
   const text = journalText({ sizeBytes, addedAtMs, isPinned, pieces });
   await writePrivateFile(layout.journal(blob.digest), text);
   const record = parseJournal(text);
-  if (record === undefined) throw new Error('a journal that was just written can not be read');
+  if (record === undefined) throw new Error('cannot parse the journal that was just written');
   return record;
 }

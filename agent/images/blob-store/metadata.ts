@@ -1,12 +1,12 @@
 import { pieceCountOf } from '../core/pieces.ts';
 import { HASH_BYTES } from './file-bytes.ts';
 
-/** What is kept beside the bytes of a complete blob. Its last use is the file's modification time. */
+/** The content of a complete blob's `.meta` file. The file's mtime is the blob's last-use time. */
 export interface Metadata {
   readonly sizeBytes: number;
   readonly addedAtMs: number;
   readonly isPinned: boolean;
-  /** SHA-256 of each piece, one behind the other. */
+  /** The concatenated SHA-256 hashes of the pieces. */
   readonly pieces: Buffer;
 }
 
@@ -14,7 +14,7 @@ export function encodeMetadata({ sizeBytes, addedAtMs, isPinned, pieces }: Metad
   return JSON.stringify({ version: 1, sizeBytes, addedAtMs, isPinned, pieces: pieces.toString('base64') });
 }
 
-/** Undefined when it is not what this store writes. */
+/** Parses a `.meta` file. Returns undefined if it is invalid. */
 export function decodeMetadata(text: string): Metadata | undefined {
   const value = parsed(text);
   if (typeof value !== 'object' || value === null || !('version' in value) || value.version !== 1) return undefined;

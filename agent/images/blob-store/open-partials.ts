@@ -1,9 +1,9 @@
 import type { PartialFile } from './partial-file.ts';
 
-/** Partial blobs whose files stay open, two each. */
+/** How many partial blobs may keep their files open. Each uses two file descriptors. */
 const OPEN_MAX = 64;
 
-/** Closes the files of the partial blobs that were not used for longest. */
+/** Closes the files of the least recently used partial blobs. */
 export class OpenPartials {
   readonly #recent = new Set<PartialFile>();
 

@@ -9,9 +9,9 @@ import { Journal, type JournalRecord, journalText } from './journal.ts';
 import type { Layout } from './layout.ts';
 import { PrefixHash } from './prefix-hash.ts';
 
-/** A sync begins whenever so many bytes were written: what a power cut may cost, if the system has not written them by then. */
+/** A background fsync starts after this many bytes. It is roughly what a power failure can lose. */
 const SYNC_BYTES = 8 * 1024 * 1024;
-/** Writers wait for the disk beyond this. */
+/** Above this many unsynced bytes, writers wait for the fsync. */
 const UNSYNCED_BYTES_MAX = 128 * 1024 * 1024;
 
 interface Files {
@@ -20,9 +20,9 @@ interface Files {
 }
 
 /**
- * The bytes of a partial blob in a sparse file, and the journal of its pieces. A piece's line is written once its bytes are, and
- * a line `synced` once they are on the disk; at the next start those that no such line vouches for are hashed again. So a
- * killed process loses only pieces in flight. The files are opened at need and closed by `park`.
+ * Stores a partial blob as a sparse data file plus a journal. A piece's journal line is written after its data, and a
+ * `synced` line after each fsync. At startup, pieces that no `synced` line covers are hashed again, so a crash loses only
+ * the pieces in flight. The files are opened on demand and closed by `closeIfIdle`.
  */
 export class PartialFile {
   readonly #digest: Digest;
@@ -30,10 +30,10 @@ export class PartialFile {
   readonly #progress: BlobProgress;
   readonly #journal: Journal;
   readonly #prefix: PrefixHash;
-  /** Pieces being written: two writers of one piece could mix their bytes. */
+  /** Writes in progress, by piece. Two concurrent writes of one piece could interleave their data. */
   readonly #writing = new Map<number, Promise<void>>();
   #files: Promise<Files> | undefined;
-  /** For pieces that are read back, one after the other; kept while the files are open. */
+  /** The buffer for reading pieces back, one at a time. It is kept while the files are open. */
   #scratch: Buffer | undefined;
   #users = 0;
   #isDisposed = false;
@@ -52,7 +52,7 @@ export class PartialFile {
     );
   }
 
-  /** Makes the files of a new one. When that fails, there are none. */
+  /** Creates the files of a new partial blob. On failure, no files are left behind. */
   static async create(
     digest: Digest,
     layout: Layout,
@@ -70,22 +70,22 @@ export class PartialFile {
     return new PartialFile(digest, layout, progress, new Journal(head.length, 0));
   }
 
-  /** One that is there. */
+  /** Resumes a partial blob whose files already exist. */
   static resume(digest: Digest, layout: Layout, progress: BlobProgress, record: JournalRecord): PartialFile {
     return new PartialFile(digest, layout, progress, new Journal(record.endBytes, record.pieceLines));
   }
 
   /**
-   * It can not go on: its files were taken away, or a sync failed, which puts in doubt for good what the system had not written yet, since it
-   * reports that only once.
+   * Whether the blob is unusable because its files were deleted or an fsync failed. The kernel reports a write-back error
+   * only once, so after a failed fsync there is no way to know which data reached the disk.
    */
   get isBroken(): boolean {
     return this.#broken !== undefined;
   }
 
-  /** Stores a piece whose hash was checked. @param onStored called before anybody may read it */
+  /** Stores a piece whose hash is already verified. @param onStored called before the piece becomes readable */
   async put(piece: number, bytes: Uint8Array, sha256: string, onStored: () => void): Promise<void> {
-    // Of several that wait for the same writer one goes on, and the others wait for that one.
+    // If several callers wait for the same write, one proceeds and the rest then wait for that one.
     for (let other = this.#writing.get(piece); other !== undefined; other = this.#writing.get(piece)) {
       await other.catch(() => undefined);
     }
@@ -101,17 +101,17 @@ export class PartialFile {
     else if (this.#unsyncedBytes >= SYNC_BYTES && this.#syncing === undefined) void this.sync().catch(() => undefined);
   }
 
-  /** Lends the file of the bytes, which stays the same when it moves. Undefined while it is not open. */
+  /** Runs `action` with the open data file, which stays valid across a rename. Returns undefined if the file is not open. */
   lend<T>(action: (data: FileHandle) => Promise<T>): Promise<T> | undefined {
     return this.#files === undefined || this.isBroken ? undefined : this.#use(({ data }) => action(data));
   }
 
-  /** Hex digits of the whole; every piece must be there. */
+  /** Returns the hash of the whole blob in hex. All pieces must be present. */
   whole(): Promise<string> {
     return this.#use(() => this.#prefix.whole());
   }
 
-  /** All pieces that are there by now are on the disk when it resolves. When it fails, the blob is broken. */
+  /** Syncs all pieces written so far to disk. A failure marks the blob as broken. */
   async sync(): Promise<void> {
     while (this.#syncing !== undefined) await this.#syncing;
     if (this.#broken !== undefined) throw this.#broken;
@@ -129,7 +129,7 @@ export class PartialFile {
     });
   }
 
-  /** Closes the files until they are needed again; does nothing while they are in use. */
+  /** Closes the files until they are needed again. Does nothing while they are in use. */
   async park(): Promise<void> {
     if (this.#users > 0 || this.#files === undefined) return;
     const files = this.#files;
@@ -138,7 +138,7 @@ export class PartialFile {
     await close(files);
   }
 
-  /** Closes the files as soon as nobody uses them; everything fails from now on. */
+  /** Closes the files as soon as they are no longer in use. All later operations fail. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
     await this.park();
@@ -166,14 +166,14 @@ export class PartialFile {
     const bytes = this.#unsyncedBytes;
     try {
       await data.datasync();
-      // With all its pieces it is about to leave this folder.
+      // A blob that has all its pieces is about to be moved out of this directory, so that needs no sync.
       if (!this.#isFolderSynced && !this.#progress.have.isFull) await syncFolder(this.#layout.partial);
     } catch (error) {
       throw this.#break(error);
     }
     this.#isFolderSynced = true;
     this.#unsyncedBytes -= bytes;
-    // Without this line the pieces are hashed again at the next start, which is no reason to fail.
+    // A failure is harmless: without this line, the pieces are hashed again at the next start.
     await this.#journal.synced(journal, pieceLines).catch(() => undefined);
   }
 
@@ -234,7 +234,7 @@ export class PartialFile {
   }
 }
 
-/** Removes what there is of a partial blob on the disk. */
+/** Deletes the files of a partial blob, if they exist. */
 export async function removePartial(layout: Layout, digest: Digest): Promise<void> {
   await rm(layout.journal(digest), { force: true });
   await rm(layout.partialBlob(digest), { force: true });

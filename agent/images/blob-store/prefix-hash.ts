@@ -2,8 +2,8 @@ import { createHash, type Hash } from 'node:crypto';
 import type { PieceSet } from '../core/pieces.ts';
 
 /**
- * The hash of a blob's contiguous prefix, kept while its pieces come in any order: a piece that continues the prefix is hashed
- * from memory, those that came before their turn are read back, so that the hash of the whole is there soon after the last.
+ * Hashes a blob incrementally while its pieces arrive in any order, so that the digest is ready soon after the last piece.
+ * A piece that extends the contiguous prefix is hashed from memory. Pieces that arrived early are read back from disk.
  */
 export class PrefixHash {
   readonly #algorithm: string;
@@ -14,7 +14,7 @@ export class PrefixHash {
   #reading: Promise<void> | undefined;
   #whole: string | undefined;
 
-  /** @param readBack gives the bytes of a piece that is there, in order */
+  /** @param readBack streams the data of a stored piece, in order */
   constructor(
     algorithm: string,
     have: PieceSet,
@@ -26,7 +26,7 @@ export class PrefixHash {
     this.#readBack = readBack;
   }
 
-  /** A piece that is there now; its bytes are not kept. */
+  /** Reports a newly stored piece. The buffer is not retained. */
   offer(piece: number, bytes: Uint8Array): void {
     if (piece === this.#next && this.#reading === undefined) {
       this.#hash.update(bytes);
@@ -35,7 +35,7 @@ export class PrefixHash {
     if (this.#have.has(this.#next)) void this.#follow().catch(() => undefined);
   }
 
-  /** Hex digits of the whole. Every piece must be there. @throws what `readBack` throws */
+  /** Returns the hash of the whole blob in hex. All pieces must be present. @throws any error of `readBack` */
   async whole(): Promise<string> {
     if (!this.#have.isFull) throw new Error('pieces are missing');
     while (this.#next < this.#have.count) await this.#follow();
@@ -57,7 +57,7 @@ export class PrefixHash {
         await this.#readBack(piece, (chunk) => this.#hash.update(chunk));
         this.#next = piece + 1;
       } catch (error) {
-        // Half a piece may be in the hash.
+        // The hash may contain part of a piece, so start again.
         this.#hash = createHash(this.#algorithm);
         this.#next = 0;
         throw error;

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { BlobStore } from './blob-store.ts';
 import { hasDigest } from './has-digest.ts';
 
-/** A complete blob in memory, as `Blobs.readAll`; one that is damaged on the disk is dropped. @throws ShoalError not-found, too-large */
+/** Reads a complete blob into memory for `Blobs.readAll`, and removes it if it is damaged. @throws ShoalError not-found, too-large */
 export async function readWhole(
   store: Pick<BlobStore, 'stat' | 'read' | 'verify'>,
   digest: Digest,

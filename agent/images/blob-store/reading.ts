@@ -9,8 +9,8 @@ import type { Layout } from './layout.ts';
 import type { Shelf } from './shelf.ts';
 
 /**
- * Reads blobs from their files. That of a partial blob is borrowed while it is open: to open it would wait while the whole is synced, and
- * that is when the engine and other hosts need its last pieces.
+ * Reads blobs from disk. For a partial blob it borrows the already open file. Opening the file again would block during
+ * the final fsync, which is exactly when Docker and other hosts need the last pieces.
  */
 export class Reading {
   readonly #layout: Layout;
@@ -35,7 +35,7 @@ export class Reading {
     this.#shelf.used(blob);
     let file: FileHandle | undefined;
     let fileNumber = blob.fileNumber;
-    // A fresh one for each chunk would make V8 mark the thread's whole heap every second.
+    // Reuse one buffer: allocating one per chunk would trigger a full V8 garbage collection every second.
     const buffer = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, range.end - range.start));
     try {
       for await (const { start, end } of blob.progress.walk(range, CHUNK_BYTES, signal)) {
@@ -101,7 +101,7 @@ export class Reading {
     return this.#translated(blob, () => this.#openUnderLock(blob));
   }
 
-  /** Its file moves once it is complete; not while this opens it. */
+  /** The file is renamed when the blob completes. The lock keeps that from happening during the open. */
   #openUnderLock(blob: DiskBlob): Promise<FileHandle> {
     const { lock, index } = this.#shelf;
     return lock.run(blob.digest, async () => {
@@ -131,11 +131,11 @@ export class Reading {
   }
 }
 
-/** Numbers come from peers, and a set of bits takes those beyond 32 bits for others. */
+/** Piece numbers come from peers, and bit operations would wrap a number larger than 32 bits. */
 const hasPiece = (have: PieceSet, piece: number): boolean =>
   Number.isInteger(piece) && piece >= 0 && piece < have.count && have.has(piece);
 
-/** The file ends before the blob does. */
+/** The file is shorter than the blob. */
 class Damaged extends Error {}
 
 async function isWholeSound(file: FileHandle, blob: DiskBlob, signal: AbortSignal): Promise<boolean> {

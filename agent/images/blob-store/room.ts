@@ -15,21 +15,21 @@ export interface RoomOptions {
   readonly reserveBytes: number;
   readonly shelf: Shelf;
   readonly clock: Clock;
-  /** The pushes that are under way. */
+  /** Returns the uploads in progress. */
   readonly uploads: () => Pick<Uploads, 'usedBytes' | 'makeRoom'>;
 }
 
-/** Room for what is to be written: within the quota, and on a disk that others fill too. Evicts to make it. */
+/** Reserves space for writes, within both the quota and the free space of a shared disk. Evicts blobs if necessary. */
 export class Room {
   readonly #options: RoomOptions;
-  /** Asked for and not yet in the index or an upload. */
+  /** Space that is reserved but not yet counted in the index or in an upload. */
   #promisedBytes = 0;
 
   constructor(options: RoomOptions) {
     this.#options = options;
   }
 
-  /** What is left free for others by default: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
+  /** Returns the default space to leave free: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
   static async reserveOf(directory: string): Promise<number> {
     const { blocks, bsize } = await statfs(directory);
     return Math.min(8 * GiB, Math.max(GiB / 2, blocks * bsize * 0.05));
@@ -49,10 +49,10 @@ export class Room {
   }
 
   /**
-   * Runs an action that writes so many bytes and counts them in the index or an upload by its end. Concurrent ones do not get the same
-   * room.
+   * Reserves `neededBytes` while `action` runs, so that concurrent writes cannot claim the same space. Before it returns,
+   * the action must add the bytes to the index or to an upload.
    *
-   * @throws ShoalError not-stored; not-ready when there will be room once other blobs have been read
+   * @throws ShoalError not-stored, or not-ready if there will be enough space after current reads finish
    */
   async with<T>(neededBytes: number, action: () => Promise<T>): Promise<T> {
     this.#promisedBytes += neededBytes;
@@ -67,18 +67,18 @@ export class Room {
     }
   }
 
-  /** Evicts what is above the quota although nobody needs the room: the quota was lowered, or what was pinned is not any more. */
+  /** Evicts blobs if usage is over the quota, which can happen after the quota is lowered or blobs are unpinned. */
   async trim(): Promise<void> {
     await this.#free(quotaShortage(this.usedBytes + this.#promisedBytes, 0, this.#options.quotaBytes));
   }
 
-  /** For bytes that are promised. */
+  /** Frees space for a reservation that is already counted in `#reservedBytes`. */
   async #make(neededBytes: number): Promise<void> {
     const { quotaBytes } = this.#options;
     const usedBytes = this.usedBytes + this.#promisedBytes - neededBytes;
     if (!(await this.#free(quotaShortage(usedBytes, neededBytes, quotaBytes)))) {
       const { shelf, clock } = this.#options;
-      // What others were promised can go as well, once they have it and it was read.
+      // Ignore other reservations: those blobs also become evictable after they are written and read.
       const shortage = quotaShortage(this.usedBytes, neededBytes, quotaBytes);
       if (willBeFree(shelf.evictables(), shortage, clock.nowMs())) {
         const detail = 'The image store of this host has no room until other layers have been read.';
@@ -106,7 +106,7 @@ export class Room {
     );
   }
 
-  /** Whether what must be freed was. */
+  /** Evicts blobs. Returns whether it freed the required amount. */
   async #free(shortage: Shortage): Promise<boolean> {
     const { shelf, clock } = this.#options;
     if (shortage.shouldFreeBytes <= 0) return true;
@@ -116,7 +116,7 @@ export class Room {
     return true;
   }
 
-  /** Bytes that partial blobs were promised and that are not on the disk yet. */
+  /** Returns how many bytes partial blobs have yet to write. */
   #unwrittenBytes(): number {
     let bytes = 0;
     for (const { sizeBytes, isComplete, progress } of this.#options.shelf.index) {

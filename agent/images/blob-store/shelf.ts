@@ -15,12 +15,12 @@ import { PartialFile, removePartial } from './partial-file.ts';
 import type { UploadedFile } from './uploads.ts';
 import { UseMarks } from './use-marks.ts';
 
-/** Remembered, the one that turned out first goes first. */
+/** How many digest mismatches to remember. The oldest is forgotten first. */
 const FALSE_MAX = 64;
 
 /**
- * The blobs in memory and their files, kept in step: a blob comes, is completed, pinned and goes, each under its lock, so that one
- * digest never has two things happen to its files at once.
+ * Keeps the in-memory index and the files on disk consistent. Creating, completing, pinning and removing a blob all run
+ * under a per-digest lock, so two operations never change the same files at once.
  */
 export class Shelf {
   readonly index = new BlobIndex();
@@ -32,7 +32,7 @@ export class Shelf {
   readonly #marks: UseMarks;
   readonly #openPartials = new OpenPartials();
   readonly #handlers = new Set<(event: BlobStoreEvent) => void>();
-  /** Blobs that turned out to be something else, for readers who were told a moment ago that they are here. */
+  /** Errors of blobs that recently failed digest verification, for readers that start just after the blob was deleted. */
   readonly #false = new Map<Digest, Error>();
 
   constructor(layout: Layout, clock: Clock, log: Log) {
@@ -60,12 +60,12 @@ export class Shelf {
     });
   }
 
-  /** Why a blob is not here. */
+  /** Returns the error for a blob that is not in the index. */
   absence(digest: Digest): Error {
     return this.#false.get(digest) ?? new ShoalError('not-found', 'There is no such blob on this host');
   }
 
-  /** The blob, made with no piece when there is none. */
+  /** Returns the blob, creating it as an empty partial blob if it does not exist. */
   make(digest: Digest, sizeBytes: number): Promise<DiskBlob> {
     return this.lock.run(digest, async () => {
       const known = this.index.get(digest);
@@ -78,7 +78,7 @@ export class Shelf {
     });
   }
 
-  /** Stores a piece that has this hash. */
+  /** Stores a piece whose hash is already verified. */
   async put(blob: DiskBlob, piece: number, bytes: Uint8Array, sha256: string): Promise<void> {
     const { partial } = blob;
     if (partial === undefined) return;
@@ -96,7 +96,7 @@ export class Shelf {
     return blob.completing;
   }
 
-  /** Makes a file that has the digest and is synced a blob; does not touch it when there is one. Waiting readers go on with it. */
+  /** Turns a verified, synced file into a blob, unless the blob is already complete. Waiting readers continue with the new file. */
   store(digest: Digest, { path, sizeBytes, pieces }: UploadedFile): Promise<DiskBlob> {
     return this.lock.run(digest, async () => {
       const known = this.index.get(digest);
@@ -133,13 +133,13 @@ export class Shelf {
     return this.lock.run(digest, () => this.#remove(this.index.get(digest), 'The blob was removed meanwhile'));
   }
 
-  /** Out of the index at once, since nothing holds the lock of what may be evicted; resolves when its files are gone. */
+  /** Resolves when the files are deleted. The blob leaves the index immediately, because evictable blobs are never locked. */
   async evict(digest: Digest): Promise<void> {
     this.#log.debug({ digest }, 'Evicting a blob');
     await this.remove(digest);
   }
 
-  /** Its bytes are lost. */
+  /** Removes a blob whose data is damaged. */
   async damaged(blob: DiskBlob): Promise<void> {
     const { digest } = blob;
     await this.lock.run(digest, async () => {
@@ -191,18 +191,18 @@ export class Shelf {
     blob.progress.complete();
     this.used(blob);
     this.#emit({ type: 'stored', digest, sizeBytes });
-    // What stays behind is removed at the next start.
+    // Leftover files are deleted at the next start.
     if (partial !== undefined) await this.#removePartial(digest, partial).catch(() => undefined);
   }
 
-  /** Under the lock. */
+  /** The caller must hold the lock. */
   async #remove(blob: DiskBlob | undefined, why: string): Promise<void> {
     if (blob === undefined) return;
     this.#emit({ type: 'removed', digest: blob.digest });
     await this.#drop(blob, new ShoalError('not-found', why));
   }
 
-  /** Under the lock. Whatever uses its files still has them open, and ends with its next step. */
+  /** The caller must hold the lock. Readers and writers that still have the files open fail at their next step. */
   async #drop(blob: DiskBlob | undefined, error: Error): Promise<void> {
     if (blob === undefined || this.index.get(blob.digest) !== blob) return;
     const { digest, partial } = blob;
@@ -218,7 +218,7 @@ export class Shelf {
     await removePartial(this.#layout, digest);
   }
 
-  /** Runs an action on the files of a partial blob; undefined when a push brought the whole meanwhile. */
+  /** Runs an action on a partial blob's files. Returns undefined if it failed because an upload completed the blob meanwhile. */
   async #unlessBroken<T>(blob: DiskBlob, partial: PartialFile, action: () => Promise<T>): Promise<T | undefined> {
     try {
       return await writing(action);

@@ -11,7 +11,7 @@ import type { Layout } from './layout.ts';
 import type { Room } from './room.ts';
 
 const UPLOADS_MAX = 64;
-/** When others need a place or their bytes, those that stand still for so long make room: their clients are most likely gone. */
+/** When space or an upload slot is needed, uploads that stalled this long ago are aborted. Their clients have probably gone. */
 const STILL_MS = 60_000;
 const IDLE_MS = 10 * 60_000;
 const SWEEP_MS = 60_000;
@@ -27,15 +27,15 @@ interface OpenUpload {
   isGone: boolean;
 }
 
-/** The bytes of a push that has its digest, synced, and still where the upload wrote them. */
+/** A finished upload that is verified and synced, but not yet moved out of the uploads directory. */
 export interface UploadedFile {
   readonly path: string;
   readonly sizeBytes: number;
-  /** SHA-256 of each piece, one behind the other. */
+  /** The concatenated SHA-256 hashes of the pieces. */
   readonly pieces: Buffer;
 }
 
-/** Pushes that are under way. None outlives the process: what it leaves is removed at the next start. */
+/** Tracks the blob uploads in progress. Uploads do not survive a restart: their files are deleted at startup. */
 export class Uploads {
   readonly #layout: Layout;
   readonly #clock: Clock;
@@ -49,7 +49,7 @@ export class Uploads {
     this.#clock = clock;
     this.#room = room;
     this.#stopSweeping = clock.every(SWEEP_MS, () => {
-      // What can't be removed now is removed at the next start.
+      // Files that cannot be deleted now are deleted at the next start.
       this.#sweep(IDLE_MS).catch(() => undefined);
     });
   }
@@ -79,7 +79,7 @@ export class Uploads {
     return { id, offsetBytes: 0 };
   }
 
-  /** Ends those whose clients are most likely gone. Whether there were any. */
+  /** Aborts stalled uploads to free their space. Returns whether there were any. */
   makeRoom(): Promise<boolean> {
     return this.#sweep(STILL_MS);
   }
@@ -89,7 +89,7 @@ export class Uploads {
     return upload && { id, offsetBytes: upload.offsetBytes };
   }
 
-  /** What came before the body broke is kept. @throws ShoalError, or what the body throws */
+  /** If the body stream fails, the bytes received so far are kept. @throws ShoalError, or the stream's error */
   append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload> {
     return this.#alone(id, async (upload) => {
       if (offsetBytes !== undefined && offsetBytes !== upload.offsetBytes) {
@@ -117,13 +117,13 @@ export class Uploads {
   }
 
   /**
-   * Checks the bytes and syncs them; then `store` moves the file. The upload is gone afterwards, whatever comes out.
+   * Verifies and syncs the data, then calls `store` to move the file. The upload is discarded on success and on failure.
    *
-   * @throws ShoalError invalid-request when the bytes do not have the digest
+   * @throws ShoalError invalid-request if the data does not match the digest
    */
   finish<T>(id: string, digest: Digest, store: (file: UploadedFile) => Promise<T>): Promise<T> {
     return this.#alone(id, async (upload) => {
-      // Its client waits: however long the disk takes, it does not stand still.
+      // The client is waiting, so a slow disk must not make the upload count as stalled.
       upload.movedAtMs = Number.POSITIVE_INFINITY;
       try {
         return await store(await this.#check(upload, digest));
@@ -150,7 +150,7 @@ export class Uploads {
     upload.movedAtMs = this.#clock.nowMs();
     await this.#room.with(bytes.length, async () => {
       if (upload.isGone) throw unknownUpload();
-      // A write that fails half-way is written over by the next.
+      // If a write fails halfway, the next write overwrites it.
       await writing(() => writeFully(upload.file, bytes, upload.offsetBytes));
       upload.hash.update(bytes);
       upload.offsetBytes += bytes.length;
@@ -193,7 +193,7 @@ export class Uploads {
     await rm(upload.path, { force: true }).catch(() => undefined);
   }
 
-  /** Whether there were any that stood still for so long. */
+  /** Aborts the uploads that made no progress for `stalledMs`. Returns whether there were any. */
   async #sweep(stillMs: number): Promise<boolean> {
     const oldestMs = this.#clock.nowMs() - stillMs;
     const still = [...this.#uploads.values()].filter(({ movedAtMs }) => movedAtMs <= oldestMs);

@@ -3,10 +3,10 @@ import type { Clock } from '../../lib/clock.ts';
 import type { DiskBlob } from './disk-blob.ts';
 import type { Layout } from './layout.ts';
 
-/** A killed process forgets uses of this time at most. */
+/** A crash loses at most this much of the usage history. */
 const FLUSH_MS = 5 * 60_000;
 
-/** Keeps the last use of each blob as the modification time of its metadata or journal; written now and then, not synced. */
+/** Persists each blob's last-use time as the mtime of its metadata or journal file. Writes are periodic and not synced. */
 export class UseMarks {
   readonly #layout: Layout;
   readonly #clock: Clock;
@@ -24,7 +24,7 @@ export class UseMarks {
     this.#stale.add(blob);
   }
 
-  /** Its file was written anew, which is no use. */
+  /** Restores the mtime at the next flush, because rewriting the file does not count as a use. */
   rewritten(blob: DiskBlob): void {
     this.#stale.add(blob);
   }
@@ -43,7 +43,7 @@ export class UseMarks {
     this.#stale.clear();
     for (const { digest, isComplete, usedAtMs } of blobs) {
       const path = isComplete ? this.#layout.metadata(digest) : this.#layout.journal(digest);
-      // A mark that can not be written costs no more than a worse guess at what to evict.
+      // If this fails, the only effect is a less accurate eviction order.
       await utimes(path, usedAtMs / 1000, usedAtMs / 1000).catch(() => undefined);
     }
   }

@@ -1,14 +1,14 @@
-/** What an answer begins with. */
+/** The parts of an HTTP response's status line and headers that the piece client needs. */
 export interface AnswerHead {
   readonly status: number;
-  /** Undefined: it does not say, which members always do. */
+  /** The Content-Length, or undefined if it is missing. Members always send it. */
   readonly bodyBytes: number | undefined;
 }
 
 const STATUS = /^HTTP\/1\.1 ([2-5]\d\d)(?: |\r\n)/;
 const LENGTH = /\r\ncontent-length: *(\d{1,10}) *\r\n/i;
 
-/** @param text up to and with the empty line; undefined: no answer */
+/** Parses the status line and the headers, each ending in CRLF. Returns undefined if the text is not an HTTP response. */
 export function parseAnswerHead(text: string): AnswerHead | undefined {
   const [, status] = STATUS.exec(text) ?? [];
   if (status === undefined) return undefined;

@@ -1,20 +1,21 @@
 import type { Clock } from '../../lib/clock.ts';
 
 const MiB = 1_048_576;
-/** Buffers that wait for their next use; what is given back beyond that is left to the garbage collector. */
+/** The most memory that the pool keeps. Buffers released beyond this are left to the garbage collector. */
 const KEPT_BYTES = 16 * MiB;
-/** Nobody took one for this long: they go, so that the process is small at rest. */
+/** The pool is emptied after this long without use, so that an idle agent uses little memory. */
 const IDLE_MS = 10_000;
 const BYTES_MIN = 64 * 1_024;
 
-/** Bytes on loan. Whoever is not sure that nobody uses them any more does not give them back. */
+/** A buffer from the pool. Release it only when nothing can use it any more. If in doubt, do not release it. */
 export interface Loan {
   readonly bytes: Buffer;
   giveBack(): void;
 }
 
 /**
- * Buffers for pieces, used again. Fresh ones count against the small heap of the thread: with one for each piece V8 marks all of it twice a second.
+ * Reuses piece buffers. The thread's heap is small, so allocating a buffer per piece triggers a full V8 garbage collection
+ * twice a second.
  */
 export class BufferPool {
   readonly #clock: Clock;
@@ -27,7 +28,7 @@ export class BufferPool {
     this.#clock = clock;
   }
 
-  /** So many bytes with any content. */
+  /** Returns an uninitialised buffer of the given size. */
   take(bytes: number): Loan {
     this.#wasUsed = true;
     const room = roomFor(bytes);
@@ -45,7 +46,7 @@ export class BufferPool {
     };
   }
 
-  /** What waits for its next use. */
+  /** The total size of the unused buffers in the pool. */
   get freeBytes(): number {
     return this.#freeBytes;
   }
@@ -75,5 +76,5 @@ export class BufferPool {
   }
 }
 
-/** The next power of two: few sizes, so that one is found again. */
+/** Rounds up to a power of two. With few distinct sizes, buffers are reused more often. */
 const roomFor = (bytes: number): number => Math.max(BYTES_MIN, 2 ** Math.ceil(Math.log2(Math.max(1, bytes))));

@@ -1,5 +1,5 @@
 export interface SlotBounds {
-  /** Of all that is under way; a single larger one may go when it is alone. */
+  /** The limit on all bytes in flight. A larger transfer is allowed if it is the only one. */
   readonly bytes: number;
   readonly bytesPerPeer: number;
   readonly waiting: number;
@@ -12,8 +12,8 @@ interface Waiter {
 }
 
 /**
- * Bounds the memory of transfers under way, in all and for each peer, so that slow peers can't hold all of it. Others wait in
- * order; one whose peer has its share is passed by.
+ * Limits the memory used by transfers in flight, in total and per peer, so that slow peers cannot use all of it. Transfers
+ * wait in FIFO order, except that one whose peer is at its limit is skipped.
  */
 export class ByteSlots {
   readonly #bounds: SlotBounds;
@@ -25,15 +25,15 @@ export class ByteSlots {
     this.#bounds = bounds;
   }
 
-  /** Whether `take` would not wait. */
+  /** Returns whether `take` would succeed without waiting. */
   hasRoom(peer: string, bytes: number): boolean {
     return this.#waiters.size === 0 && this.#hasShare(peer, bytes) && this.#fits(bytes);
   }
 
   /**
-   * Waits for room.
+   * Waits for capacity and reserves it.
    *
-   * @returns what gives the room back, to be called once; undefined when too many wait
+   * @returns a release function that must be called exactly once, or undefined if the queue is full
    * @throws the signal's reason
    */
   async take(peer: string, bytes: number, signal: AbortSignal): Promise<(() => void) | undefined> {
@@ -50,7 +50,7 @@ export class ByteSlots {
   async #wait(peer: string, bytes: number, signal: AbortSignal): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const onAbort = () => {
-      // Room that was given already stays given: the caller ends the transfer by the same signal.
+      // If the capacity was already granted, keep it. The same signal aborts the transfer, and the caller then releases it.
       if (this.#waiters.delete(waiter)) reject(signal.reason);
     };
     const waiter: Waiter = { peer, bytes, go: resolve };

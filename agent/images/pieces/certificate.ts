@@ -3,20 +3,20 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { type DerValue, decodeAll, decodeWithin, encode, encodeObjectId, encodeTime, explicit, tags } from './der.ts';
 import { hostKeyOf, publicKeyOf } from './host-key.ts';
 
-/** libp2p's TLS spec: the extension that binds a certificate to a host's key, and what is signed there. */
+/** From the libp2p TLS spec: the X.509 extension that binds a certificate to a host key, and the prefix of the signed data. */
 const EXTENSION = encodeObjectId('1.3.6.1.4.1.53594.1.1');
 const SIGNED_PREFIX = 'libp2p-tls-handshake:';
 const ECDSA_WITH_SHA256 = encode(tags.sequence, encodeObjectId('1.2.840.10045.4.3.2'));
 const COMMON_NAME = encodeObjectId('2.5.4.3');
 
 const YEAR_MS = 365 * 24 * 3_600_000;
-/** Hosts' clocks differ, and an agent may run for years: the certificate lives as long as its process. */
+/** The certificate is never renewed, so it must tolerate clock skew and an agent that runs for years. */
 const VALID_BEFORE_MS = YEAR_MS;
 const VALID_AFTER_MS = 10 * YEAR_MS;
-/** Ours have about 500 bytes. */
+/** Shoal's certificates are about 500 bytes. */
 const CERTIFICATE_BYTES_MAX = 4_096;
 
-/** A certificate for this run of the process, and its key; both PEM. */
+/** A certificate and its private key, both in PEM format. They last for the life of the process. */
 export interface HostCertificate {
   readonly hostId: HostId;
   readonly cert: string;
@@ -24,9 +24,9 @@ export interface HostCertificate {
 }
 
 /**
- * Makes a certificate that carries the host's identity, as libp2p's TLS does
- * (https://github.com/libp2p/specs/blob/master/tls/tls.md): a key pair for this run, self-signed, and in an extension the
- * host key's signature over it.
+ * Creates a self-signed certificate that proves the host's identity, following the libp2p TLS spec
+ * (https://github.com/libp2p/specs/blob/master/tls/tls.md). It has a new key pair, and an extension holds the host key's
+ * signature of the new public key. `@libp2p/tls` is not used because loading it adds 35 MB to the worker thread.
  *
  * @param privateKey `HostIdentity.privateKey`
  */
@@ -61,17 +61,17 @@ export function makeCertificate(privateKey: Uint8Array, nowMs: number): HostCert
 }
 
 /**
- * The host that a peer's certificate proves, or undefined when it proves none. The TLS handshake has proved that the peer has
- * the certificate's own key; here the host key is shown to stand behind that one.
+ * Returns the host ID that a peer's certificate proves, or undefined if the certificate is invalid. The TLS handshake
+ * proves that the peer owns the certificate's key. This function checks that the host key signed that key.
  *
- * @param der the certificate as it came
+ * @param der the certificate as received
  */
 export function hostOfCertificate(der: Uint8Array, nowMs: number): HostId | undefined {
   if (der.length > CERTIFICATE_BYTES_MAX) return undefined;
   try {
     return isSound(new X509Certificate(der), nowMs) ? provenHost(der) : undefined;
   } catch {
-    // Node's parser and its key classes throw on what they can't read.
+    // Node.js throws on malformed certificates and keys.
     return undefined;
   }
 }
@@ -85,7 +85,7 @@ function provenHost(der: Uint8Array): HostId | undefined {
   const [certificate] = decodeAll(der) ?? [];
   const [toBeSigned] = decodeWithin(certificate, tags.sequence) ?? [];
   const fields = decodeWithin(toBeSigned, tags.sequence) ?? [];
-  // Version, serial, algorithm, issuer, validity and subject come first; a certificate with extensions has a version.
+  // Version, serial, algorithm, issuer, validity and subject come first. A certificate with extensions always has a version.
   const spki = fields[0]?.tag === explicit(0) ? fields[6] : undefined;
   const [signedKey] = extensionsOf(fields.find((field) => field.tag === explicit(3)));
   const [publicKey, signature] = decodeWithin(signedKey, tags.sequence) ?? [];
@@ -96,7 +96,7 @@ function provenHost(der: Uint8Array): HostId | undefined {
   return host.hostId;
 }
 
-/** The content of libp2p's extension; none when it is there twice. */
+/** Returns the content of the libp2p extension, or nothing if the extension is missing or duplicated. */
 function extensionsOf(field: DerValue | undefined): readonly DerValue[] {
   const [list] = (field && decodeAll(field.content)) ?? [];
   const ours = (decodeWithin(list, tags.sequence) ?? [])

@@ -1,4 +1,4 @@
-/** Tags of ASN.1 types in DER (ITU-T X.690), as far as certificates need them. */
+/** The ASN.1 DER tags (ITU-T X.690) that certificates need. */
 export const tags = {
   boolean: 0x01,
   integer: 0x02,
@@ -12,10 +12,10 @@ export const tags = {
   generalizedTime: 0x18,
 } as const;
 
-/** The tag of a field that is told apart by its number: `[n] EXPLICIT`. */
+/** Returns the context-specific tag `[n] EXPLICIT`. */
 export const explicit = (n: number): number => 0xa0 | n;
 
-/** One value: its tag, its length, its content. */
+/** Encodes one value as tag, length and content. */
 export function encode(tag: number, ...content: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(content);
   return Buffer.concat([Buffer.of(tag, ...encodeLength(body.length)), body]);
@@ -28,7 +28,7 @@ function encodeLength(length: number): number[] {
   return [0x80 | bytes.length, ...bytes];
 }
 
-/** @param dotted such as `2.5.4.3` */
+/** Encodes an object identifier such as `2.5.4.3`. */
 export function encodeObjectId(dotted: string): Buffer {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   return encode(tags.objectId, Buffer.from([first * 40 + second, ...rest.flatMap(base128)]));
@@ -40,7 +40,7 @@ function base128(arc: number): number[] {
   return bytes;
 }
 
-/** Years up to 2049 have two digits, later ones four (RFC 5280, 4.1.2.5). */
+/** Encodes a time. Years up to 2049 have two digits, and later years have four (RFC 5280, 4.1.2.5). */
 export function encodeTime(atMs: number): Buffer {
   const digits = `${new Date(atMs).toISOString().replaceAll(/[-:T]|\..*/g, '')}Z`;
   const isShort = new Date(atMs).getUTCFullYear() < 2050;
@@ -49,18 +49,18 @@ export function encodeTime(atMs: number): Buffer {
     : encode(tags.generalizedTime, Buffer.from(digits));
 }
 
-/** One value as it was read. */
+/** One decoded value. */
 export interface DerValue {
   readonly tag: number;
   readonly content: Buffer;
-  /** The whole value, its tag and length included. */
+  /** The whole encoded value, including its tag and length. */
   readonly raw: Buffer;
 }
 
-/** A certificate nests no more values at one level than this. */
+/** The most values to accept at one nesting level. A certificate has fewer. */
 const VALUES_MAX = 64;
 
-/** The values that stand one after the other. Undefined for what is not DER. */
+/** Decodes consecutive values. Returns undefined if the input is not valid DER. */
 export function decodeAll(bytes: Uint8Array): readonly DerValue[] | undefined {
   const values: DerValue[] = [];
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -73,17 +73,17 @@ export function decodeAll(bytes: Uint8Array): readonly DerValue[] | undefined {
   return values;
 }
 
-/** The values within one value of this tag. */
+/** Decodes the children of a value. Returns undefined if the value does not have this tag. */
 export const decodeWithin = (value: DerValue | undefined, tag: number): readonly DerValue[] | undefined =>
   value?.tag === tag ? decodeAll(value.content) : undefined;
 
 function decodeOne(buffer: Buffer): DerValue | undefined {
   const [tag, first] = buffer;
-  // Tags above 30 take more bytes, and no certificate has them.
+  // Tags above 30 need more than one byte, and certificates do not use them.
   if (tag === undefined || first === undefined || (tag & 0x1f) === 0x1f) return undefined;
   const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
   const start = 2 + lengthBytes;
-  // No length at all (0x80) is BER; three bytes are 16 MiB.
+  // An indefinite length (0x80) is valid only in BER. Three length bytes already allow 16 MiB.
   if (first === 0x80 || lengthBytes > 3 || buffer.length < start) return undefined;
   const length = lengthBytes === 0 ? first : buffer.readUIntBE(2, lengthBytes);
   if (buffer.length < start + length) return undefined;

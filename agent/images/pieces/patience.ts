@@ -1,11 +1,11 @@
 /**
- * A connection waits so long for its next piece, at both ends. Over a slow cable that a dozen neighbours share, each of them has its
- * turn about once a minute, and a new connection would cost both sides a handshake for every piece. Milliseconds.
+ * How long the client and the server keep an idle connection. On a slow link shared by 12 peers, each peer gets a piece
+ * about once a minute. A shorter timeout would cost a TLS handshake for every piece.
  */
 export const CONNECTION_IDLE_MS = 120_000;
 
-/** The lowest cap that can be set, 64 KiB/s, shared by a dozen pieces. Bytes per millisecond. */
+/** In bytes per millisecond: the lowest configurable bandwidth limit (64 KiB/s), shared by 12 transfers. */
 const SLOWEST_RATE = 5;
 
-/** No longer does anybody send or take one piece. Milliseconds. */
+/** Returns the time limit for sending or receiving one piece. */
 export const longestPieceMs = (bytes: number): number => 60_000 + Math.ceil(bytes / SLOWEST_RATE);

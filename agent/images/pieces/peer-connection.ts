@@ -7,9 +7,9 @@ import { type AnswerHead, parseAnswerHead } from './answer-head.ts';
 import { hostOfCertificate } from './certificate.ts';
 import { CONNECTION_IDLE_MS } from './patience.ts';
 
-/** Name resolution, TCP and TLS handshake together. Over a full slow cable a packet that is lost costs a second or three. */
+/** The timeout for DNS, TCP and the TLS handshake together. On a congested slow link, one lost packet costs 1-3 s. */
 const CONNECT_MS = 5_000;
-/** A record of TLS. */
+/** The maximum size of a TLS record. */
 const READ_BYTES = 16_384;
 const HEAD_BYTES = 4_096;
 const HEAD_END = '\r\n\r\n';
@@ -20,33 +20,33 @@ export interface PeerPlace {
   readonly port: number;
   readonly context: SecureContext;
   readonly clock: Clock;
-  /** Ends the connection, at any time. */
+  /** Closes the connection when aborted, in any state. */
   readonly ended: AbortSignal;
 }
 
-/** Is told what comes of an answer. */
+/** Receives the parts of a response. */
 export interface Asker {
-  /** Ends the connection if it does not want what follows. */
+  /** The handler closes the connection if it does not want the body. */
   onHead(head: AnswerHead): void;
-  /** Valid until this returns: the next bytes come into the same memory. */
+  /** The buffer is reused, so it is valid only until this call returns. */
   onBytes(bytes: Buffer): void;
   onEnd(): void;
-  /** The connection ended before the answer did. */
+  /** Called if the connection closes before the response is complete. */
   onClose(): void;
 }
 
 /**
- * A connection to a peer, which is asked for one thing after the other by HTTP/1.1, as `PieceServer` speaks it.
+ * A minimal HTTP/1.1 client connection to a peer's `PieceServer`. It sends one request at a time.
  *
- * `node:https` makes an object with memory of its own of every 16 KiB that arrive. That and collecting them was a large part of
- * what a host computed for a layer (`scripts/bench/run images-cost`); here all bytes come into one buffer.
+ * `node:https` allocates a new buffer for every 16 KiB received, which nearly doubled the CPU time of a layer download
+ * (`scripts/bench/run images-cost`). This class reads all data into one buffer.
  */
 export class PeerConnection {
   readonly closed: Promise<void>;
   readonly #socket: TLSSocket;
   #asker: Asker | undefined;
   #head = '';
-  /** Of the answer's body; undefined until its head is complete. */
+  /** The remaining length of the response body, or undefined until the headers are complete. */
   #bytesLeft: number | undefined;
 
   private constructor({ address, port, context, ended }: PeerPlace) {
@@ -59,7 +59,7 @@ export class PeerConnection {
       host: address,
       port,
       secureContext: context,
-      // There is no authority: the identity is in the certificate.
+      // There is no certificate authority. `open` checks the host ID in the certificate instead.
       rejectUnauthorized: false,
       servername: '',
       onread: { buffer, callback },
@@ -67,25 +67,25 @@ export class PeerConnection {
     };
     this.#socket = connect(options);
     this.#socket.on('timeout', () => this.end());
-    this.#socket.on('error', () => {}); // it closes
+    this.#socket.on('error', () => {}); // A 'close' event follows.
     this.closed = new Promise((resolve) => this.#socket.once('close', () => resolve()));
     this.#socket.once('close', () => this.#asker?.onClose());
   }
 
   /**
-   * The other end has proved to be that peer.
+   * Connects to a peer and verifies its host ID.
    *
-   * @throws Error nobody is there, or somebody else; or the signal's reason
+   * @throws Error if the connection fails or a different host responds, or the signal's reason if it is aborted
    */
   static async open(place: PeerPlace, signal: AbortSignal): Promise<PeerConnection> {
     const connection = new PeerConnection(place);
     const socket = connection.#socket;
-    const cancel = place.clock.after(CONNECT_MS, () => socket.destroy(new Error('no handshake in time')));
+    const cancel = place.clock.after(CONNECT_MS, () => socket.destroy(new Error('the TLS handshake timed out')));
     try {
       await once(socket, 'secureConnect', { signal });
       const certificate = socket.getPeerX509Certificate();
       const host = certificate && hostOfCertificate(certificate.raw, place.clock.nowMs());
-      if (host !== place.hostId) throw new Error('somebody else is there');
+      if (host !== place.hostId) throw new Error('the peer has an unexpected host ID');
       return connection;
     } catch (error) {
       connection.end();
@@ -95,7 +95,7 @@ export class PeerConnection {
     }
   }
 
-  /** Whether it can be asked. */
+  /** Whether the connection is open and has no request in progress. */
   get isFree(): boolean {
     return this.#asker === undefined && !this.#socket.destroyed;
   }
@@ -110,7 +110,7 @@ export class PeerConnection {
     this.#socket.write(`GET ${path} HTTP/1.1\r\nhost: member\r\n\r\n`);
   }
 
-  /** A little more than what has come already may still be told. */
+  /** Pauses reading. The handler may still receive a little buffered data. */
   pause(): void {
     this.#socket.pause();
   }
@@ -119,7 +119,7 @@ export class PeerConnection {
     this.#socket.resume();
   }
 
-  /** Ends by itself when it is not asked for long. */
+  /** Closes the connection if no request is sent within the idle timeout. */
   rest(): void {
     this.#socket.setTimeout(CONNECTION_IDLE_MS);
   }
@@ -131,7 +131,7 @@ export class PeerConnection {
   #read(bytes: Buffer): void {
     const asker = this.#asker;
     if (asker === undefined) {
-      // Nobody asked for it.
+      // The peer sent data without a request.
       this.end();
       return;
     }
@@ -149,7 +149,7 @@ export class PeerConnection {
     asker.onEnd();
   }
 
-  /** Returns what follows the head, once that is complete. */
+  /** Consumes header bytes. Once the headers are complete, returns the start of the body. */
   #takeHead(asker: Asker, bytes: Buffer): Buffer {
     const bytesBefore = this.#head.length;
     this.#head += bytes.toString('latin1', 0, HEAD_BYTES);

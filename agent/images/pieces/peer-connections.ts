@@ -5,18 +5,18 @@ import type { PieceSource } from '../blobs.ts';
 import { PeerConnection } from './peer-connection.ts';
 
 const IDLE_MAX = 4;
-/** Each may cost the time of a connection attempt. */
+/** Each address can cost a full connect timeout. */
 const ADDRESSES_MAX = 8;
 
-/** Connections to one peer; those that have nothing to do are used again. */
+/** A pool of connections to one peer. */
 export class PeerConnections {
   readonly #hostId: HostId;
   readonly #context: SecureContext;
   readonly #clock: Clock;
   readonly #ended = new AbortController();
-  /** The one used last comes last. */
+  /** Ordered from least to most recently used. */
   readonly #idle = new Set<PeerConnection>();
-  /** Where the peer was met last. */
+  /** The last address that worked. */
   #lastAddress: string | undefined;
 
   constructor(hostId: HostId, context: SecureContext, clock: Clock) {
@@ -25,14 +25,14 @@ export class PeerConnections {
     this.#clock = clock;
   }
 
-  /** One that has nothing to do. The peer may be closing it just now. */
+  /** Takes an idle connection, if there is one. The peer may be closing it at the same moment. */
   takeIdle(): PeerConnection | undefined {
     const connection = [...this.#idle].findLast(({ isFree }) => isFree);
     if (connection !== undefined) this.#idle.delete(connection);
     return connection;
   }
 
-  /** A new one, at the first address where the peer is. Undefined: it is at none, or the signal came. */
+  /** Connects to the first address that works. Returns undefined if none does or the signal is aborted. */
   async open({ addresses, port }: PieceSource, signal: AbortSignal): Promise<PeerConnection | undefined> {
     const place = { hostId: this.#hostId, port, context: this.#context, clock: this.#clock, ended: this.#ended.signal };
     for (const address of inOrder(addresses, this.#lastAddress)) {
@@ -43,7 +43,7 @@ export class PeerConnections {
         this.#lastAddress = address;
         return connection;
       } catch {
-        // Nobody, or somebody else.
+        // The address is unreachable or belongs to a different host. Try the next one.
       }
     }
     return undefined;
@@ -58,13 +58,13 @@ export class PeerConnections {
     this.#idle.add(connection);
   }
 
-  /** Ends all of them at once, also those that are being made. */
+  /** Closes all connections immediately, including those that are still connecting. */
   end(): void {
     this.#ended.abort();
   }
 }
 
-/** The address that worked last comes first: a dead one costs seconds. */
+/** Puts the last working address first, because trying a dead address takes seconds. */
 function inOrder(addresses: readonly string[], last: string | undefined): readonly string[] {
   const first = addresses.filter((address) => address === last);
   return [...first, ...addresses.filter((address) => address !== last)].slice(0, ADDRESSES_MAX);

@@ -3,21 +3,24 @@ import type { TLSSocket } from 'node:tls';
 import type { HostId } from '../../../protocol/ids.ts';
 import { hostOfCertificate } from './certificate.ts';
 
-/** A peer fetches a few pieces at a time. */
+/** A peer downloads only a few pieces at a time. */
 const SOCKETS_PER_PEER = 16;
-/** Handshakes under way; of one address fewer. Above that the oldest gives way: a member's takes a moment, a stranger's never ends. */
+/**
+ * Limits on pending TLS handshakes, in total and per address. Above a limit the oldest is dropped: a member finishes its
+ * handshake quickly, so an old one probably belongs to an attacker.
+ */
 const HANDSHAKES = 64;
 const HANDSHAKES_PER_ADDRESS = 32;
 
-/** Knows who is at the other end of each connection, and ends those of nobody we know. */
+/** Tracks which member owns each incoming connection, and closes connections from non-members. */
 export class PeerSockets {
   #members: ReadonlySet<HostId> = new Set();
   readonly #sockets = new Map<HostId, Set<TLSSocket>>();
   readonly #hosts = new WeakMap<Socket, HostId>();
-  /** Connections before the end of their handshake, by their far end. */
+  /** Connections that have not finished their handshake, by remote address and port. */
   readonly #handshakes = new Map<string, Socket>();
 
-  /** Ends the connections of all others at once. */
+  /** Sets the members and immediately closes the connections of all other hosts. */
   setMembers(members: Iterable<HostId>): void {
     this.#members = new Set(members);
     for (const [host, sockets] of this.#sockets) {
@@ -25,13 +28,13 @@ export class PeerSockets {
     }
   }
 
-  /** The member at the other end. */
+  /** Returns the member that owns a connection. */
   memberAt(socket: Socket): HostId | undefined {
     const host = this.#hosts.get(socket);
     return host !== undefined && this.#members.has(host) ? host : undefined;
   }
 
-  /** A connection was accepted. */
+  /** Tracks a new TCP connection until its handshake finishes. */
   greet(socket: Socket): void {
     const far = farEnd(socket);
     if (this.#handshakes.has(far)) {
@@ -47,7 +50,7 @@ export class PeerSockets {
     });
   }
 
-  /** A handshake is done. Whether the peer is a member and may stay; otherwise its connection is ended. */
+  /** Checks a connection after its handshake. Closes it and returns false unless it is from a member that is within its limit. */
   admit(socket: TLSSocket, nowMs: number): boolean {
     this.#handshakes.delete(farEnd(socket));
     const certificate = socket.getPeerX509Certificate();

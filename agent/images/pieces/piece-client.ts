@@ -20,13 +20,13 @@ const DOWNLOAD_BOUNDS = { bytes: 64 * MiB, bytesPerPeer: 16 * MiB, waiting: 1_02
 export interface PieceClientOptions {
   readonly store: Pick<BlobStore, 'putPiece'>;
   readonly certificate: HostCertificate;
-  /** Cap of all downloads from members. */
+  /** The bandwidth limit shared by all downloads from members. */
   readonly download: TokenBucket;
   readonly buffers: BufferPool;
   readonly clock: Clock;
 }
 
-/** Brings pieces here from other members. What a peer sends is bounded in size and time, and checked before it is stored. */
+/** Downloads pieces from other members. Each response has a size limit and a timeout, and is verified before it is stored. */
 export class PieceClient {
   readonly #options: PieceClientOptions;
   readonly #context: SecureContext;
@@ -51,7 +51,7 @@ export class PieceClient {
     return { downloadedBytes: this.#downloadedBytes, wastedBytes: this.#wastedBytes };
   }
 
-  /** From whom pieces may be had; connections to all others are ended at once. */
+  /** Sets the hosts to download from, and immediately closes the connections to all other hosts. */
   setMembers(members: Iterable<HostId>): void {
     this.#members = new Set(members);
     for (const [host, connections] of this.#peers) {
@@ -61,7 +61,7 @@ export class PieceClient {
     }
   }
 
-  /** As `Blobs.fetchPiece`. */
+  /** Implements `Blobs.fetchPiece`. */
   async fetchPiece(request: FetchPiece, signal: AbortSignal): Promise<FetchedPiece> {
     const { start, end } = pieceRange(request.sizeBytes, request.piece);
     let release: (() => void) | undefined;
@@ -102,7 +102,7 @@ export class PieceClient {
     const idle = peer?.takeIdle();
     if (peer !== undefined && idle !== undefined) {
       const end = await this.#ask(peer, idle, request, bytes, signal);
-      // The peer closed it just when it was taken up again.
+      // No response means that the peer closed the idle connection just as we reused it. Retry on a new one.
       if (end.ok || end.reason !== 'unanswered') return end;
     }
     const connection = await peer?.open(request.from, signal);

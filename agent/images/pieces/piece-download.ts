@@ -4,43 +4,43 @@ import type { AnswerHead } from './answer-head.ts';
 import { longestPieceMs } from './patience.ts';
 import type { Asker, PeerConnection } from './peer-connection.ts';
 
-/** No byte for so long: the piece is better had elsewhere. On a full slow cable one of a dozen connections may rest for some seconds. */
+/** After this long without data, try another peer. On a congested slow link, a healthy connection can pause for several seconds. */
 const STALL_MS = 10_000;
 
 export type DownloadEnd =
   | { readonly ok: true }
   | {
       readonly ok: false;
-      /** unanswered: the connection ended before the answer began. */
+      /** `no-response` means that the connection closed before the response started. */
       readonly reason: 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'unanswered';
-      /** Bytes that came in vain. */
+      /** Bytes that were received and discarded. */
       readonly wastedBytes: number;
     };
 
 export interface DownloadOptions {
   readonly connection: PeerConnection;
   readonly path: string;
-  /** Filled with what comes; so many bytes have to come. */
+  /** The destination buffer. The response body must have exactly this length. */
   readonly bytes: Buffer;
   readonly download: TokenBucket;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
-/** One request for one piece: at most as many bytes as it has, and an end in bounded time. */
+/** One request for one piece. It never reads more than the piece's size, and it always finishes within a time limit. */
 export class PieceDownload implements Asker {
   readonly #options: DownloadOptions;
   readonly #end = Promise.withResolvers<DownloadEnd>();
   readonly #startedAtMs: number;
-  /** A trickle is a stall too. */
+  /** The limit on the whole download, so that a very slow peer also counts as stalled. */
   readonly #longestMs: number;
   readonly #stop: () => void;
   #movedAtMs: number;
-  /** Bytes that wait for the cap; meanwhile the silence is ours. */
+  /** Bytes that are waiting for our own bandwidth limit. While there are any, a pause is not the peer's doing. */
   #held = 0;
   #isWhole = false;
   #isAnswered = false;
-  /** Why there is no piece, from a peer that answered well. */
+  /** Set when the peer returned a well-formed error response. */
   #refusal: 'absent' | 'stalled' | undefined;
   #received = 0;
 
@@ -60,7 +60,7 @@ export class PieceDownload implements Asker {
     connection.ask(path, this);
   }
 
-  /** The connection can be asked again afterwards, unless it has ended. */
+  /** Downloads the piece. Afterwards the connection can be reused if it is still open. */
   static async run(options: DownloadOptions): Promise<DownloadEnd> {
     if (options.signal.aborted) return { ok: false, reason: 'cancelled', wastedBytes: 0 };
     return new PieceDownload(options).#end.promise;

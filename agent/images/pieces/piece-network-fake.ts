@@ -5,11 +5,11 @@ import { pause } from '../../lib/pause.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { TransferCaps } from '../blobs.ts';
 
-/** As long as the real client waits for a connection, and for a next byte. */
+/** The same connect and stall timeouts as in the real client. */
 const CONNECT_MS = 5_000;
 const STALL_MS = 10_000;
 
-/** One host's end of the wires that pieces take. */
+/** One host's endpoint in the fake network. */
 export interface PieceEnd {
   readonly hostId: HostId;
   readonly store: Pick<BlobStore, 'readPiece'>;
@@ -17,7 +17,7 @@ export interface PieceEnd {
   caps: TransferCaps;
   uploadedBytes: number;
   uploadsOpen: number;
-  /** When the last byte that was asked for so far is through, each way. By the monotonic clock. */
+  /** When the transfers queued so far finish in each direction, on the monotonic clock. */
   upFreeMs: number;
   downFreeMs: number;
 }
@@ -28,13 +28,12 @@ export type CarriedPiece =
 
 export interface PieceNetworkOptions {
   readonly clock: Clock;
-  /** There and back. */
   readonly roundTripMs?: number;
-  /** Of each host's line, either way; undefined: no bound. */
+  /** The bandwidth of each host's link in each direction. Undefined means unlimited. */
   readonly bytesPerS?: number;
 }
 
-/** The wires that pieces take between hosts in one process. Lines can be slow; links can be cut; peers can lie or fall silent. */
+/** Simulates piece transfers between hosts in one process, including slow links, cut links, and corrupt or silent peers. */
 export class MemoryPieceNetwork {
   readonly #options: PieceNetworkOptions;
   readonly #ends = new Map<HostId, PieceEnd>();
@@ -46,7 +45,7 @@ export class MemoryPieceNetwork {
     this.#options = options;
   }
 
-  /** Takes away the wire between two hosts; what is under way stalls. */
+  /** Cuts the link between two hosts. Transfers in progress stall. */
   cut(a: HostId, b: HostId): void {
     this.#cuts.add(pair(a, b));
   }
@@ -55,19 +54,19 @@ export class MemoryPieceNetwork {
     this.#cuts.delete(pair(a, b));
   }
 
-  /** Whether a host sends other bytes than it should. */
+  /** Sets whether a host sends corrupt data. */
   corrupt(hostId: HostId, isLiar = true): void {
     if (isLiar) this.#liars.add(hostId);
     else this.#liars.delete(hostId);
   }
 
-  /** Whether a host takes requests and sends nothing. */
+  /** Sets whether a host accepts requests but never responds. */
   stall(hostId: HostId, isSilent = true): void {
     if (isSilent) this.#silent.add(hostId);
     else this.#silent.delete(hostId);
   }
 
-  /** @internal A restart takes the place of what was there. */
+  /** @internal Replaces the host's earlier endpoint, as after a restart. */
   attach(end: PieceEnd): void {
     this.#ends.set(end.hostId, end);
   }
@@ -99,7 +98,7 @@ export class MemoryPieceNetwork {
     }
   }
 
-  /** Takes its time on both lines, behind what was asked for before. How long that is from now. */
+  /** Queues a transfer on both links, behind earlier transfers. Returns the milliseconds until it finishes. */
   #occupy(giver: PieceEnd, taker: PieceEnd, bytes: number): number {
     const nowMs = this.#options.clock.monotonicMs();
     giver.upFreeMs = Math.max(nowMs, giver.upFreeMs) + this.#lineMs(bytes, giver.caps.uploadBytesPerS);
@@ -123,5 +122,5 @@ const late = (isOver: boolean, reason: 'unreachable' | 'stalled' | 'cancelled'):
   reason: isOver ? reason : 'cancelled',
 });
 
-/** An empty piece has no other bytes than its own. */
+/** Flips one bit. An empty piece cannot be corrupted. */
 const flipped = (bytes: Uint8Array): Uint8Array => bytes.map((byte, at) => (at === 0 ? byte ^ 1 : byte));

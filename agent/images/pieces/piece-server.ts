@@ -19,13 +19,13 @@ import { CONNECTION_IDLE_MS, longestPieceMs } from './patience.ts';
 import { PeerSockets } from './peer-sockets.ts';
 
 const MiB = 1_048_576;
-/** A peer may be offered four pieces at once (`core/images/swarm/bounds.ts`), of 4 MiB at most. */
+/** The swarm may offer a peer four pieces at once (`core/swarm/limits.ts`), each of up to 4 MiB. */
 const UPLOAD_BOUNDS = { bytes: 48 * MiB, bytesPerPeer: 16 * MiB, waiting: 64 };
-/** Shorter than a client waits for a first byte. */
+/** How long a request may wait for capacity. It must be shorter than the client's stall timeout. */
 const QUEUE_MS = 3_000;
-/** Written at once: small enough to be on its way in `DRAIN_MS` when a dozen others share a cable of 1 Mbit/s. */
+/** The size of one write. It must drain within `DRAIN_MS` when 12 transfers share a 1 Mbit/s link. */
 const WRITE_BYTES = 128 * 1_024;
-/** A reader may stand still so long. */
+/** How long a client may stop reading before it is disconnected. */
 const DRAIN_MS = 30_000;
 const HANDSHAKE_MS = 5_000;
 const REQUEST_MS = 5_000;
@@ -38,9 +38,9 @@ const PATH = new RegExp(
 export interface PieceServerOptions {
   readonly store: Pick<BlobStore, 'stat' | 'readPiece'>;
   readonly certificate: HostCertificate;
-  /** Port 0: any. */
+  /** Port 0 selects a free port. */
   readonly listen: { readonly address: string; readonly port: number };
-  /** Cap of all uploads. */
+  /** The bandwidth limit shared by all uploads. */
   readonly upload: TokenBucket;
   readonly buffers: BufferPool;
   readonly clock: Clock;
@@ -48,8 +48,8 @@ export interface PieceServerOptions {
 }
 
 /**
- * Hands out the pieces that are on this host, `GET /blobs/DIGEST/pieces/N`, over TLS 1.3 with the peer's identity in its
- * certificate. Who is no member gets no answer at all. 404: not here; 503: too many uploads.
+ * Serves this host's pieces at `GET /blobs/DIGEST/pieces/N` over mutual TLS 1.3. Non-members are disconnected without a
+ * response. It returns 404 for a missing piece and 503 when too many uploads are in progress.
  */
 export class PieceServer {
   readonly #options: PieceServerOptions;
@@ -67,7 +67,7 @@ export class PieceServer {
         key: options.certificate.key,
         minVersion: 'TLSv1.3',
         requestCert: true,
-        // There is no authority: the identity is in the certificate and is checked when the handshake is done.
+        // There is no certificate authority. The host ID in the certificate is checked after the handshake instead.
         rejectUnauthorized: false,
         secureOptions: constants.SSL_OP_NO_TICKET,
         handshakeTimeout: HANDSHAKE_MS,
@@ -85,21 +85,21 @@ export class PieceServer {
     this.#server.on('connection', (socket) => {
       if (socket instanceof Socket) this.#peers.greet(socket);
     });
-    // Before HTTP sees the connection.
+    // Prepended so that the check runs before the HTTP server reads from the connection.
     this.#server.prependListener('secureConnection', (socket) => {
       if (!this.#peers.admit(socket, options.clock.nowMs()))
-        options.log.debug({ address: socket.remoteAddress }, 'a connection for pieces was refused');
+        options.log.debug({ address: socket.remoteAddress }, 'Refused a connection to the piece server');
     });
     this.#server.on('tlsClientError', (_error, socket) => socket.destroy());
     this.#server.on('clientError', (_error, socket) => socket.destroy());
   }
 
-  /** @throws Error with `code` when it can't listen there */
+  /** Starts the server. @throws Error with a system `code` if it cannot listen on the address */
   static async listen(options: PieceServerOptions): Promise<PieceServer> {
     const server = new PieceServer(options);
     server.#server.listen(options.listen.port, options.listen.address);
     await once(server.#server, 'listening');
-    server.#server.on('error', (error) => options.log.warn({ error }, 'connections for pieces cannot be accepted'));
+    server.#server.on('error', (error) => options.log.warn({ error }, 'The piece server could not accept a connection'));
     return server;
   }
 
@@ -112,7 +112,7 @@ export class PieceServer {
     return { uploadedBytes: this.#uploadedBytes, uploadsOpen: this.#uploadsOpen };
   }
 
-  /** Who may have pieces; connections of all others are ended at once. */
+  /** Sets the hosts that may download pieces, and immediately closes the connections of all other hosts. */
   setMembers(members: Iterable<HostId>): void {
     this.#peers.setMembers(members);
   }
@@ -128,7 +128,7 @@ export class PieceServer {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     response.once('close', () => {
-      // An abort makes an error with a stack trace, which is too dear for every piece.
+      // Aborting creates an error with a stack trace, which is too expensive to do for every piece.
       if (!response.writableEnded) gone.abort();
     });
     response.on('error', () => gone.abort());
@@ -136,19 +136,19 @@ export class PieceServer {
       const status = await this.#serve(request, response, gone.signal);
       if (status !== 200) response.writeHead(status, { 'content-length': 0 }).end();
     } catch (error) {
-      if (!gone.signal.aborted) this.#options.log.warn({ error }, 'a piece could not be sent');
+      if (!gone.signal.aborted) this.#options.log.warn({ error }, 'Could not send a piece');
       request.socket.destroy();
     }
   }
 
-  /** The answer's status; 200 when the piece was sent. */
+  /** Returns the response status. For 200, the piece has already been sent. */
   async #serve(request: IncomingMessage, response: ServerResponse, gone: AbortSignal): Promise<number> {
     const peer = this.#peers.memberAt(request.socket);
-    if (peer === undefined) throw new Error('no member');
+    if (peer === undefined) throw new Error('the client is not a member');
     const hasBody =
       request.headers['transfer-encoding'] !== undefined || (request.headers['content-length'] ?? '0') !== '0';
     if (request.method !== 'GET' || hasBody) {
-      // What the body holds must not be read as the next request.
+      // Close the connection so that the body is not parsed as the next request.
       response.setHeader('connection', 'close');
       return request.method === 'GET' ? 400 : 405;
     }
@@ -158,7 +158,7 @@ export class PieceServer {
     if (release === undefined) return 503;
     this.#uploadsOpen += 1;
     try {
-      // Given back when all of it is with the system: until then a socket may hold on to it.
+      // Release the buffer only after the kernel has all the data. Until then the socket may still reference it.
       const buffer = this.#options.buffers.take(wanted.bytes);
       const bytes = await this.#options.store.readPiece(wanted.digest, wanted.piece, buffer.bytes);
       if (bytes !== undefined) await this.#send(bytes, response, gone);
@@ -180,7 +180,7 @@ export class PieceServer {
   }
 
   async #room(peer: HostId, bytes: number, gone: AbortSignal): Promise<(() => void) | undefined> {
-    // Signals and a timer are too dear for every piece.
+    // Fast path: a combined signal and a timer are too expensive to create for every piece.
     if (this.#slots.hasRoom(peer, bytes)) return this.#slots.take(peer, bytes, gone);
     const late = new AbortController();
     const cancel = this.#options.clock.after(QUEUE_MS, () => late.abort());
@@ -194,7 +194,7 @@ export class PieceServer {
     }
   }
 
-  /** Ends the connection of a reader that stands still. */
+  /** Sends a piece, and disconnects a client that stops reading. */
   async #send(bytes: Uint8Array, response: ServerResponse, gone: AbortSignal): Promise<void> {
     const { clock, upload } = this.#options;
     response.writeHead(200, { 'content-type': 'application/octet-stream', 'content-length': bytes.length });

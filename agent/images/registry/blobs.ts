@@ -12,7 +12,7 @@ interface BlobRoute {
   readonly digest: Digest;
 }
 
-/** `/v2/<name>/blobs/<digest>`. */
+/** Handles `/v2/<name>/blobs/<digest>`. */
 export async function serveBlob(exchange: Exchange, route: BlobRoute, parts: Parts): Promise<void> {
   switch (exchange.request.method) {
     case 'GET':
@@ -34,7 +34,7 @@ const headersOf = (digest: Digest): Headers => ({
   'Accept-Ranges': 'bytes',
 });
 
-/** Asked before a push, so it waits for no bytes; only an upstream's blob has to be looked for as a GET would. */
+/** Clients send HEAD before a push, so it does not wait for data. Only a missing upstream blob is looked up as for a GET. */
 async function headBlob(exchange: Exchange, { name, digest }: BlobRoute, { backend }: Parts): Promise<void> {
   let size = await backend.blobSize(name.repository, digest);
   if (size === undefined && upstreamOf(name.repository) !== undefined) {
@@ -44,7 +44,7 @@ async function headBlob(exchange: Exchange, { name, digest }: BlobRoute, { backe
   exchange.send(200, { ...headersOf(digest), 'Content-Length': size });
 }
 
-/** What was dropped between the answer that it is here and its first byte comes anew when asked for again, or the reason does. */
+/** Retries once if the blob is removed just before its first byte is sent. The retry fetches it again or reports why it cannot. */
 async function getBlob(exchange: Exchange, route: BlobRoute, parts: Parts): Promise<void> {
   const { headers, socket } = exchange.request;
   if (headers.range === undefined) await parts.sent.sending(route.digest, socket.remoteAddress ?? '');
@@ -57,7 +57,7 @@ async function getBlob(exchange: Exchange, route: BlobRoute, parts: Parts): Prom
   }
 }
 
-/** Begins with the first bytes and goes on as the blob arrives: an engine asks anew from where it was cut. */
+/** Streams the blob while it is still arriving on this host. After an interruption, Docker resumes with a `Range` request. */
 async function sendBlob(exchange: Exchange, { name, digest }: BlobRoute, { backend, store }: Parts): Promise<void> {
   const size = await backend.wantBlob(name.repository, digest, exchange.signal);
   if (size === undefined) throw unknown();
@@ -65,7 +65,7 @@ async function sendBlob(exchange: Exchange, { name, digest }: BlobRoute, { backe
   const isSame = validator === undefined || validator === `"${digest}"`;
   const range = parseRange(isSame ? header : undefined, size);
   if (range === 'unsatisfiable') {
-    throw new RegistryError(416, 'SIZE_INVALID', 'The blob ends before the range begins.', {
+    throw new RegistryError(416, 'SIZE_INVALID', 'The range starts beyond the end of the blob.', {
       headers: { 'Content-Range': `bytes */${size}` },
     });
   }
@@ -82,4 +82,4 @@ async function sendBlob(exchange: Exchange, { name, digest }: BlobRoute, { backe
   );
 }
 
-const unknown = () => new RegistryError(404, 'BLOB_UNKNOWN', 'There is no such blob.');
+const unknown = () => new RegistryError(404, 'BLOB_UNKNOWN', 'Blob not found.');

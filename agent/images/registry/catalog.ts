@@ -4,7 +4,7 @@ import { linkTo, pageOf } from './pages.ts';
 import type { Parts } from './parts.ts';
 import { notAllowed } from './registry-error.ts';
 
-/** `GET /v2/_catalog`, which is the reference registry's, not the specification's. */
+/** Handles `GET /v2/_catalog`, an extension of the Docker registry that is not in the OCI spec. */
 export async function serveCatalog(
   exchange: Exchange,
   query: URLSearchParams,

@@ -4,30 +4,30 @@ import type { Clock } from '../../lib/clock.ts';
 import { writeOut } from '../../lib/write-out.ts';
 import { RegistryError } from './registry-error.ts';
 
-/** A GET without progress for this long is ended: an engine waits for ever, and a second pull joins the one that waits. */
+/** A GET without progress for this long is aborted. Docker would wait forever, and a second pull would join the stuck one. */
 const STALL_MS = 60_000;
 /**
- * The same while a blob is on its way to this host: its first pieces take minutes when many wait for them behind slow cables. That nobody can
- * give it is known sooner.
+ * The stall timeout while the blob is being downloaded to this host. The first pieces can take minutes when many hosts
+ * share slow links. If no host has the blob, the request fails sooner.
  */
 const ARRIVAL_MS = 300_000;
 const LOOK_MS = 5_000;
 /**
- * User-Agents of containerd after 2.1, by itself or in a Docker engine: it gives up when the head of an answer takes 30 s (its pull
- * request 13164), and waits for the body as long as it takes.
+ * Matches the User-Agent of containerd after 2.1, standalone or inside Docker. It times out if the response headers take
+ * 30 s (containerd pull request 13164), but it waits indefinitely for the body.
  */
 const IMPATIENT = /containerd(-client)?\/v?(?!1\.|2\.[01]\.)\d/;
 const IMPATIENT_HEAD_MS = 20_000;
-/** A body without a byte for this long is given up. */
+/** A request body is aborted after this long without data. */
 const BODY_IDLE_MS = 60_000;
-/** What is left of a body is thrown away for this long before the connection ends. */
+/** How long to discard the rest of an unread request body before closing the connection. */
 const LINGER_MS = 10_000;
-/** Progress is noticed this often, so a client may be as slow as this in `STALL_MS`. */
+/** Progress is recorded after each write of this size, so a client must read at least this much per `STALL_MS`. */
 const WRITE_BYTES = 128 * 1024;
 
 export type Headers = Readonly<Record<string, string | number>>;
 
-/** One request and its answer. Whatever waits for it ends with its `signal`: once it is answered or the client is gone. */
+/** One HTTP request and its response. `signal` is aborted when the response is finished or the client disconnects. */
 export class Exchange {
   readonly request: IncomingMessage;
   readonly signal: AbortSignal;
@@ -64,22 +64,22 @@ export class Exchange {
     return this.#response.statusCode;
   }
 
-  /** Some of an answer is out. */
+  /** Whether the response headers have been sent. */
   get hasBegun(): boolean {
     return this.#response.headersSent;
   }
 
-  /** The client went away, or was sent away, before all was said. */
+  /** Whether the connection closed before the request and response were complete. */
   get isGone(): boolean {
     return this.signal.aborted || (this.request.destroyed && !this.request.complete);
   }
 
-  /** It was ended because nothing came for it. */
+  /** Whether the request was aborted by the stall timeout. */
   get hasStalled(): boolean {
     return this.#hasStalled;
   }
 
-  /** Undefined when it was not said, or not well. */
+  /** The request's Content-Length, or undefined if it is missing or invalid. */
   get bodyBytes(): number | undefined {
     const text = this.request.headers['content-length'];
     return text !== undefined && /^[0-9]{1,15}$/.test(text) ? Number(text) : undefined;
@@ -90,9 +90,9 @@ export class Exchange {
   }
 
   /**
-   * Answers at once. An answer that comes too late is dropped.
+   * Sends a complete response. Does nothing if a response has already started or the connection is closed.
    *
-   * @param reason instead of the usual phrase behind the status
+   * @param reason replaces the standard reason phrase in the status line
    */
   send(status: number, headers: Headers, body: string | Uint8Array = '', reason?: string): void {
     if (this.#response.headersSent || this.#response.destroyed) return;
@@ -107,7 +107,7 @@ export class Exchange {
     this.send(200, { 'Content-Type': 'application/json', ...headers }, JSON.stringify(value));
   }
 
-  /** Once an answer has begun it can only be cut: the engine goes on where it was. */
+  /** Sends an error response. If a response has already started, it closes the connection, and Docker resumes with `Range`. */
   fail(error: RegistryError): void {
     if (this.hasBegun) this.destroy();
     else this.send(error.status, { 'Content-Type': 'application/json', ...error.headers }, error.body, error.reason);
@@ -117,16 +117,16 @@ export class Exchange {
     this.request.socket.destroy();
   }
 
-  /** What arrives here for the answer counts as progress too: the engine may be waiting for a piece in the middle. */
+  /** Counts data that arrives on this host as progress, because the client may be waiting for a piece in the middle of the blob. */
   waitWhileArriving(arrivedBytes: () => number | undefined): void {
     this.#arrivedBytes = arrivedBytes;
     this.#patienceMs = ARRIVAL_MS;
   }
 
   /**
-   * Sends the headers with the first bytes, and what follows as it comes, as fast as the client takes it. Until then there can
-   * still be an answer that says why there are none; only a client that would not wait so long gets them earlier. A chunk's memory is
-   * free again when the next one is asked for. @throws what `body` does
+   * Streams a response with backpressure. The headers are delayed until the first chunk, so that an early failure can still
+   * produce an error response. Only clients with a header timeout get the headers sooner. A chunk is no longer referenced
+   * when the next one is requested. @throws any error of `body`
    */
   async stream(status: number, headers: Headers, sizeBytes: number, body: AsyncIterable<Uint8Array>): Promise<void> {
     this.signal.throwIfAborted();
@@ -149,7 +149,7 @@ export class Exchange {
     this.#finish();
   }
 
-  /** The body as it comes. Leaving it early does not end the connection, so that there can be an answer. @throws ECONNRESET, timeout */
+  /** Streams the request body. Stopping early keeps the connection open for a response. @throws ECONNRESET, timeout */
   async *body(): AsyncGenerator<Uint8Array> {
     const chunks = this.request.iterator({ destroyOnReturn: false });
     try {
@@ -163,7 +163,7 @@ export class Exchange {
     }
   }
 
-  /** A small body whole. @throws RegistryError 413 */
+  /** Reads a small request body into memory. @throws RegistryError 413 */
   async readAll(maxBytes: number): Promise<Uint8Array> {
     const tooLarge = new RegistryError(413, 'SIZE_INVALID', `The body is larger than ${maxBytes} bytes.`);
     if ((this.bodyBytes ?? 0) > maxBytes) throw tooLarge;
@@ -189,7 +189,7 @@ export class Exchange {
     }
   }
 
-  /** Returns what calls it off. */
+  /** Runs `act` shortly before the client's header timeout, if it has one. Returns a function that cancels the timer. */
   #beforeClientGivesUp(act: () => void): () => void {
     if (!IMPATIENT.test(this.request.headers['user-agent'] ?? '')) return () => {};
     return this.#clock.after(Math.max(0, this.#askedAtMs + IMPATIENT_HEAD_MS - this.#clock.monotonicMs()), act);
@@ -204,17 +204,17 @@ export class Exchange {
     const arrivedBytes = this.#arrivedBytes();
     if (arrivedBytes !== this.#lastArrivedBytes) this.#progressMs = this.#clock.monotonicMs();
     this.#lastArrivedBytes = arrivedBytes;
-    // A client that takes nothing is not waited for any longer.
+    // The longer timeout does not apply to a client that has stopped reading.
     const patienceMs = this.#response.writableNeedDrain ? STALL_MS : this.#patienceMs;
     if (this.#clock.monotonicMs() - this.#progressMs < patienceMs) return;
     this.#hasStalled = true;
     if (this.#response.headersSent) this.destroy();
-    else this.fail(new RegistryError(503, 'UNKNOWN', `No answer could be given in ${patienceMs / 1000} s.`));
+    else this.fail(new RegistryError(503, 'UNKNOWN', `Timed out after ${patienceMs / 1000} s without progress. Try again.`));
   }
 
   /**
-   * Ends the answer, after what is left of the request's body was thrown away: the end may close the connection, and closing
-   * resets it under a client that is still sending, who then never sees the answer.
+   * Discards the rest of the request body and then ends the response. Ending it earlier could close the connection while
+   * the client is still sending, and the resulting TCP reset would hide the response from the client.
    */
   #finish(body?: string | Uint8Array): void {
     if (!this.hasBody || this.request.complete || this.request.destroyed) {

@@ -6,16 +6,16 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { Log } from '../../lib/log.ts';
 import { RegistryError } from './registry-error.ts';
 
-/** Each may hold a chunk of a blob, of at most 1 MiB, that its client is slow to take. */
+/** Each connection can buffer a blob chunk of up to 1 MiB for a slow client. */
 const CONNECTIONS_MAX = 512;
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MS = 15_000;
 const KEEP_ALIVE_MS = 30_000;
 const HANDSHAKE_MS = 10_000;
-/** How often slow clients are looked for. Milliseconds. */
+/** How often the server checks for clients that have timed out. */
 const LOOK_MS = 5_000;
 
-/** Where a listener is reached. */
+/** The address and port of a listener. */
 export interface ListenAddress {
   readonly address: string;
   readonly port: number;
@@ -23,22 +23,22 @@ export interface ListenAddress {
 
 export interface Listener {
   readonly at: ListenAddress;
-  /** Ends its connections too. */
+  /** Stops listening and closes all connections. */
   close(): Promise<void>;
 }
 
 export interface Binding extends ListenAddress {
-  /** PEM. Without it the listener speaks plain HTTP, which engines take from loopback addresses only. */
+  /** In PEM format. Without it the listener uses plain HTTP, which Docker accepts only on loopback addresses. */
   readonly tls: { readonly cert: string; readonly key: string } | undefined;
 }
 
 export type Handle = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
- * A bounded HTTP server. Bodies may take as long as they come: a layer of many gigabytes is one request, and its idle time is
- * bounded where it is read.
+ * Starts an HTTP server with limits on connections and headers. There is no limit on a request's total time, because one
+ * request can upload a layer of many gigabytes. The code that reads a body applies an idle timeout instead.
  *
- * @throws ShoalError conflict when the port is taken, invalid-request for an address that is not this host's or a bad certificate
+ * @throws ShoalError conflict if the port is in use, invalid-request for an unusable address or certificate
  */
 export async function openListener({ address, port, tls }: Binding, handle: Handle, log: Log): Promise<Listener> {
   const server = newServer(tls);
@@ -51,7 +51,7 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
   server.on('clientError', (error: Error & { readonly code?: string }, socket: Socket) => {
     const response = current.get(socket);
     const isAnswering = response?.headersSent === true && !response.writableFinished;
-    // What is no request must not end up in the middle of a blob.
+    // Never write an error response into the middle of a blob.
     if (isAnswering || !socket.writable || error.code === 'ECONNRESET') {
       socket.destroy();
       return;
@@ -66,8 +66,8 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
   } catch (error) {
     throw listenError(error, address, port);
   }
-  // Such as no file descriptor left for a connection: the listener goes on.
-  server.on('error', (error) => log.warn({ error }, 'the registry could not accept a connection'));
+  // For example, the process ran out of file descriptors. The listener keeps running.
+  server.on('error', (error) => log.warn({ error }, 'The registry could not accept a connection'));
   const bound = server.address();
   return {
     at: { address, port: typeof bound === 'object' && bound !== null ? bound.port : port },
@@ -97,7 +97,7 @@ async function closeServer(server: Server): Promise<void> {
   await closed;
 }
 
-/** For what is no request, and so has no response of its own. */
+/** Builds a raw HTTP response for a malformed request, which has no `ServerResponse`. */
 function rawAnswer(code: string | undefined): string {
   const error = badRequest(code);
   const head = [
@@ -109,15 +109,15 @@ function rawAnswer(code: string | undefined): string {
   return `${head.join('\r\n')}\r\n\r\n${error.body}`;
 }
 
-/** By Node's codes and those of its parser. */
+/** Maps the error codes of Node.js and its HTTP parser to responses. */
 function badRequest(code: string | undefined): RegistryError {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
       return new RegistryError(431, 'UNSUPPORTED', 'The headers are too large.');
     case 'ERR_HTTP_REQUEST_TIMEOUT':
-      return new RegistryError(408, 'UNSUPPORTED', 'The request took too long to arrive.');
+      return new RegistryError(408, 'UNSUPPORTED', 'Timed out waiting for the request.');
     default:
-      return new RegistryError(400, 'UNSUPPORTED', 'This is not an HTTP request.');
+      return new RegistryError(400, 'UNSUPPORTED', 'Malformed HTTP request.');
   }
 }
 

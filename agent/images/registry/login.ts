@@ -5,11 +5,11 @@ import type { Clock } from '../../lib/clock.ts';
 import type { RegistryAccess } from '../registry-backend.ts';
 import { RegistryError } from './registry-error.ts';
 
-/** What a user name and password allow; undefined when they are wrong. */
+/** Returns the access that a username and password grant, or undefined if they are wrong. */
 export type Authenticate = (username: string, password: string) => Promise<RegistryAccess | undefined>;
 
 const WINDOW_MS = 60_000;
-/** The least recent are forgotten. */
+/** Above these limits, the least recently seen entries are forgotten. */
 const ADDRESSES_MAX = 5_000;
 const LOGINS_MAX = 1_000;
 const HEADER_MAX = 2_048;
@@ -20,14 +20,14 @@ interface Failures {
 }
 
 /**
- * Asks for Basic authentication (RFC 7617). An address that failed too often in a minute is refused unheard, except for a
- * login that was right before: engines behind one address are not locked out by whoever guesses there.
+ * Enforces Basic authentication (RFC 7617). An address with too many failures in one minute is rejected without a check.
+ * Credentials that were valid before are exempt, so an attacker cannot lock out other clients behind the same address.
  */
 export class Login {
   readonly #authenticate: Authenticate;
   readonly #clock: Clock;
   readonly #failures = new Map<string, Failures>();
-  /** Hashes of logins that were right. Each is checked again every time. */
+  /** Hashes of credentials that were valid before. They are still checked on every request. */
   readonly #known = new Set<string>();
 
   constructor(authenticate: Authenticate, clock: Clock) {
@@ -43,7 +43,7 @@ export class Login {
     const key = createHash('sha256').update(header).digest('base64');
     const failures = this.#failuresOf(request.socket.remoteAddress ?? '');
     if (failures.count >= limits.apiFailedLogins && !this.#known.has(key)) throw this.#tooMany(failures);
-    // Counted beforehand, so that tries sent at once are bounded as well.
+    // Count the attempt before checking it, so that concurrent attempts are limited too.
     failures.count++;
     const access = await this.#authenticate(credentials.username, credentials.password);
     if (access === undefined) {

@@ -14,10 +14,10 @@ interface ManifestRoute {
 
 /** RFC 6838, 4.2: type and subtype have at most 127 characters each. */
 const MEDIA_TYPE = /^[a-zA-Z0-9][a-zA-Z0-9!#$&^_.+-]{0,126}\/[a-zA-Z0-9][a-zA-Z0-9!#$&^_.+-]{0,126}$/;
-/** How the User-Agent of Docker's engine begins. */
+/** The prefix of Docker Engine's User-Agent. */
 const ENGINE = 'docker/';
 
-/** `/v2/<name>/manifests/<reference>`, which is a tag or a digest. */
+/** Handles `/v2/<name>/manifests/<reference>`, where the reference is a tag or a digest. */
 export async function serveManifest(exchange: Exchange, route: ManifestRoute, parts: Parts): Promise<void> {
   switch (exchange.request.method) {
     case 'GET':
@@ -32,7 +32,7 @@ export async function serveManifest(exchange: Exchange, route: ManifestRoute, pa
   }
 }
 
-/** Gives what is stored, whatever `Accept` says: a manifest in another form would have another digest. */
+/** Returns the stored manifest and ignores `Accept`, because converting a manifest would change its digest. */
 async function getManifest(exchange: Exchange, { name, reference }: ManifestRoute, { backend }: Parts): Promise<void> {
   const found = await backend.resolve(name.repository, knownReference(reference), exchange.signal);
   if (found === undefined) throw unknown();
@@ -53,14 +53,14 @@ async function getManifest(exchange: Exchange, { name, reference }: ManifestRout
 async function putManifest(exchange: Exchange, { name, reference }: ManifestRoute, { backend }: Parts): Promise<void> {
   const isByDigest = reference.includes(':');
   const digest = isByDigest ? digestOf(reference) : undefined;
-  if (!isByDigest && !isTag(reference)) throw invalid('This is no tag.');
+  if (!isByDigest && !isTag(reference)) throw invalid('Invalid tag.');
   const mediaType = (exchange.request.headers['content-type'] ?? '').split(';')[0]?.trim() ?? '';
-  if (!MEDIA_TYPE.test(mediaType)) throw invalid("Content-Type has to be the manifest's media type.");
-  // Whether it fits is decided with the manifest: what adds nothing always does.
+  if (!MEDIA_TYPE.test(mediaType)) throw invalid("Content-Type must be the manifest's media type.");
+  // Check only that pushing is allowed. `putManifest` checks the quota, because a manifest that adds no data always fits.
   await backend.admitUpload(name.repository, 0);
   const bytes = await exchange.readAll(limits.manifestBytes);
   if (digest !== undefined && !hasDigest(bytes, digest)) {
-    throw new RegistryError(400, 'DIGEST_INVALID', 'The manifest does not have the digest that it was sent under.');
+    throw new RegistryError(400, 'DIGEST_INVALID', 'The manifest does not match the digest in the URL.');
   }
   const tag = isByDigest ? undefined : reference;
   const put = await backend.putManifest({ repository: name.repository, tag, digest, mediaType, bytes });
@@ -78,12 +78,12 @@ async function deleteManifest(exchange: Exchange, { name, reference }: ManifestR
   exchange.send(202, {});
 }
 
-/** What can be no tag names nothing. @throws RegistryError 404, 400 for a malformed digest */
+/** Validates a reference. @throws RegistryError 404 for an invalid tag, 400 for an invalid digest */
 function knownReference(reference: string): string {
   if (reference.includes(':')) return digestOf(reference);
   if (isTag(reference)) return reference;
   throw unknown();
 }
 
-const unknown = () => new RegistryError(404, 'MANIFEST_UNKNOWN', 'There is no such manifest in this repository.');
+const unknown = () => new RegistryError(404, 'MANIFEST_UNKNOWN', 'Manifest not found in this repository.');
 const invalid = (message: string) => new RegistryError(400, 'MANIFEST_INVALID', message);

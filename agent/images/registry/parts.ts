@@ -4,7 +4,7 @@ import type { RegistryBackend } from '../registry-backend.ts';
 import type { SentBlobs } from './sent-blobs.ts';
 import type { UploadSessions } from './upload-sessions.ts';
 
-/** What answers are made of. */
+/** Dependencies shared by the registry's request handlers. */
 export interface Parts {
   readonly backend: RegistryBackend;
   readonly store: BlobStore;

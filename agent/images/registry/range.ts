@@ -1,18 +1,18 @@
-/** Bytes `[start, end)`. */
+/** The byte range `[start, end)`. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** Decimal digits that a double holds exactly. */
+/** At most 15 digits, so that the number is a safe integer. */
 const NUMBER = '([0-9]{1,15})';
 const fromTo = new RegExp(`^bytes=${NUMBER}-${NUMBER}?$`);
 const lastOnes = new RegExp(`^bytes=-${NUMBER}$`);
 const chunk = new RegExp(`^(?:bytes )?${NUMBER}-${NUMBER}(?:/(?:[0-9]{1,15}|\\*))?$`);
 
 /**
- * The part of a blob that a `Range` header asks for (RFC 9110, 14.1.2). Undefined for the whole: without a header, and for what is
- * not understood, several ranges among them.
+ * Parses a `Range` header (RFC 9110, 14.1.2). Returns undefined, meaning the whole blob, if the header is missing, is
+ * malformed or has several ranges.
  */
 export function parseRange(header: string | undefined, sizeBytes: number): ByteRange | 'unsatisfiable' | undefined {
   if (header === undefined) return undefined;
@@ -29,12 +29,12 @@ export function parseRange(header: string | undefined, sizeBytes: number): ByteR
   return { start, end: last === undefined ? sizeBytes : Math.min(sizeBytes, Number(last) + 1) };
 }
 
-/** Where a chunk of an upload lies (distribution-spec, "Pushing a blob in chunks"): `0-99`. Undefined for what says nothing. */
+/** Parses a chunk's `Content-Range`, such as `0-99` (distribution spec, "Pushing a blob in chunks"). Returns undefined if invalid. */
 export function parseContentRange(header: string): ByteRange | undefined {
   const [, first, last] = chunk.exec(header) ?? [];
   if (first === undefined || last === undefined || Number(last) < Number(first)) return undefined;
   return { start: Number(first), end: Number(last) + 1 };
 }
 
-/** What an upload has, as its `Range` header: an empty one says `0-0`, for which there is no better word. */
+/** Formats an upload's progress as a `Range` header. The format cannot express an empty upload, so that is `0-0`. */
 export const uploadedRange = (offsetBytes: number): string => `0-${Math.max(0, offsetBytes - 1)}`;

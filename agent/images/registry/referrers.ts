@@ -12,7 +12,7 @@ import { serveUpstreamList } from './upstream-lists.ts';
 
 const INDEX = 'application/vnd.oci.image.index.v1+json';
 
-/** `GET /v2/<name>/referrers/<digest>`: an index of what refers to a manifest, empty for one that nobody knows. */
+/** Handles `GET /v2/<name>/referrers/<digest>`. Returns an index of the manifest's referrers, empty for an unknown manifest. */
 export async function serveReferrers(
   exchange: Exchange,
   { name, digest }: { readonly name: Name; readonly digest: Digest },
@@ -42,7 +42,7 @@ export async function serveReferrers(
   );
 }
 
-/** As many as a client has to take as one manifest, at least one. `last` when that is not all. */
+/** Returns as many descriptors as fit the manifest size limit, and at least one. `last` is set if more remain. */
 function onePage(referrers: readonly Referrer[]): {
   readonly descriptors: string[];
   readonly last: Digest | undefined;

@@ -3,8 +3,8 @@ import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Route } from './route.ts';
 
 /**
- * Codes of the OCI distribution-spec 1.1, "Error Codes". `UNKNOWN` and `PAGINATION_NUMBER_INVALID` are those of the registry
- * that the specification was drawn from.
+ * The error codes of the OCI distribution spec 1.1 ("Error Codes"). `UNKNOWN` and `PAGINATION_NUMBER_INVALID` come from
+ * the Docker registry, on which the spec is based.
  */
 export type OciCode =
   | 'BLOB_UNKNOWN'
@@ -26,7 +26,7 @@ export type OciCode =
 
 const REASON_LENGTH_MAX = 256;
 
-/** What a request is answered with instead of what it asked for. */
+/** An error response of the registry API. */
 export class RegistryError extends Error {
   readonly status: number;
   readonly code: OciCode;
@@ -48,32 +48,32 @@ export class RegistryError extends Error {
   }
 
   /**
-   * The cause, for the status line (RFC 9112, section 4): engines print no more than that of a 5xx, and containerd of an answer to HEAD.
-   * Undefined for the usual phrase where that says all, and clients look for its words.
+   * The reason phrase for the status line (RFC 9112, section 4). It is all that Docker prints for a 5xx, and all that
+   * containerd prints for a HEAD request. It is undefined for 401 and 404, because clients match the standard phrases.
    */
   get reason(): string | undefined {
     if (this.status === 401 || this.status === 404) return undefined;
     return this.message.replaceAll(/[^\x21-\x7e]+/g, ' ').slice(0, REASON_LENGTH_MAX);
   }
 
-  /** As the specification wants it. The engine shows the text of a 4xx only when it can read this. */
+  /** The JSON body in the format of the spec. Docker shows the message of a 4xx only if it can parse this. */
   get body(): string {
     return JSON.stringify({ errors: [{ code: this.code, message: this.message, detail: this.detail }] });
   }
 }
 
 export const notAllowed = (allow: string): RegistryError =>
-  new RegistryError(405, 'UNSUPPORTED', `Only ${allow} can be done here.`, { headers: { Allow: allow } });
+  new RegistryError(405, 'UNSUPPORTED', `Method not allowed. Use ${allow}.`, { headers: { Allow: allow } });
 
-/** Codes that mean the same at every place. What stands for "later" is 503: the engine gives up for good at a 429. */
+/** Mappings that apply to every route. Temporary errors are 503, because Docker does not retry after a 429. */
 const everywhere: Partial<Record<ErrorCode, readonly [status: number, code: OciCode]>> = {
   unauthenticated: [403, 'DENIED'],
   forbidden: [403, 'DENIED'],
   'quota-exceeded': [403, 'DENIED'],
   'catalog-full': [403, 'DENIED'],
-  // 401 would make the engine ask its user for a login here, which is not what is missing.
+  // A 401 would make Docker ask for a login to this registry, but it is the upstream that needs credentials.
   'upstream-denied': [403, 'DENIED'],
-  // What another try would not change: of the codes that end an engine's tries, the one whose message it prints as it is.
+  // Permanent errors use UNSUPPORTED: it stops Docker's retries, and Docker prints its message unchanged.
   'image-not-found': [422, 'UNSUPPORTED'],
   'not-stored': [409, 'UNSUPPORTED'],
   'upstream-unavailable': [503, 'UNKNOWN'],
@@ -105,10 +105,10 @@ const byPlace: Readonly<Record<Route['kind'], PlaceCodes>> = {
   upload: uploadCodes,
 };
 
-/** An engine advises `docker login`, which does not help: it is the mesh that asks the other registry. */
-const LOGIN_ADVICE = 'If it takes a login, give the mesh one: shoal upstream set';
+/** Docker suggests `docker login`, which does not help, because the mesh contacts the upstream registry. */
+const LOGIN_ADVICE = 'If the registry requires a login, add one with: shoal upstream set';
 
-/** Whatever was thrown as an answer; undefined for what nobody expected. */
+/** Converts a thrown value to an error response. Returns undefined for an unexpected error. */
 export function asRegistryError(thrown: unknown, place: Route['kind']): RegistryError | undefined {
   if (thrown instanceof RegistryError) return thrown;
   if (!(thrown instanceof ShoalError) || thrown.code === 'internal') return undefined;

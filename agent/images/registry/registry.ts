@@ -22,7 +22,7 @@ import { serveTags } from './tags.ts';
 import { UploadSessions } from './upload-sessions.ts';
 import { serveUpload, serveUploads } from './uploads.ts';
 
-/** Requests under way at once, of all listeners: one connection may send many without waiting for answers. */
+/** The limit on concurrent requests across all listeners. With pipelining, one connection can have many. */
 const EXCHANGES_MAX = 2_048;
 
 export interface RegistryOptions {
@@ -34,24 +34,24 @@ export interface RegistryOptions {
 
 export interface ListenOptions {
   readonly address: string;
-  /** 0: any that is free. */
+  /** Port 0 selects a free port. */
   readonly port: number;
   readonly role: Role;
   readonly tls?: Binding['tls'];
-  /** Required of every request when it is given. */
+  /** If set, every request must authenticate. */
   readonly authenticate?: Authenticate;
 }
 
 /** The OCI distribution API of one member. */
 export interface Registry {
-  /** @throws ShoalError conflict when the port is taken, invalid-request */
+  /** Opens a listener. @throws ShoalError conflict if the port is in use, invalid-request */
   listen(options: ListenOptions): Promise<ListenAddress>;
   addresses(): readonly ListenAddress[];
-  /** Ends listeners, connections and what waits for them. */
+  /** Closes all listeners and connections, and aborts the requests in progress. */
   close(): Promise<void>;
 }
 
-/** Serves the mesh's images by the OCI distribution-spec 1.1, as many listeners as asked for. */
+/** Creates a registry that serves the mesh's images on any number of listeners, following the OCI distribution spec 1.1. */
 export function createRegistry({ backend, store, clock, log }: RegistryOptions): Registry {
   const parts: Parts = { backend, store, uploads: new UploadSessions(store), sent: new SentBlobs(store, clock), clock };
   const listeners: Listener[] = [];
@@ -61,7 +61,7 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
     let place: Route['kind'] = 'ping';
     underWay++;
     try {
-      if (underWay > EXCHANGES_MAX) throw new RegistryError(503, 'UNKNOWN', 'Too many requests at once.');
+      if (underWay > EXCHANGES_MAX) throw new RegistryError(503, 'UNKNOWN', 'Too many concurrent requests. Try again later.');
       const access = await login?.check(exchange.request);
       const target = parseTarget(exchange.request.url ?? '', role);
       place = target.route.kind;
@@ -72,7 +72,7 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
       answerError(exchange, error, place, log);
     } finally {
       underWay--;
-      log.debug({ place, method: exchange.request.method, status: exchange.status }, 'answered a registry request');
+      log.debug({ place, method: exchange.request.method, status: exchange.status }, 'Handled a registry request');
     }
   };
 
@@ -93,16 +93,16 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
 }
 
 /**
- * A login that only pulls changes nothing, and gets nothing of other registries, where the mesh has a login of its own: neither
- * by their names, nor a layer of theirs by a name of the mesh.
+ * Enforces pull-only access. Such a client cannot write, and it cannot read upstream content, which the mesh fetches with
+ * its own credentials. That also rules out requesting an upstream layer through one of the mesh's repositories.
  */
 async function checkPull(exchange: Exchange, { route }: Target, backend: RegistryBackend): Promise<void> {
-  if (!exchange.isRead) throw new RegistryError(403, 'DENIED', 'This login may only pull.');
+  if (!exchange.isRead) throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling.');
   if ('name' in route && upstreamOf(route.name.repository) !== undefined) {
-    throw new RegistryError(403, 'DENIED', 'This login may only pull what was pushed to the mesh.');
+    throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling images that were pushed to the mesh.');
   }
   if (route.kind === 'blob' && !(await backend.isNamed(route.name.repository, route.digest))) {
-    throw new RegistryError(404, 'BLOB_UNKNOWN', 'No image of this repository has such a blob.');
+    throw new RegistryError(404, 'BLOB_UNKNOWN', 'No image in this repository references this blob.');
   }
 }
 
@@ -136,23 +136,23 @@ async function serve(
 
 function answerError(exchange: Exchange, thrown: unknown, place: Route['kind'], log: Log): void {
   const known = asRegistryError(thrown, place);
-  // Whoever is gone needs no answer; what its leaving broke is no fault.
+  // A disconnected client needs no response, and an error caused by the disconnect is not a bug.
   if (known === undefined && exchange.isGone) {
-    if (exchange.hasStalled) log.warn({ place }, 'a registry request was ended, since nothing came for it');
+    if (exchange.hasStalled) log.warn({ place }, 'Aborted a stalled registry request');
     exchange.destroy();
     return;
   }
-  if (known === undefined) log.error({ error: thrown, place }, 'a registry request failed unexpectedly');
-  // Whoever runs the host learns of it too, not only who pulls.
+  if (known === undefined) log.error({ error: thrown, place }, 'A registry request failed unexpectedly');
+  // Log it so that the host's operator sees it too, not only the client.
   else if (thrown instanceof ShoalError && known.status >= 500)
-    log.warn({ error: thrown, place }, 'a registry request was put off');
+    log.warn({ error: thrown, place }, 'A registry request failed with a temporary error');
   exchange.fail(known ?? unexpected());
 }
 
-/** What it was is not told: it may hold paths or secrets. */
+/** The cause is not sent to the client, because it may contain paths or secrets. */
 const unexpected = (): RegistryError =>
   new RegistryError(
     500,
     'UNKNOWN',
-    "The agent failed unexpectedly. Its host's log names the cause: journalctl -u shoal",
+    'Internal error in the agent. To see the cause, run on its host: journalctl -u shoal',
   );

@@ -4,25 +4,25 @@ import { limits } from '../../../protocol/limits.ts';
 import { RegistryError } from './registry-error.ts';
 
 /**
- * - registry: names are as they are; an upstream's begin with its host
- * - hub-mirror: what an engine's `registry-mirrors` asks; every name is one of Docker Hub's, and nothing can be changed
+ * - registry: repository names are used as given, and an upstream repository's name starts with its registry host
+ * - hub-mirror: a read-only endpoint for Docker's `registry-mirrors`, where every name refers to Docker Hub
  */
 export type Role = 'registry' | 'hub-mirror';
 
-/** A repository as the mesh calls it and as the client asked for it; its links have to stay in the client's words. */
+/** A repository's canonical name, and the name that the client requested. Links in responses must use the requested name. */
 export interface Name {
   readonly repository: string;
   readonly asked: string;
-  /** The `ns` parameter of containerd: the registry that the client believes to speak to. */
+  /** containerd's `ns` parameter, which names the registry that the request was originally meant for. */
   readonly ns: string | undefined;
 }
 
-/** What a path of the distribution-spec names. */
+/** An endpoint of the OCI distribution spec. */
 export type Route =
   | { readonly kind: 'ping' }
   | { readonly kind: 'catalog' }
   | { readonly kind: 'tags'; readonly name: Name }
-  /** The reference was not looked at: what is wrong with it depends on the method. */
+  /** The reference is not validated yet, because the error for an invalid one depends on the HTTP method. */
   | { readonly kind: 'manifest'; readonly name: Name; readonly reference: string }
   | { readonly kind: 'blob'; readonly name: Name; readonly digest: Digest }
   | { readonly kind: 'uploads'; readonly name: Name }
@@ -35,8 +35,8 @@ export interface Target {
 }
 
 /**
- * Takes the target of a request apart. Names may have slashes, so it is read from its end. It is not normalised: what has
- * `..` or an empty segment in it is no name.
+ * Parses a request's path and query. Names can contain slashes, so the path is parsed from its end. The path is not
+ * normalised: a name with `..` or an empty segment is invalid.
  *
  * @throws RegistryError with 400, 404 or 414
  */
@@ -72,10 +72,10 @@ function routeOf(segments: readonly string[], query: URLSearchParams, role: Role
 /** @throws RegistryError with 400 DIGEST_INVALID */
 export function digestOf(text: string | null): Digest {
   if (text !== null && isDigest(text)) return text;
-  throw new RegistryError(400, 'DIGEST_INVALID', 'This is no sha256 or sha512 digest.');
+  throw new RegistryError(400, 'DIGEST_INVALID', 'Invalid digest. Use a sha256 or sha512 digest.');
 }
 
-/** The path of something in a repository, for `Location` and `Link`. */
+/** Builds a path inside a repository, for `Location` and `Link` headers. */
 export function pathIn(name: Name, rest: string, parameters: Readonly<Record<string, string>> = {}): string {
   const query = new URLSearchParams({ ...parameters, ...(name.ns === undefined ? {} : { ns: name.ns }) }).toString();
   return `/v2/${name.asked}/${rest}${query === '' ? '' : `?${query}`}`;
@@ -85,20 +85,20 @@ function nameOf(asked: string, query: URLSearchParams, role: Role): Name {
   const [ns, ...others] = query.getAll('ns');
   if (others.length > 0) throw invalidName();
   if (role === 'registry') return { repository: repositoryOf(asked, ns), asked, ns };
-  // A name of another registry must not be answered with what Docker Hub has under it.
+  // A request meant for another registry must not receive the Docker Hub image of the same name.
   if (ns !== undefined && ns !== DOCKER_HUB) {
-    throw new RegistryError(404, 'NAME_UNKNOWN', 'Only Docker Hub is mirrored at this port.');
+    throw new RegistryError(404, 'NAME_UNKNOWN', 'This port mirrors only Docker Hub.');
   }
   return { repository: repositoryOf(asked, DOCKER_HUB), asked, ns };
 }
 
-/** What the mesh calls it: one name for all ways to write a registry's host. */
+/** Returns the canonical repository name, which is the same for every spelling of a registry's host. */
 function repositoryOf(asked: string, ns: string | undefined): string {
   const full = ns === undefined ? asked : `${ns}/${asked}`;
   if (!isRepository(full)) throw invalidName();
   const upstream = upstreamOf(full.replace(/^[^/]+/, (host) => host.toLowerCase()));
   if (upstream === undefined) {
-    // Upper case is for hosts only; a first component without a dot or a port is none.
+    // Only a host may contain upper case, and a first component without a dot or a port is not a host.
     if (ns === undefined && full === full.toLowerCase()) return full;
     throw invalidName();
   }
@@ -107,17 +107,17 @@ function repositoryOf(asked: string, ns: string | undefined): string {
   return canonical;
 }
 
-/** An escaped slash would move the border between name and rest. */
+/** Decodes a path segment. An escaped slash is rejected because it would change where the name ends. */
 function decode(segment: string): string {
   if (!segment.includes('%')) return segment;
   try {
     const text = decodeURIComponent(segment);
     if (!text.includes('/')) return text;
   } catch {
-    // Malformed escapes are judged as the slash is.
+    // A malformed escape is rejected too.
   }
   throw invalidName();
 }
 
-const invalidName = (): RegistryError => new RegistryError(400, 'NAME_INVALID', 'This is no name of a repository.');
-const notHere = (): RegistryError => new RegistryError(404, 'UNSUPPORTED', 'The distribution API has no such path.');
+const invalidName = (): RegistryError => new RegistryError(400, 'NAME_INVALID', 'Invalid repository name.');
+const notHere = (): RegistryError => new RegistryError(404, 'UNSUPPORTED', 'This path is not part of the registry API.');

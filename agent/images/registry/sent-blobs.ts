@@ -2,26 +2,29 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 
-/** An engine that refused what it was given asks again within seconds; the agent, which asks the engine again, within minutes. */
+/** Docker retries a rejected blob within seconds, and the agent retries a failed pull within minutes. */
 const AGAIN_MS = 10 * 60_000;
 const REMEMBERED_MAX = 4_096;
-/** Nobody waits longer for a check, for containerd would give up: a huge blob is sent meanwhile, and if it is damaged, asked for once more. */
+/**
+ * The longest wait for a verification, because containerd would time out. After that the blob is sent anyway. If it is
+ * damaged, the client requests it once more.
+ */
 const CHECK_MS = 20_000;
 
 interface Sent {
   readonly atMs: number;
-  /** One is enough for all who ask for it again. */
+  /** One verification is shared by all repeated requests. */
   check?: Promise<unknown>;
 }
 
 /**
- * Blobs that were sent whole lately. A disk can change bytes without an error, and only an engine that refuses them notices: what the
- * same client asks for again is compared with its digest first. A damaged one is dropped, and comes anew from where there is a sound one.
+ * Detects silent disk corruption. If a client requests a whole blob that it recently received, it probably rejected the
+ * data, so the blob is verified before it is sent again. A damaged blob is removed and downloaded again from another source.
  */
 export class SentBlobs {
   readonly #store: Pick<BlobStore, 'stat' | 'verify'>;
   readonly #clock: Clock;
-  /** By client and blob, the oldest first. */
+  /** Keyed by client and digest, oldest first. */
   readonly #sent = new Map<string, Sent>();
 
   constructor(store: Pick<BlobStore, 'stat' | 'verify'>, clock: Clock) {
@@ -29,7 +32,7 @@ export class SentBlobs {
     this.#clock = clock;
   }
 
-  /** Before a blob is sent whole to a client, which its address stands for. */
+  /** Call this before sending a whole blob. @param client the client's IP address */
   async sending(digest: Digest, client: string): Promise<void> {
     const key = `${client} ${digest}`;
     const nowMs = this.#clock.monotonicMs();
@@ -48,7 +51,7 @@ export class SentBlobs {
 
   async #check(digest: Digest, sent: Sent): Promise<void> {
     if (this.#store.stat(digest)?.isComplete !== true) return;
-    // What keeps it from being read shows when it is sent.
+    // Ignore read errors here. They are reported when the blob is sent.
     sent.check ??= this.#store.verify(digest, new AbortController().signal).catch(() => undefined);
     const { promise: late, resolve } = Promise.withResolvers<void>();
     const cancel = this.#clock.after(CHECK_MS, resolve);

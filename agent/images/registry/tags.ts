@@ -6,7 +6,7 @@ import { notAllowed, RegistryError } from './registry-error.ts';
 import { type Name, pathIn } from './route.ts';
 import { serveUpstreamList } from './upstream-lists.ts';
 
-/** `GET /v2/<name>/tags/list`. */
+/** Handles `GET /v2/<name>/tags/list`. */
 export async function serveTags(exchange: Exchange, name: Name, query: URLSearchParams, parts: Parts): Promise<void> {
   if (!exchange.isRead) throw notAllowed('GET, HEAD');
   if (upstreamOf(name.repository) !== undefined) {
@@ -14,7 +14,7 @@ export async function serveTags(exchange: Exchange, name: Name, query: URLSearch
   }
   const page = pageOf(query);
   const found = await parts.backend.tags(name.repository, page);
-  if (found === undefined) throw new RegistryError(404, 'NAME_UNKNOWN', 'There is no such repository.');
+  if (found === undefined) throw new RegistryError(404, 'NAME_UNKNOWN', 'Repository not found.');
   const tags = found.tags.slice(0, page.count);
   const last = tags.at(-1);
   const next =

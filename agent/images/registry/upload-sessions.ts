@@ -1,13 +1,13 @@
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import { RegistryError } from './registry-error.ts';
 
-/** A push under way. Its bytes are the store's; that it belongs to a repository is known here. */
+/** A blob upload in progress. The blob store holds the data, and the session records the repository. */
 export interface UploadSession {
   readonly id: string;
   readonly repository: string;
 }
 
-/** The uploads of all listeners. As many as the store keeps open; those that it ended are forgotten. */
+/** Tracks the upload sessions of all listeners. The blob store limits their number and expires them. */
 export class UploadSessions {
   readonly #store: BlobStore;
   readonly #repositories = new Map<string, string>();
@@ -27,20 +27,20 @@ export class UploadSessions {
     return { id, repository };
   }
 
-  /** Another repository's upload is as unknown as one that never was. @throws RegistryError 404 */
+  /** Returns a session. A session of another repository is treated as unknown. @throws RegistryError 404 */
   find(id: string, repository: string): UploadSession {
     if (this.#repositories.get(id) === repository && this.#store.upload(id) !== undefined) return { id, repository };
-    throw new RegistryError(404, 'BLOB_UPLOAD_UNKNOWN', 'There is no such upload in this repository.');
+    throw new RegistryError(404, 'BLOB_UPLOAD_UNKNOWN', 'Upload not found in this repository.');
   }
 
   offsetBytes({ id }: UploadSession): number {
     return this.#store.upload(id)?.offsetBytes ?? 0;
   }
 
-  /** Runs one thing at a time for each upload. @throws RegistryError 409 while another request writes to it */
+  /** Runs a task with exclusive access to an upload. @throws RegistryError 409 if another request is writing to it */
   async exclusively<T>({ id }: UploadSession, task: () => Promise<T>): Promise<T> {
     if (this.#busy.has(id)) {
-      throw new RegistryError(409, 'BLOB_UPLOAD_INVALID', 'Another request writes to this upload.');
+      throw new RegistryError(409, 'BLOB_UPLOAD_INVALID', 'Another request is writing to this upload.');
     }
     this.#busy.add(id);
     try {

@@ -9,11 +9,11 @@ import { notAllowed, RegistryError } from './registry-error.ts';
 import { digestOf, type Name, pathIn } from './route.ts';
 import type { UploadSession } from './upload-sessions.ts';
 
-/** The quota is asked again after so many bytes of a body whose length was not said, and after so long of any. */
+/** The quota is checked again after this many bytes of a body of unknown length, and after `ADMIT_MS` for any body. */
 const ADMIT_BYTES = 64 * 1024 * 1024;
 const ADMIT_MS = 60_000;
 
-/** `POST /v2/<name>/blobs/uploads/`: a mount, a whole blob, or the begin of an upload. */
+/** Handles `POST /v2/<name>/blobs/uploads/`: a cross-repository mount, a monolithic upload, or the start of an upload session. */
 export async function serveUploads(
   exchange: Exchange,
   name: Name,
@@ -34,12 +34,12 @@ export async function serveUploads(
     await parts.uploads.exclusively(session, () => take(exchange, session, parts));
     await finish(exchange, name, session, digest, parts);
   } finally {
-    // Nobody learned of its id.
+    // The client never received the session ID, so it cannot resume.
     await parts.uploads.end(session);
   }
 }
 
-/** `/v2/<name>/blobs/uploads/<id>`. */
+/** Handles `/v2/<name>/blobs/uploads/<id>`. */
 export async function serveUpload(
   exchange: Exchange,
   { name, id }: { readonly name: Name; readonly id: string },
@@ -69,7 +69,7 @@ export async function serveUpload(
   }
 }
 
-/** A blob that the mesh has needs no bytes; without `from` it may be anybody's. False: it has to be uploaded. */
+/** Mounts a blob that the mesh already has, from any repository if `from` is missing. Returns false if it must be uploaded. */
 async function mount(
   exchange: Exchange,
   name: Name,
@@ -93,7 +93,7 @@ async function append(exchange: Exchange, name: Name, session: UploadSession, pa
   try {
     await take(exchange, session, parts, chunk);
   } catch (error) {
-    // Who was cut off may go on where it was; bytes that should not have come, or found no room, are worth nothing.
+    // An interrupted upload can resume. One that sent invalid data or ran out of space is discarded.
     if (isFinal(error)) await parts.uploads.end(session);
     throw error;
   }
@@ -103,7 +103,7 @@ const isFinal = (error: unknown): boolean =>
   error instanceof RegistryError ||
   (error instanceof ShoalError && (error.code === 'not-stored' || !errors[error.code].retryable));
 
-/** Takes the body; its end is the upload's new offset. */
+/** Appends the request body to the upload, checking its length and the quota on the way. */
 async function take(exchange: Exchange, session: UploadSession, { backend, store, clock }: Parts, chunk?: ByteRange) {
   const startBytes = store.upload(session.id)?.offsetBytes ?? 0;
   async function* checked(): AsyncGenerator<Uint8Array> {
@@ -146,18 +146,18 @@ async function finish(
 async function admit(exchange: Exchange, name: Name, offsetBytes: number, { backend }: Parts): Promise<void> {
   const sizeBytes = offsetBytes + (exchange.bodyBytes ?? 0);
   if (sizeBytes > limits.blobBytes) {
-    throw new RegistryError(413, 'SIZE_INVALID', `A blob has at most ${limits.blobBytes} bytes.`);
+    throw new RegistryError(413, 'SIZE_INVALID', `The blob exceeds the limit of ${limits.blobBytes} bytes.`);
   }
-  // Whoever does not say how much is coming sends something.
+  // A body of unknown length counts as at least one byte, so that a full quota rejects it.
   await backend.admitUpload(name.repository, Math.max(1, sizeBytes));
 }
 
-/** Undefined without `Content-Range`: the body goes where the upload stands. @throws RegistryError 400 */
+/** Parses `Content-Range`. Without the header it returns undefined, and the body is appended. @throws RegistryError 400 */
 function chunkOf(exchange: Exchange): ByteRange | undefined {
   const header = exchange.request.headers['content-range'];
   if (header === undefined) return undefined;
   const range = parseContentRange(header);
-  if (range === undefined) throw new RegistryError(400, 'BLOB_UPLOAD_INVALID', 'Content-Range is not "START-END".');
+  if (range === undefined) throw new RegistryError(400, 'BLOB_UPLOAD_INVALID', 'Content-Range must be "START-END".');
   if (exchange.bodyBytes !== undefined && exchange.bodyBytes !== range.end - range.start) throw wrongSize();
   return range;
 }
@@ -172,9 +172,9 @@ function progressOf(name: Name, session: UploadSession, { uploads }: Parts): Hea
 
 function outOfOrder(name: Name, session: UploadSession, parts: Parts): RegistryError {
   const { Location = '', Range = '', 'Docker-Upload-UUID': id = '' } = progressOf(name, session, parts);
-  return new RegistryError(416, 'BLOB_UPLOAD_INVALID', 'The chunk does not begin where the upload stands.', {
+  return new RegistryError(416, 'BLOB_UPLOAD_INVALID', "The chunk does not start at the upload's current offset.", {
     headers: { Location: String(Location), Range: String(Range), 'Docker-Upload-UUID': String(id) },
   });
 }
 
-const wrongSize = () => new RegistryError(400, 'SIZE_INVALID', 'The body is not as long as Content-Range says.');
+const wrongSize = () => new RegistryError(400, 'SIZE_INVALID', 'The body length does not match Content-Range.');

@@ -11,8 +11,8 @@ interface Listed {
 }
 
 /**
- * A list of another registry, as that gives it: the mesh knows only what was pulled through it. Where there are no referrers, the
- * 404 sends clients on to the tag that stands for them (distribution-spec, "Referrers Tag Schema").
+ * Proxies a tag or referrers list from an upstream registry, because the mesh knows only the images pulled through it. If
+ * the upstream returns 404 for referrers, clients fall back to a tag (distribution spec, "Referrers Tag Schema").
  */
 export async function serveUpstreamList(
   exchange: Exchange,

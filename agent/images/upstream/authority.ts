@@ -8,12 +8,12 @@ import type { UpstreamAccess } from './upstream.ts';
 const CACHE_MAX = 1_000;
 const TOKEN_BODY_BYTES = 64 * 1_024;
 const TOKEN_MS = 10_000;
-/** A token that says nothing of its end (distribution's token spec). */
+/** The lifetime of a token without `expires_in` (Docker registry token spec). */
 const EXPIRES_IN_S = 60;
 const EXPIRES_IN_S_MAX = 24 * 3_600;
-/** Taken off a token's time, for what is under way. */
+/** Subtracted from a token's lifetime, so that it does not expire during a request. */
 const MARGIN_MS = 5_000;
-/** What may stand in a header (RFC 6750, 2.1). */
+/** The characters allowed in a bearer token (RFC 6750, 2.1). */
 const TOKEN = /^[A-Za-z0-9\-._~+/]{1,16384}=*$/;
 
 interface Known {
@@ -21,11 +21,11 @@ interface Known {
   readonly untilMs: number;
 }
 
-/** Gets and keeps what registries want to see as `Authorization`. */
+/** Obtains and caches the `Authorization` headers for upstream registries. */
 export class Authority {
   readonly #exchange: Exchange;
   readonly #clock: Clock;
-  /** By registry, login and scope. The oldest go first. */
+  /** Keyed by registry, credentials and scope. The oldest entry is evicted first. */
   readonly #known = new Map<string, Known>();
 
   constructor(exchange: Exchange, clock: Clock) {
@@ -33,7 +33,7 @@ export class Authority {
     this.#clock = clock;
   }
 
-  /** What worked before. */
+  /** Returns the cached header, if it has not expired. */
   known(access: UpstreamAccess, scope: string): string | undefined {
     const key = keyOf(access, scope);
     const known = this.#known.get(key);
@@ -43,7 +43,7 @@ export class Authority {
   }
 
   /**
-   * Answers a 401, and keeps the answer.
+   * Obtains and caches an `Authorization` header for the challenge of a 401 response.
    *
    * @param header `WWW-Authenticate`
    * @throws ShoalError upstream-denied, upstream-unavailable, timeout, cancelled
@@ -99,8 +99,8 @@ export class Authority {
 }
 
 /**
- * Whether a login may be sent to a place without encryption: when its registry is used without it anyway, or on this machine
- * only.
+ * Returns whether credentials may be sent to a URL. Plain HTTP is allowed only for a loopback address, or if the registry
+ * itself is configured with plain HTTP.
  */
 export function mayCarryLogin(accessUrl: string, target: URL): boolean {
   if (target.protocol === 'https:') return true;
@@ -129,7 +129,7 @@ function tokenIn(body: Buffer): { readonly text: string; readonly expiresInS: nu
   }
 }
 
-/** A login is kept as a hash only. */
+/** The cache key contains only a hash of the credentials. */
 function keyOf({ url, login }: UpstreamAccess, scope: string): string {
   const who = login === undefined ? '' : JSON.stringify([login.username, login.password]);
   return `${url}\n${scope}\n${createHash('sha256').update(who).digest('hex')}`;

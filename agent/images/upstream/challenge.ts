@@ -1,9 +1,9 @@
-/** What a registry asks for with 401 (RFC 9110, 11.6.1; distribution's token spec). */
+/** The authentication challenge of a 401 response (RFC 9110, 11.6.1, and the Docker registry token spec). */
 export type Challenge =
   | { readonly scheme: 'basic' }
   | {
       readonly scheme: 'bearer';
-      /** Where tokens are had. */
+      /** The URL of the token service. */
       readonly realm: URL;
       readonly service: string | undefined;
       readonly scope: string | undefined;
@@ -14,9 +14,9 @@ const SCHEME = /(?:^|,)\s*(basic|bearer)(?=\s|,|$)/gi;
 const PARAMETER = /^[\s,]*([a-z_-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]+))/i;
 
 /**
- * Reads `WWW-Authenticate`. A registry that takes tokens gets one, because it may offer passwords for the same place.
+ * Parses a `WWW-Authenticate` header. Bearer is preferred if the registry offers both Bearer and Basic.
  *
- * @returns undefined for what is none that is known here
+ * @returns undefined if the header has no supported challenge
  */
 export function parseChallenge(header: string | undefined): Challenge | undefined {
   if (header === undefined || header.length > HEADER_LENGTH_MAX) return undefined;
@@ -32,12 +32,12 @@ export function parseChallenge(header: string | undefined): Challenge | undefine
 function bearerOf(fields: ReadonlyMap<string, string>): Challenge | undefined {
   const realm = URL.parse(fields.get('realm') ?? '');
   if (realm === null || (realm.protocol !== 'https:' && realm.protocol !== 'http:')) return undefined;
-  // A login belongs to who configured it, and a fragment is not sent.
+  // Only configured credentials may be used, not any in the URL. A fragment is never sent.
   realm.username = realm.password = realm.hash = '';
   return { scheme: 'bearer', realm, service: fields.get('service'), scope: fields.get('scope') };
 }
 
-/** Parameters up to the next scheme. */
+/** Parses the parameters up to the next scheme. */
 function parameters(text: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   for (let rest = text; ; ) {

@@ -4,37 +4,37 @@ import type { Clock } from '../../lib/clock.ts';
 import { brokenFailure, cancelled, garbage, late, statusFailure } from './failures.ts';
 
 const HEADER_BYTES = 32 * 1_024;
-/** More than the 24 blobs that a host fetches at once (`services/images/tracking`): questions about tags must not wait for those. */
+/** More than the 24 blobs that a tracker downloads at once, so that tag lookups never wait behind blob downloads. */
 const SOCKETS_PER_ORIGIN = 32;
-/** Those that are kept for a while count too. */
+/** The total includes idle keep-alive connections. */
 const SOCKETS = 128;
 const IDLE_MS = 30_000;
 const REDIRECTS_MAX = 5;
 const REDIRECT_STATUS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const URL_LENGTH_MAX = 8_192;
 
-/** One question to a registry, or to a place that it sent us to. */
+/** A request to a registry, its token service or a redirect target. */
 export interface Question {
   readonly method: 'GET' | 'HEAD';
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
-  /** Goes to the URL's own origin only: a redirect leads to strangers. */
+  /** Sent only to the URL's own origin, because a redirect may lead to a third party. */
   readonly authorization: string | undefined;
-  /** Registry and what is asked for, in messages. */
+  /** The registry and the requested resource, for error messages. */
   readonly place: string;
-  /** Until the last header; redirects included. */
+  /** The time limit for receiving the response headers, including redirects. */
   readonly timeoutMs: number;
 }
 
-/** How registries are reached. */
+/** Settings for connecting to registries. */
 interface Way {
-  /** Certificate authorities (PEM) instead of those that Node.js and the machine have. */
+  /** Certificate authorities (PEM) that replace those of Node.js and the system. */
   readonly ca?: string;
   /** HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies?: Readonly<Record<string, string>>;
 }
 
-/** HTTP with connections that are kept, redirects and deadlines. Errors are the upstream port's. */
+/** An HTTP client with keep-alive, redirects and timeouts. It throws the errors that `Upstream` documents. */
 export class Exchange {
   readonly #clock: Clock;
   readonly #http: HttpAgent;
@@ -50,9 +50,9 @@ export class Exchange {
   }
 
   /**
-   * Asks, following redirects. The answer's body is the caller's to read or destroy; it is destroyed when the signal ends.
+   * Sends a request and follows redirects. The caller must read or destroy the response body. Aborting the signal destroys it.
    *
-   * @throws ShoalError upstream-unavailable, timeout, cancelled; upstream-denied when a place that a redirect led to wants a login
+   * @throws ShoalError upstream-unavailable, timeout, cancelled, or upstream-denied if another origin asks for credentials
    */
   async ask(question: Question, signal: AbortSignal): Promise<IncomingMessage> {
     const overdue = new AbortController();
@@ -75,21 +75,21 @@ export class Exchange {
     let isHome = true;
     for (let hops = 0; hops <= REDIRECTS_MAX; hops++) {
       const answer = await this.#onKeptOrFresh({ ...question, url }, isHome, signal, overdue);
-      // A stranger's challenge would have our login sent to where the stranger says.
+      // Following another origin's challenge would send our credentials to any URL that it names.
       const isStrangersChallenge = answer.statusCode === 401 && !isHome;
       if (!REDIRECT_STATUS.has(answer.statusCode ?? 0) && !isStrangersChallenge) return answer;
       answer.destroy();
       if (isStrangersChallenge) throw statusFailure(401, question.place);
       url = redirectOf(answer, url, question.place);
-      // Who was led away is not led back: strangers choose no path that our authorization opens.
+      // After leaving the origin, never send credentials again. Otherwise a third party could choose a path to use them on.
       isHome &&= url.origin === question.url.origin;
     }
     throw garbage(question.place, 'the registry redirects too often');
   }
 
   /**
-   * A kept connection may have ended unseen, when the registry was restarted: then the question was not heard, and is put
-   * again. Each try uses up one such connection.
+   * Retries if a keep-alive connection turns out to be dead, for example after the registry restarted. The registry never
+   * received that request. Each attempt uses up one dead connection.
    */
   async #onKeptOrFresh(
     question: Question,
@@ -114,7 +114,7 @@ export class Exchange {
       maxHeaderSize: HEADER_BYTES,
       headers: {
         'user-agent': 'shoal',
-        // The bytes have a digest as they are.
+        // The digest covers the bytes as stored, so they must not be re-encoded.
         'accept-encoding': 'identity',
         ...headers,
         ...(authorization !== undefined && isHome ? { authorization } : {}),
@@ -126,7 +126,7 @@ export class Exchange {
   }
 }
 
-/** Sends a request; its answer, or why there is none. */
+/** Sends a request and resolves with the response. */
 function answerOf(
   request: ClientRequest,
   { place, timeoutMs }: Question,
@@ -146,7 +146,7 @@ function answerOf(
   overdue.addEventListener('abort', onLate, { once: true });
   request.once('response', (answer) => {
     overdue.removeEventListener('abort', onLate);
-    // Who reads the body hears of its errors as well.
+    // The reader of the body receives these errors too.
     answer.on('error', () => {});
     resolve(answer);
   });
@@ -165,7 +165,7 @@ function answerOf(
 function redirectOf(answer: IncomingMessage, from: URL, place: string): URL {
   const { location } = answer.headers;
   const url = location !== undefined && location.length <= URL_LENGTH_MAX ? URL.parse(location, from.href) : null;
-  // What was asked for in secret must not be fetched in the open.
+  // Never downgrade from HTTPS to HTTP.
   const isFit = url !== null && (url.protocol === 'https:' || (url.protocol === 'http:' && from.protocol === 'http:'));
   if (!isFit) throw garbage(place, 'the registry redirects to a place that is not fit');
   url.username = url.password = '';
@@ -173,9 +173,9 @@ function redirectOf(answer: IncomingMessage, from: URL, place: string): URL {
 }
 
 /**
- * Reads a small body whole.
+ * Reads a small response body into memory.
  *
- * @throws ShoalError upstream-unavailable when it is larger or breaks off, timeout, cancelled
+ * @throws ShoalError upstream-unavailable if the body is too large or interrupted; timeout; cancelled
  */
 export async function readBody(
   answer: IncomingMessage,

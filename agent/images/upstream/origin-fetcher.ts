@@ -10,37 +10,37 @@ import { brokenFailure, cancelled, garbage, late } from './failures.ts';
 import { StallWatch } from './stall-watch.ts';
 import type { UpstreamClient } from './upstream-client.ts';
 
-/** In a row, without a piece in between: a line that breaks now and then still brings a large blob. */
+/** The limit on consecutive retries. Each new piece resets the count, so an unreliable link can still deliver a large blob. */
 const RETRIES_MAX = 5;
-/** Nor does it go on for longer: a host that is off leaves every question unanswered. */
+/** The time limit on consecutive retries. If the registry's host is off, every attempt waits for a full timeout. */
 const RETRYING_MS = 30_000;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
-/** A registry that all of these failed at is asked once only for so long: an engine asks again and again, and would wait for them each time. */
+/** After all retries fail, skip retries to that registry for this long. Docker retries too, and would wait for ours each time. */
 const DOWN_MS = 60_000;
 const DOWN_MAX = 256;
 
 export interface OriginFetcherOptions {
   readonly upstream: Pick<UpstreamClient, 'openBlob'>;
   readonly store: Pick<BlobStore, 'putPiece'>;
-  /** Cap of all that comes from upstreams. */
+  /** The bandwidth limit shared by all downloads from upstream registries. */
   readonly origin: TokenBucket;
   readonly clock: Clock;
 }
 
 type OnPiece = (piece: number, sha256: string) => void;
 
-/** Pieces of one request: neighbours. */
+/** Consecutive pieces that are fetched with one request. */
 interface Run {
   next: number;
   readonly last: number;
 }
 
-/** Brings pieces of blobs here from upstreams: one request for neighbours, taken up where it breaks. */
+/** Downloads pieces from upstream registries. Consecutive pieces share one request, which resumes after an interruption. */
 export class OriginFetcher {
   readonly #options: OriginFetcherOptions;
   #originBytes = 0;
-  /** Addresses of registries, and when they failed last. */
+  /** The time of the last failure, by registry URL. */
   readonly #down = new Map<string, number>();
 
   constructor(options: OriginFetcherOptions) {
@@ -51,7 +51,7 @@ export class OriginFetcher {
     return { originBytes: this.#originBytes };
   }
 
-  /** As `Blobs.fetchOrigin`. */
+  /** Implements `Blobs.fetchOrigin`. */
   async fetchOrigin(request: FetchOrigin, onPiece: OnPiece, signal: AbortSignal): Promise<void> {
     for (const run of runsOf(request.pieces)) await this.#fetchRun(request, run, onPiece, signal);
   }
@@ -97,7 +97,7 @@ export class OriginFetcher {
   async #fetchOnce(request: FetchOrigin, run: Run, onPiece: OnPiece, signal: AbortSignal): Promise<void> {
     const { access, repository, digest, sizeBytes } = request;
     const range = { start: pieceRange(sizeBytes, run.next).start, end: pieceRange(sizeBytes, run.last).end };
-    // An empty blob can't be asked for by range, and needs not be asked for.
+    // An empty blob cannot be requested by range, and there is nothing to download.
     if (range.start === range.end) return this.#put(request, run, Buffer.alloc(0), onPiece);
     const opened = await this.#options.upstream.openBlob(access, repository, { digest, sizeBytes, ...range }, signal);
     try {
@@ -121,7 +121,7 @@ export class OriginFetcher {
     }
   }
 
-  /** The body's chunks at the rate of the cap, with an end to silence. */
+  /** Yields the body's chunks within the bandwidth limit, and fails if the body stalls. */
   async *#chunks(body: IncomingMessage, request: FetchOrigin, signal: AbortSignal): AsyncGenerator<Buffer> {
     const { clock, origin } = this.#options;
     const place = placeOf(request);
@@ -130,7 +130,7 @@ export class OriginFetcher {
       stall = late(place, timeoutMs);
       body.destroy();
     });
-    // The body is ended by who opened it: after its last byte, its connection may serve again.
+    // The caller closes the body, so that the connection can be reused after the last byte.
     const chunks: AsyncIterable<Buffer> = body.iterator({ destroyOnReturn: false });
     try {
       for await (const chunk of chunks) {
@@ -152,7 +152,7 @@ export class OriginFetcher {
   async #put({ digest }: FetchOrigin, run: Run, bytes: Buffer, onPiece: OnPiece): Promise<void> {
     const sha256 = createHash('sha256').update(bytes).digest('hex');
     const put = await this.#options.store.putPiece(digest, run.next, bytes, sha256);
-    if (!put.ok) throw new Error('the store takes a piece for another than it is');
+    if (!put.ok) throw new Error('the blob store rejected a piece whose hash was just computed');
     onPiece(run.next, sha256);
     run.next += 1;
   }
@@ -171,7 +171,7 @@ export class OriginFetcher {
   }
 }
 
-/** One piece as it fills. */
+/** Collects the data of one piece. */
 class PieceBuffer {
   readonly bytes: Buffer;
   #filled = 0;
@@ -185,7 +185,7 @@ class PieceBuffer {
     return this.#filled === this.bytes.length;
   }
 
-  /** Takes what it needs; returns the rest. */
+  /** Copies as much of the chunk as fits, and returns the rest. */
   fill(chunk: Buffer): Buffer {
     const taken = chunk.copy(this.bytes, this.#filled);
     this.#filled += taken;
@@ -193,7 +193,7 @@ class PieceBuffer {
   }
 }
 
-/** Whether trying again may help. */
+/** Returns whether a retry might succeed. */
 const isPassing = (error: unknown): boolean =>
   error instanceof ShoalError && (error.code === 'upstream-unavailable' || error.code === 'timeout');
 

@@ -1,10 +1,10 @@
 import type { Clock } from '../../lib/clock.ts';
 
-/** A body that brings less than this in one window has stalled: a trickle keeps everybody waiting as silence does. */
+/** A download has stalled if it delivers less than `STALL_BYTES` in this time. A very slow download blocks pulls just like a dead one. */
 const STALL_MS = 15_000;
 const STALL_BYTES = 64 * 1_024;
 
-/** Watches that bytes keep coming while they are waited for. */
+/** Detects a stalled download. Only the time spent waiting for the network counts. */
 export class StallWatch {
   readonly #clock: Clock;
   readonly #cancel: () => void;
@@ -22,7 +22,7 @@ export class StallWatch {
     });
   }
 
-  /** Bytes came; until `release` the wait is ours. */
+  /** Records received bytes and pauses the timer until `release`, while we process them. */
   hold(bytes: number): void {
     this.#heldSinceMs = this.#clock.monotonicMs();
     this.#bytes += bytes;

@@ -20,14 +20,14 @@ const MANIFEST_TYPES = [
   'application/vnd.docker.distribution.manifest.v2+json',
 ].join(', ');
 
-/** Bytes of a blob on their way. */
+/** The response body of a blob request. */
 export interface BlobBody {
-  /** Position in the blob of the first byte that comes. */
+  /** The blob offset of the body's first byte. */
   readonly startsAt: number;
   readonly body: IncomingMessage;
 }
 
-/** Which bytes of a blob are wanted: `[start, end)`. */
+/** The byte range `[start, end)` of a blob. */
 export interface BlobRange {
   readonly digest: Digest;
   readonly sizeBytes: number;
@@ -45,13 +45,13 @@ interface Wanted {
 
 export interface UpstreamClientOptions {
   readonly clock: Clock;
-  /** Certificate authorities (PEM) instead of the machine's. */
+  /** Certificate authorities (PEM) that replace the system's. */
   readonly ca?: string;
-  /** By which registries are reached: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
+  /** Proxy settings: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies?: Readonly<Record<string, string>>;
 }
 
-/** Talks to other registries (OCI distribution-spec, distribution's token spec). */
+/** Implements `Upstream` over HTTP, following the OCI distribution spec and the Docker registry token spec. */
 export class UpstreamClient implements Upstream {
   readonly #clock: Clock;
   readonly #exchange: Exchange;
@@ -74,7 +74,7 @@ export class UpstreamClient implements Upstream {
     answer.resume();
     const digest = digestIn(answer);
     if (answer.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
-    // Registries that don't know HEAD, or tell no digest, give the manifest itself.
+    // If the registry does not support HEAD or returns no digest, fetch the manifest itself.
     const isHeadless = answer.statusCode === 200 || answer.statusCode === 405 || answer.statusCode === 501;
     if (!isHeadless) throw statusFailure(answer.statusCode ?? 0, placeOf(access, repository, reference));
     return (await this.manifest(access, repository, reference, signal)).digest;
@@ -124,9 +124,9 @@ export class UpstreamClient implements Upstream {
   }
 
   /**
-   * Opens a blob at a place in it. The body's time is the caller's to bound, and the body the caller's to end.
+   * Requests a range of a blob. The caller must apply a timeout to the body and close it.
    *
-   * @returns bytes from `start`, or from 0 when the registry knows no ranges; no more than `end` when it does
+   * @returns the data from `start` up to at most `end`, or the whole blob if the registry does not support ranges
    */
   async openBlob(
     access: UpstreamAccess,
@@ -158,7 +158,7 @@ export class UpstreamClient implements Upstream {
     throw statusFailure(status, placeOf(access, repository, wanted.reference));
   }
 
-  /** Asks, once more with a fresh authorization when the registry wants one. */
+  /** Sends a request. After a 401 it authenticates and retries once. */
   async #ask(
     access: UpstreamAccess,
     repository: string,
@@ -192,7 +192,7 @@ const isDigestText = (text: string | string[] | undefined): text is Digest =>
 const digestIn = ({ headers }: IncomingMessage): Digest | undefined =>
   isDigestText(headers['docker-content-digest']) ? headers['docker-content-digest'] : undefined;
 
-/** The query of the next page (RFC 8288). Only that of the link: where a registry points to is not ours to follow. */
+/** Returns the query string of the next page's link (RFC 8288). The link's host and path are not trusted, so they are ignored. */
 function nextIn({ headers }: IncomingMessage): string | undefined {
   const link = /<([^>]*)>\s*;\s*rel="?next"?/.exec(String(headers.link ?? ''))?.[1];
   return link === undefined ? undefined : URL.parse(link, 'http://registry')?.search.slice(1) || undefined;
@@ -200,13 +200,13 @@ function nextIn({ headers }: IncomingMessage): string | undefined {
 
 const isOther = (digest: Digest, reference: string): boolean => isDigest(reference) && digest !== reference;
 
-/** The digest of bytes, by the algorithm of another one. */
+/** Computes the digest of `bytes` with the algorithm of `digest`, or with SHA-256 by default. */
 function hashLike(digest: Digest | undefined, bytes: Uint8Array): Digest {
   const algorithm = digest === undefined ? 'sha256' : digestParts(digest).algorithm;
   return `${algorithm}:${createHash(algorithm).update(bytes).digest('hex')}` as Digest;
 }
 
-/** Whether an answer's headers say that it holds these bytes. */
+/** Returns whether the response headers match the requested range and the blob's size. */
 function isFitting({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {
   const encoding = headers['content-encoding'];
   if (encoding !== undefined && encoding !== 'identity') return false;

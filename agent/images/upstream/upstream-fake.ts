@@ -7,13 +7,12 @@ import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest
 
 export interface MemoryUpstreamOptions {
   readonly clock: Clock;
-  /** There and back. */
   readonly roundTripMs?: number;
-  /** Of its line, shared by all who fetch; undefined: no bound. */
+  /** The bandwidth shared by all clients. Undefined means unlimited. */
   readonly bytesPerS?: number;
 }
 
-/** One request, in order of arrival. */
+/** A recorded request. */
 export interface UpstreamRequest {
   readonly kind: 'resolve' | 'manifest' | 'list' | 'blob';
   /** `https://registry.example/library/nginx:1` or `...@sha256:...` */
@@ -23,8 +22,8 @@ export interface UpstreamRequest {
 type Login = UpstreamAccess['login'];
 
 /**
- * Other registries in one process, each known by its URL: they hold what a test puts there, count what is asked, and can be
- * down, slow or closed to strangers.
+ * In-memory upstream registries, identified by URL. They serve what a test adds and record every request. They can be
+ * down or slow, and they can require credentials.
  */
 export class MemoryUpstream implements Upstream {
   readonly #options: MemoryUpstreamOptions;
@@ -34,7 +33,7 @@ export class MemoryUpstream implements Upstream {
   readonly #down = new Set<string>();
   #freeMs = 0;
   readonly requests: UpstreamRequest[] = [];
-  /** Bytes of blobs that left, those for readers that had gone by then included. */
+  /** Blob bytes sent, including those sent to clients that had already disconnected. */
   sentBytes = 0;
 
   constructor(options: MemoryUpstreamOptions) {
@@ -47,13 +46,13 @@ export class MemoryUpstream implements Upstream {
     return digest;
   }
 
-  /** From now on other bytes come under this digest, as many as those that have it. */
+  /** Replaces a blob with different data of the same length. */
   forgeBlob(digest: Digest): void {
     const bytes = this.#blobs.get(digest);
     if (bytes !== undefined) this.#blobs.set(digest, new Uint8Array(bytes.length));
   }
 
-  /** Puts a manifest there, by its digest and by a tag; an earlier one of that tag loses it. */
+  /** Adds a manifest and points the tag at it. */
   addManifest(url: string, repository: string, tag: string, bytes: Uint8Array, mediaType: string): Digest {
     const digest = sha256(bytes);
     const manifest = { digest, mediaType, bytes };
@@ -62,7 +61,7 @@ export class MemoryUpstream implements Upstream {
     return digest;
   }
 
-  /** From now on this registry answers nobody else. */
+  /** Makes a registry reject requests that lack these credentials. */
   requireLogin(url: string, login: NonNullable<Login>): void {
     this.#logins.set(url, login);
   }
@@ -85,7 +84,7 @@ export class MemoryUpstream implements Upstream {
     return this.#find('manifest', access, repository, reference, signal);
   }
 
-  /** All tags on one page; it knows no referrers. */
+  /** Returns all tags on one page. Referrers are not supported. */
   async list(
     access: UpstreamAccess,
     repository: string,
@@ -102,7 +101,7 @@ export class MemoryUpstream implements Upstream {
     return { bytes: new TextEncoder().encode(JSON.stringify({ name: repository, tags })), next: undefined };
   }
 
-  /** @internal One request for a blob, for `MemoryBlobs`. */
+  /** @internal Simulates one blob request for `FakeBlobs`. */
   async openBlob(access: UpstreamAccess, repository: string, digest: Digest, signal: AbortSignal): Promise<Uint8Array> {
     await this.#ask('blob', access, repository, digest, signal);
     const bytes = this.#blobs.get(digest);
@@ -111,7 +110,7 @@ export class MemoryUpstream implements Upstream {
     return bytes;
   }
 
-  /** @internal Sends bytes of a blob, at the rate of the line. @throws ShoalError cancelled, upstream-unavailable */
+  /** @internal Waits for as long as sending this many bytes takes. @throws ShoalError cancelled, upstream-unavailable */
   async send(access: UpstreamAccess, bytes: number, cap: number | undefined, signal: AbortSignal): Promise<void> {
     const { clock, bytesPerS = Number.POSITIVE_INFINITY } = this.#options;
     const nowMs = clock.monotonicMs();

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../protocol/digest.ts';
 
-/** A registry that is not ours, and who we are there. */
+/** The address of an upstream registry and the credentials for it. */
 export interface UpstreamAccess {
-  /** `https://registry-1.docker.io`, without a path. */
+  /** A URL without a path, such as `https://registry-1.docker.io`. */
   readonly url: string;
   readonly login: { readonly username: string; readonly password: string } | undefined;
 }
@@ -10,28 +10,28 @@ export interface UpstreamAccess {
 export interface UpstreamManifest {
   readonly digest: Digest;
   readonly mediaType: string;
-  /** At most `limits.manifestBytes`; they have the digest. */
+  /** At most `limits.manifestBytes`, and verified against the digest. */
   readonly bytes: Uint8Array;
 }
 
-/** What a repository lists: its tags, or what refers to a manifest. */
+/** The path of a repository's tag list, or of a manifest's referrers list. */
 export type ListPath = 'tags/list' | `referrers/${Digest}`;
 
-/** One page of a list, as its registry wrote it. */
+/** One page of a list, exactly as the registry returned it. */
 export interface UpstreamList {
-  /** JSON that nobody looked into, at most `limits.manifestBytes`. */
+  /** Unparsed JSON of at most `limits.manifestBytes`. */
   readonly bytes: Uint8Array;
-  /** The query for the next page; undefined when there is none. */
+  /** The query string of the next page, or undefined on the last page. */
   readonly next: string | undefined;
 }
 
 /**
- * Other registries, by the OCI distribution-spec, with Basic and Bearer challenges. Everything is bounded in time and size.
- * Errors are ShoalErrors that name the registry and its answer: `not-found` (404), `upstream-denied` (401, 403),
- * `upstream-unavailable` (unreachable, 429, 5xx, garbage), `timeout`, `cancelled`.
+ * A client for upstream registries that follows the OCI distribution spec, with Basic and Bearer authentication. Every
+ * request has a timeout and a size limit. Errors are ShoalErrors that name the registry and its response: `not-found`
+ * (404), `upstream-denied` (401, 403), `upstream-unavailable` (unreachable, 429, 5xx, invalid response), `timeout`, `cancelled`.
  */
 export interface Upstream {
-  /** Which digest a tag stands for now. */
+  /** Returns the digest that a tag currently points to. */
   resolve(access: UpstreamAccess, repository: string, reference: string, signal: AbortSignal): Promise<Digest>;
   manifest(
     access: UpstreamAccess,
@@ -39,7 +39,7 @@ export interface Upstream {
     reference: string,
     signal: AbortSignal,
   ): Promise<UpstreamManifest>;
-  /** @param query such as `n=100&last=1.27`, or empty */
+  /** Returns one page of a list. @param query a query string such as `n=100&last=1.27`, or an empty string */
   list(
     access: UpstreamAccess,
     repository: string,
