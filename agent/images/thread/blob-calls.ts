@@ -3,9 +3,9 @@ import type { Blobs } from '../blobs.ts';
 import type { Upstream } from '../upstream/upstream.ts';
 import type { MethodOf } from './caller.ts';
 
-/** What the thread of the bytes can be asked for: `Blobs`, as far as it is calls. */
+/** The methods of `Blobs` that can be called across threads. */
 export interface BlobCalls extends Omit<Blobs, 'piecePort' | 'upstream' | 'onEvent'> {
-  /** Tells what happens in the store until the signal aborts, and resolves then. */
+  /** Reports store events until the signal is aborted, and then resolves. */
   watch(onEvent: (event: BlobStoreEvent) => void, signal: AbortSignal): Promise<void>;
 }
 

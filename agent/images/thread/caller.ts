@@ -2,17 +2,17 @@ import type { MessagePort } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { packAs, type Reply, type Request, unpack } from './messages.ts';
 
-/** Calls without an answer, and answered ones whose signal still means something. */
+/** The limit on pending calls, including lasting calls whose signal is still active. */
 const CALLS_MAX = 10_000;
 
-/** The methods of `T` that another thread can be asked for: those that give a promise. */
+/** The methods of `T` that can be called across threads, which are those that return a promise. */
 export type MethodOf<T> = {
   [K in keyof T]: T[K] extends (...args: never[]) => Promise<unknown> ? K : never;
 }[keyof T] &
   string;
 
 export interface CallerOptions<M> {
-  /** Methods whose signal goes on to count after their answer. It must abort some time. */
+  /** Methods whose signal stays active after they return. The caller must abort it eventually. */
   readonly lasting?: readonly M[];
   readonly maxCalls?: number;
 }
@@ -20,7 +20,7 @@ export interface CallerOptions<M> {
 type Send = (...args: readonly unknown[]) => Promise<unknown>;
 
 interface OpenCall {
-  /** Undefined once it was answered. */
+  /** Undefined once the call has returned. */
   answer: PromiseWithResolvers<unknown> | undefined;
   readonly isLasting: boolean;
   readonly callbacks: ReadonlyMap<number, Callback>;
@@ -31,12 +31,13 @@ interface OpenCall {
 type Callback = (...args: readonly unknown[]) => void;
 
 /**
- * What the other end of the port serves, as an object. Arguments and results are copied; a signal's abort is told to the
- * other side, which answers as it likes; functions among the arguments are called, without an answer, until the call's end.
+ * Returns a proxy for the object that `serve` exposes at the other end of the port. Arguments and results are copied. An
+ * abort signal is forwarded, and the target decides how to react. Callback arguments work until the call returns, and their
+ * return values are ignored.
  *
- * @param methods as `serve` at the other end has them
- * @throws ShoalError from each method: what the target threw, `internal` for what was no ShoalError, `rate-limited` when too
- * many calls are open, `not-ready` once the port is closed
+ * @param methods the same list that is passed to `serve`
+ * @throws ShoalError from each method: the target's ShoalError, `internal` for any other error, `rate-limited` if too many
+ * calls are pending, or `not-ready` after the port is closed
  */
 export function callerOf<T, M extends MethodOf<T> = MethodOf<T>>(
   port: MessagePort,
@@ -90,7 +91,7 @@ class Caller {
     return answer.promise;
   }
 
-  /** The call still ends with the target's answer: what was done by then is done. */
+  /** Forwards an abort. The call still settles with the target's result, because the work may already be done. */
   #cancel(id: number, reason: unknown): void {
     const cancel: Request = { type: 'cancel', id, reason: packAs('cancelled', reason) };
     this.#port.postMessage(cancel);

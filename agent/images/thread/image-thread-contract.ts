@@ -2,55 +2,55 @@ import type { MessagePort } from 'node:worker_threads';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { MethodOf } from './caller.ts';
 
-// What the main thread and the thread of the bytes agree on. Both load this, so it imports types only.
+// The interface between the main thread and the image worker thread. Both load this file, so it imports only types.
 
 export interface ListenAt {
   readonly address: string;
-  /** 0: any that is free. */
+  /** Port 0 selects a free port. */
   readonly port: number;
 }
 
 export interface ImageThreadSettings {
-  /** Of the blob store. */
+  /** The blob store's directory. */
   readonly directory: string;
   readonly quotaBytes: number;
-  /** Bytes of the disk that stay free for others; undefined: the store's own share. */
+  /** Disk space to leave free. Undefined selects the blob store's default. */
   readonly reserveBytes: number | undefined;
   /** `HostIdentity.privateKey`. */
   readonly privateKey: Uint8Array;
-  /** Where members fetch pieces. */
+  /** The address of the piece server. */
   readonly pieces: ListenAt;
-  /** Where engines and tools pull and push; undefined: nowhere. */
+  /** The address of the local registry. Undefined disables it. */
   readonly registry: ListenAt | undefined;
-  /** Where clients of other machines pull and push, with a login; undefined: nowhere. */
+  /** The address of the TLS registry for other machines, which requires a login. Undefined disables it. */
   readonly secure: (ListenAt & { readonly cert: string; readonly key: string }) | undefined;
-  /** Where an engine's `registry-mirrors` asks; undefined: nowhere. */
+  /** The address of the Docker Hub mirror for Docker's `registry-mirrors`. Undefined disables it. */
   readonly mirror: ListenAt | undefined;
-  /** By which other registries are reached: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
+  /** Proxy settings for upstream registries: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies: Readonly<Record<string, string>>;
   readonly logLevel: string;
 }
 
-/** Where it listens, ports as they are. */
+/** The addresses and ports that the thread actually listens on. */
 export interface ImageThreadPlaces {
   readonly piecePort: number;
   readonly registry: ListenAt | undefined;
   readonly mirror: ListenAt | undefined;
 }
 
-/** The thread itself. */
+/** Controls the life cycle of the image thread. */
 export interface ImageThreadControl {
-  /** @throws ShoalError conflict, invalid-request (naming the setting), not-stored */
+  /** Starts the thread's services. @throws ShoalError conflict or invalid-request (naming the setting), not-stored */
   start(): Promise<ImageThreadPlaces>;
-  /** Answers when the thread is alive. */
+  /** Resolves if the thread is responsive. */
   ping(): Promise<void>;
-  /** The registry takes no more requests; those under way are ended. */
+  /** Closes the registry's listeners and aborts its requests. */
   stopServing(): Promise<void>;
-  /** Ends all and closes the store. */
+  /** Stops all services and closes the store. */
   stop(): Promise<void>;
 }
 
-/** One port for each service and direction. */
+/** One message port for each service and direction. */
 export interface ImageThreadPorts {
   readonly control: MessagePort;
   readonly blobs: MessagePort;
@@ -90,5 +90,5 @@ export const backendMethods = [
   'deleteBlob',
 ] as const satisfies readonly MethodOf<RegistryBackend>[];
 
-/** A blob goes on being fetched for as long as the request for it lasts. */
+/** The signal of `wantBlob` stays active after the call returns, because the download continues while the HTTP request is open. */
 export const lastingBackendMethods = ['wantBlob'] as const satisfies readonly MethodOf<RegistryBackend>[];

@@ -28,10 +28,10 @@ import { LocalBlobs } from './local-blobs.ts';
 import { sendLog } from './log-wire.ts';
 import { serve } from './serve.ts';
 
-// The thread in which all bytes of images are handled: a composition root of its own, started by start-image-thread.ts.
-// What is imported here is loaded a second time, so no library is.
+// The entry point of the worker thread that handles all blob data. start-image-thread.ts starts it.
+// Everything imported here is loaded a second time in the process, so do not import libraries.
 
-/** Where processors are short, bytes wait and gossip does not: a member that answers late is taken for dead. */
+/** Under CPU pressure, transfers yield to gossip, because a member that responds late is declared dead. */
 const NICENESS = 10;
 
 class ImageThread implements ImageThreadControl {
@@ -45,7 +45,7 @@ class ImageThread implements ImageThreadControl {
     this.#log = log;
   }
 
-  /** What was started before a failure is stopped again. */
+  /** If startup fails, the services that already started are stopped. */
   async start(): Promise<ImageThreadPlaces> {
     try {
       return await this.#start(this.#data.settings);
@@ -121,13 +121,13 @@ class ImageThread implements ImageThreadControl {
     this.#registry = undefined;
   }
 
-  /** In reverse order: requests, ways in and out, the store. */
+  /** Stops in reverse start order: the registry, then transfers, then the store. */
   stop(): Promise<void> {
     return this.#started.disposeAsync();
   }
 }
 
-// On Linux this is about the thread that calls. One that is nicer already may not become less so.
+// On Linux this affects only the calling thread. An unprivileged thread may not lower its nice value.
 setPriority(Math.max(getPriority(), NICENESS));
 const data = workerData as ImageThreadData;
 const log = sendLog(data.ports.log, data.settings.logLevel);

@@ -2,9 +2,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { ListenAt } from './image-thread-contract.ts';
 
 /**
- * Listens, and names the setting when that fails.
+ * Calls `listen`, and adds the name of the setting to any error.
  *
- * @throws ShoalError conflict when the address is taken, invalid-request when it can't be used
+ * @throws ShoalError conflict if the address is in use, invalid-request if it cannot be used
  */
 export async function listeningAs<T>(setting: string, at: ListenAt, listen: (at: ListenAt) => Promise<T>): Promise<T> {
   try {

@@ -17,7 +17,7 @@ export interface LocalBlobsParts {
   readonly caps: { readonly upload: TokenBucket; readonly download: TokenBucket; readonly origin: TokenBucket };
 }
 
-/** The Blobs port where the bytes are, made of the store and the ways of bytes in and out. */
+/** Implements `Blobs` inside the image thread, using the store, the piece server and client, and the upstream fetcher. */
 export class LocalBlobs implements BlobCalls {
   readonly #parts: LocalBlobsParts;
 

@@ -1,7 +1,7 @@
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { Log } from '../../lib/log.ts';
 
-/** A thread in trouble must not drown the other one. */
+/** The rate limit keeps a failing thread from flooding the main thread. */
 const MESSAGES_PER_S = 100;
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
@@ -14,9 +14,9 @@ interface Line {
 }
 
 /**
- * A log whose lines appear in the other thread's, see `receiveLog`. More than 100 in a second are dropped and counted.
+ * Returns a logger that forwards to `receiveLog` in the other thread. Lines over 100 per second are dropped and counted.
  *
- * @param least level from which on lines are sent, as the agent's log level; one that is not known here sends none
+ * @param minLevel the lowest level to forward; an unknown level forwards nothing
  */
 export function sendLog(port: MessagePort, least: string): Log {
   const first = least === 'trace' ? 0 : levels.indexOf(least as Level);
@@ -39,7 +39,7 @@ export function sendLog(port: MessagePort, least: string): Log {
     }
     port.postMessage(line);
     if (dropped === 0) return;
-    const lost: Line = { level: 'warn', fields: { dropped }, message: 'log lines of the image thread were dropped' };
+    const lost: Line = { level: 'warn', fields: { dropped }, message: 'Dropped log lines of the image thread' };
     port.postMessage(lost);
     dropped = 0;
   };
@@ -59,9 +59,9 @@ export function sendLog(port: MessagePort, least: string): Log {
 }
 
 /**
- * Writes the lines that come from the other thread.
+ * Logs the lines that the other thread forwards.
  *
- * @returns writes what has arrived by now, for who is about to close the port
+ * @returns a function that flushes the queued lines; call it before closing the port
  */
 export function receiveLog(port: MessagePort, log: Log): () => void {
   const write = ({ level, fields, message }: Line): void => log[level](fields, message);
@@ -72,7 +72,7 @@ export function receiveLog(port: MessagePort, log: Log): () => void {
   };
 }
 
-/** Errors lose their code when they are cloned. */
+/** Converts errors to plain objects, because structured cloning drops their `code`. */
 const plain = (fields: object): object =>
   Object.fromEntries(
     Object.entries(fields).map(([key, value]) => [key, value instanceof Error ? describe(value) : value]),

@@ -1,30 +1,30 @@
 import { type ErrorCode, type FieldError, isErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, verbatim } from '../../../protocol/messages/message.ts';
 
-/** An error on its way to the other thread: structured clone would keep its message only. */
+/** A serialised error. Structured cloning would keep only its message. */
 export interface SentError {
   readonly code: ErrorCode;
   readonly message: Message;
   readonly fieldErrors: readonly FieldError[];
 }
 
-/** From the caller to the one that serves. */
+/** A message from the caller to the serving thread. */
 export type Request =
   | {
       readonly type: 'call';
       readonly id: number;
       readonly method: string;
-      /** Without the signal and the functions, and with errors as `SentError`; the rest says where they stood. */
+      /** Signals and callbacks are left out, and errors are serialised. The fields below give their positions. */
       readonly args: readonly unknown[];
       readonly signalAt: number | undefined;
       readonly callbacksAt: readonly number[];
       readonly errorsAt: readonly number[];
-      /** The signal means something after the answer too. */
+      /** The signal stays active after the call returns. */
       readonly isLasting: boolean;
     }
   | { readonly type: 'cancel'; readonly id: number; readonly reason: SentError };
 
-/** Back to the caller, in the order that it happened. */
+/** A message back to the caller. Replies arrive in order, so a call's callbacks run before its result. */
 export type Reply =
   | { readonly type: 'value'; readonly id: number; readonly value: unknown }
   | { readonly type: 'error'; readonly id: number; readonly error: SentError }
@@ -42,7 +42,7 @@ export const pack = ({ code, codedMessage, fieldErrors }: ShoalError): SentError
 export const unpack = ({ code, message, fieldErrors }: SentError): ShoalError =>
   new ShoalError(code, message, { fieldErrors });
 
-/** An error that is handed on, or a signal's reason: one that is no ShoalError gets this code. */
+/** Serialises an error argument or an abort reason. Anything other than a ShoalError gets the given code. */
 export const packAs = (code: ErrorCode, error: unknown): SentError =>
   isShoalError(error)
     ? pack(error)

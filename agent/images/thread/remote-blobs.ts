@@ -5,7 +5,7 @@ import type { Upstream } from '../upstream/upstream.ts';
 import { type BlobCalls, blobMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 
-/** The Blobs port, by calls to the thread at the other end of these ports. */
+/** Implements `Blobs` in the main thread by calling the image thread over these ports. */
 export function remoteBlobs(ports: {
   readonly blobs: MessagePort;
   readonly upstream: MessagePort;
@@ -17,7 +17,7 @@ export function remoteBlobs(ports: {
   const onEvent = (event: BlobStoreEvent) => {
     for (const handler of handlers) handler(event);
   };
-  // It ends with the thread, and whoever asks for something then is told.
+  // The watch fails only when the thread exits. Later calls report that.
   watch(onEvent, never).catch(() => undefined);
   return {
     ...calls,

@@ -6,7 +6,7 @@ import { isShoalError, pack, type Reply, type Request, type SentError, unpack } 
 
 type Call = Extract<Request, { type: 'call' }>;
 
-/** Answers the calls of `callerOf` at the other end of a port, by the listed methods only. A closed port cancels what runs. */
+/** Serves the calls of a `callerOf` proxy on a port. Only the listed methods are allowed. Closing the port cancels running calls. */
 export function serve<T extends object>(port: MessagePort, target: T, methods: readonly MethodOf<T>[], log: Log): void {
   const allowed: ReadonlySet<string> = new Set(methods);
   const running = new Map<number, AbortController>();
@@ -19,7 +19,7 @@ export function serve<T extends object>(port: MessagePort, target: T, methods: r
     running.set(id, controller);
     let isHeld = false;
     try {
-      if (!allowed.has(method)) throw new Error('there is no such method');
+      if (!allowed.has(method)) throw new Error('unknown method');
       const value = await invoke(target, call, controller.signal, (at, args) => reply({ type: 'event', id, at, args }));
       reply({ type: 'value', id, value });
       isHeld = call.isLasting && value !== undefined && !controller.signal.aborted;
@@ -56,14 +56,14 @@ function invoke(
   for (const at of callbacksAt) given[at] = (...values: readonly unknown[]) => emit(at, values);
   for (const at of errorsAt) given[at] = unpack(args[at] as SentError);
   const found: unknown = Reflect.get(target, method);
-  if (typeof found !== 'function') throw new Error('there is no such method');
+  if (typeof found !== 'function') throw new Error('unknown method');
   return Reflect.apply(found, target, given);
 }
 
-/** Here the stack of an unexpected error is still known; the caller is told no more than that there was one. */
+/** Logs an unexpected error here, where its stack is available. The caller receives only `internal`. */
 function packOrLog(error: unknown, signal: AbortSignal, method: string, log: Log): SentError {
   if (isShoalError(error)) return pack(error);
   if (signal.aborted) return pack(new ShoalError('cancelled', 'The call was cancelled.'));
-  log.error({ error, method }, 'a call from the other thread failed');
+  log.error({ error, method }, 'A call from the other thread failed');
   return pack(new ShoalError('internal', `${method} failed; the log has the details.`));
 }

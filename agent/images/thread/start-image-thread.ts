@@ -18,27 +18,27 @@ import { receiveLog } from './log-wire.ts';
 import { remoteBlobs } from './remote-blobs.ts';
 import { serve } from './serve.ts';
 
-/** Transfers end within it, or are ended. */
+/** The time limit for a graceful stop. After it, the thread is terminated. */
 const STOP_MS = 10_000;
 const CRASHED = 1;
-/** As patient as the watchdog of the main thread: half a minute. */
+/** Six missed pings take 30 s, the same timeout as the main thread's watchdog. */
 const PING_MS = 5_000;
 const UNANSWERED_MAX = 6;
 
-/** In the bundle this code may lie in a chunk or beside the thread's entry; in a checkout the entry is TypeScript. */
+/** The entry point is TypeScript in a checkout. In the bundle, this code is either next to it or in a chunk directory. */
 const PLACES = ['./image-thread.ts', './image-thread.js', '../image-thread.js'];
 
 /**
- * Bytes of pieces are outside of this heap. A small nursery, for little of what is made here lives longer than a request, and
- * the process is to stay small at rest.
+ * Piece buffers are allocated outside this heap. The young generation is small because few objects outlive a request, and an
+ * idle agent should use little memory.
  */
 const HEAP = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 3 };
 
 export interface ImageThreadOptions extends ImageThreadSettings {
   readonly log: Log;
-  /** Called when the thread ends by itself. By default the process ends: its service manager starts it anew. */
+  /** Called if the thread exits unexpectedly. By default the process exits, and its service manager restarts it. */
   readonly onCrash?: (error: Error) => void;
-  /** Another file than the thread's own, for tests. */
+  /** An alternative entry point, for tests. */
   readonly entry?: URL;
 }
 
@@ -47,18 +47,18 @@ export interface ImageThread {
   readonly piecePort: number;
   readonly registryAddress: ImageThreadPlaces['registry'];
   readonly mirrorAddress: ImageThreadPlaces['mirror'];
-  /** Answers the registry's questions from now on; until then its requests wait. Once. */
+  /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
   serveBackend(backend: RegistryBackend): void;
-  /** The registry takes no more requests. */
+  /** Stops accepting registry requests. */
   stopServing(): Promise<void>;
-  /** Ends requests, then transfers, then the store, then the thread. */
+  /** Stops the registry, the transfers, the store and the thread, in that order. */
   stop(): Promise<void>;
 }
 
 /**
- * Starts the thread in which all bytes of images are handled.
+ * Starts the worker thread that handles all blob data.
  *
- * @throws ShoalError conflict or invalid-request when it can't listen (naming the setting), not-stored when the directory can't
+ * @throws ShoalError conflict or invalid-request (naming the setting) if it cannot listen, not-stored if the directory cannot
  * be used
  */
 export async function startImageThread(options: ImageThreadOptions): Promise<ImageThread> {
@@ -71,7 +71,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
   worker.once('error', (error) => {
     cause = error;
   });
-  worker.once('exit', (code) => crashed(new Error(`the image thread ended with ${code}`, { cause })));
+  worker.once('exit', (code) => crashed(new Error(`the image thread exited with code ${code}`, { cause })));
   const finishLog = receiveLog(here.log, log);
   const control = callerOf<ImageThreadControl>(here.control, threadMethods);
   let stopWatching = () => {};
@@ -85,7 +85,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
   let stopping: Promise<void> | undefined;
   let places: ImageThreadPlaces;
   try {
-    // The ports of a thread that ends are closed a little before it has ended.
+    // A thread's ports close shortly before its exit event, which has the real cause.
     const start = control.start().catch((error) => (isClosed(error) ? ended.promise : Promise.reject(error)));
     places = await Promise.race([start, ended.promise]);
   } catch (error) {
@@ -93,7 +93,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
     throw error;
   }
   crashed = onCrash ?? ((error) => endProcess(error, log));
-  stopWatching = watch(control, () => crashed(new Error('the image thread hangs')));
+  stopWatching = watch(control, () => crashed(new Error('the image thread is not responding')));
   return {
     blobs: remoteBlobs({ ...here, piecePort: places.piecePort }),
     piecePort: places.piecePort,
@@ -103,7 +103,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
     stopServing: () => control.stopServing(),
     stop: () => {
       stopping ??= within(STOP_MS, control.stop())
-        .catch((error) => log.warn({ error }, 'the image thread did not stop well'))
+        .catch((error) => log.warn({ error }, 'The image thread did not stop cleanly'))
         .then(end);
       return stopping;
     },
@@ -134,14 +134,14 @@ function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageTh
 
 function ownEntry(): URL {
   const entry = PLACES.map((place) => new URL(place, import.meta.url)).find((place) => existsSync(place));
-  if (entry === undefined) throw new Error('the entry of the image thread is missing');
+  if (entry === undefined) throw new Error('the entry point of the image thread is missing');
   return entry;
 }
 
 function startWorker(entry: URL, data: ImageThreadData): Worker {
   return new Worker(entry, {
     name: 'images',
-    // Not the flags of the process: some don't go with a worker.
+    // Do not inherit the process's flags, because some are invalid for a worker.
     execArgv: [],
     workerData: data,
     transferList: Object.values(data.ports),
@@ -149,7 +149,7 @@ function startWorker(entry: URL, data: ImageThreadData): Worker {
   });
 }
 
-/** Missed answers are counted, not time: a host that was frozen as a whole finds both threads equally late. */
+/** Counts missed pings instead of time, so that a host that was suspended does not mistake the pause for a hang. */
 function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): () => void {
   let unanswered = 0;
   const timer = setInterval(() => {
@@ -159,7 +159,7 @@ function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): (
       () => {
         unanswered = 0;
       },
-      // It ends with the thread, and that has its own handler.
+      // A ping fails only when the thread exits, which is handled separately.
       () => {},
     );
   }, PING_MS);
@@ -169,9 +169,9 @@ function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): (
 
 const isClosed = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-ready';
 
-/** Half an agent is no agent; containers don't notice. */
+/** The agent cannot work without the thread, so it exits. Running containers are not affected. */
 function endProcess(error: Error, log: Log): void {
-  log.error({ error }, 'the image thread has crashed; ending the process');
+  log.error({ error }, 'The image thread crashed, so the agent is exiting');
   process.exit(CRASHED);
 }
 

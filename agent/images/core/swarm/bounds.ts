@@ -1,160 +1,165 @@
 import { pieceBytesOf } from '../pieces.ts';
 
-/** The shell sends both steps a tick this often; their own time is the number of ticks. Milliseconds. */
+/** The tick interval of the peer and tracker state machines. They measure time by counting ticks. */
 export const EXCHANGE_TICK_MS = 100;
-/** A host that lacks pieces tells the tracker again this often, or less often when the tracker says so. Milliseconds. */
+/** How often a host that lacks pieces rejoins at the tracker, unless the tracker asks for a longer interval. */
 export const REJOIN_MS = 2_000;
 
-/** A piece may come this slowly, 1 Mbit/s, before somebody is thought to be broken. Bytes per millisecond. */
+/** The slowest transfer rate that counts as healthy: 1 Mbit/s, in bytes per millisecond. */
 const SLOWEST_RATE = 125;
 
-/** How long one piece of such a blob may take at most when nothing else is on its way. Milliseconds. */
+/** Returns the longest expected time for one piece of a blob of this size, on an otherwise idle link. */
 export const slowestPieceMs = (sizeBytes: number): number => Math.ceil(pieceBytesOf(sizeBytes) / SLOWEST_RATE);
 
-/** The same beside as many others as a host sends at once. */
+/** Returns the longest expected time for one piece when all upload slots share the link. */
 export const slowestSharedMs = (sizeBytes: number): number => bounds.uploadSlots.most * slowestPieceMs(sizeBytes);
 
 /**
- * Without a first piece for this long a host looks round for others. On a slow link it is long on its way to anybody, and whoever looks
- * round meanwhile makes connections to all others, of whom none has more to give. Milliseconds.
+ * Returns how long a host waits for its first piece before it looks for other peers. On slow links the first piece takes
+ * long for every host, and looking sooner would only open connections to peers that have nothing to send either.
  */
 export const firstPieceMs = (sizeBytes: number): number =>
   Math.min(bounds.firstPieceMsMax, bounds.uploadSlots.least * slowestPieceMs(sizeBytes));
 
 /**
- * Periods (milliseconds of own time) and bounds of the exchange. Tuned with `scripts/bench/swarm-sim.ts`; what changing one
- * costs is said beside it.
+ * Limits and timeouts of a peer. Times are in tick time. The values were tuned with `scripts/bench/swarm-sim.ts`, and the
+ * comments describe the trade-offs.
  */
 export const bounds = {
   // Uploads
   /**
-   * Pieces on their way from this host at once, for all blobs. More keep the link busy while offers and requests travel; but
-   * each piece takes that many times as long, what a host has not whole it can't pass on, and on a slow link some stand still.
-   * So there is one more after a piece that took less than `fastMs`, and one less after one that took more than `slowMs`.
-   * Among few hosts a piece has two hops to make; in a crowd so many that `mostAmongFew` would cost 500 hosts a seventh more time.
+   * Concurrent uploads from this host, across all blobs. More slots keep the link busy while offers and requests are in
+   * flight. But each piece then takes longer, a peer cannot forward a piece until it is complete, and on a slow link some
+   * transfers stall. So a slot is added after a piece that took less than `fastMs`, and removed after one that took more
+   * than `slowMs`. The higher limit `maxInSmallSwarm` applies only where a piece needs about two hops. With 500 hosts it
+   * would make a pull about 14 % slower.
    */
   uploadSlots: { least: 5, most: 8, mostAmongFew: 12, fastMs: 1_000, slowMs: 2_500 },
-  /** Of those to one peer, while others want something too. */
+  /** Concurrent uploads to one peer. */
   uploadsPerPeer: 4,
   /**
-   * A transfer holds its slot for so many times the usual time, and that at least; then it goes on beside the slots, so that a
-   * slow peer does not hold up the others. Less makes a busy host send too much at once. Until one has
-   * ended, downloads have `slowestSharedMs` and uploads keep their slots.
+   * A transfer is overdue after `factor` times the median transfer time, but no sooner than `minMs`. It then continues
+   * without holding a slot, so that a slow peer does not block the others. A shorter timeout makes a busy host send too much
+   * at once. Until there is a median, downloads are overdue after `slowestSharedMs` and uploads are never overdue.
    */
   slotPatience: { factor: 4, leastMs: 3_000 },
   /**
-   * Slots and overdue ones together. What was lost on the way counts until `uploadMs` is over, so fewer stop a host whose messages
-   * get lost. The piece server bounds the bytes of what is really under way (`adapters/pieces`).
+   * All uploads, including overdue ones. An upload whose messages were lost counts until `uploadMs` has passed, so a lower
+   * limit would block a host on a lossy link. The piece server separately limits the bytes in flight.
    */
   uploadsMax: 20,
-  /** Nothing was heard of an upload for this and `slowestSharedMs`: it is forgotten, and so is the peer for `ignoreMs`. */
+  /** An upload with no reply after this time plus `slowestSharedMs` is dropped, and the peer gets a strike. */
   uploadMs: 30_000,
-  /** A piece that was declined is not offered to the same peer again for this long. */
+  /** A declined piece is not offered to the same peer again for this long. */
   declinedMs: 10_000,
 
   // Downloads
   /**
-   * Pieces on their way to this host at once. Fewer mean more offers that are declined, each of which holds up a slot of somebody
-   * else until that is heard. No fewer than upload slots, for a host gets about as much as it sends.
+   * Concurrent downloads to this host. A lower limit means more declined offers, and each blocks the sender's slot until the
+   * decline arrives. It must not be below the upload slots, because a host receives about as much as it sends.
    */
   downloadsPerBlob: 12,
   downloads: 16,
-  /** Slots of one blob and overdue ones together. */
+  /** All downloads of one blob, including overdue ones. */
   downloadsMax: 14,
-  /** When only pieces on their way are missing, one that takes so much longer than usual may come from a second peer too. */
+  /** Endgame mode: when all missing pieces are in flight, a piece that is this overdue may also be fetched from a second peer. */
   endgamePatience: { factor: 2, leastMs: 500 },
-  /** Fetches whose times are remembered for what is usual. */
+  /** How many recent transfers the median transfer time is based on. */
   timesKept: 16,
 
   // Neighbours
-  /** Asked for by this host; and at most, with those that asked. More know more and cost a message per piece each. */
+  /**
+   * How many neighbours this host looks for, and how many it accepts in total. More neighbours give a better view of the swarm,
+   * but each costs one message per piece.
+   */
   neighboursWanted: 8,
   neighbours: 12,
-  /** Wait for the answer to a hello. */
+  /** The timeout for the reply to a hello. */
   helloMs: 3_000,
   /**
-   * Messages about pieces to one neighbour that leave at once in each tick; the rest wait for its end. Fewer are slow where a
-   * piece takes a few milliseconds: hosts offer what is there already, or know of nothing to offer.
+   * How many have-announcements are sent immediately to one neighbour per tick. The rest wait for the next tick. A lower
+   * limit slows down fast networks, because hosts then make offers based on outdated information.
    */
   newsPerTick: 10,
   /**
-   * News wait for something else that goes their way, at most so many times as long as a piece takes. Longer saves frames and costs offers of
-   * pieces that are being got already.
+   * How long an announcement waits to be piggybacked on another message: `share` times the median transfer time, up to
+   * `maxMs`. A longer delay saves frames, but causes more offers of pieces that are already being downloaded.
    */
   newsWait: { share: 1, mostMs: 300 },
-  /** The same for news that change nothing for who hears them. */
+  /** The same delay for announcements that do not affect what the neighbour offers. */
   idleNewsWait: { share: 4, mostMs: 6_000 },
-  /** With fewer neighbours that have what is missing here, the tracker is asked for more. */
+  /** If fewer neighbours than this have pieces that this host lacks, it asks the tracker for more peers. */
   usefulNeighbours: 3,
-  /** Without a new piece for so many times as long as one usually takes the tracker is asked, and neighbours are told everything again. */
+  /** A download is stuck if no piece arrives within this timeout. The host then asks the tracker again and resends its hellos. */
   stuckPatience: { factor: 2, leastMs: 3_000 },
-  /** The same for the first piece, at most (`firstPieceMs`). */
+  /** The upper limit of that timeout for the first piece (see `firstPieceMs`). */
   firstPieceMsMax: 60_000,
   needPeersMs: 2_000,
   helloAgainMs: 6_000,
 
-  // Faults
-  /** A peer whose fetch failed, that said bye or did not answer is left alone for this long, times the number of failures. */
+  // Penalties
+  /** A peer is ignored for this long per strike. A failed fetch, a bye and a missing reply each count as a strike. */
   ignoreMs: 2_000,
-  /** So many failures in a row end the neighbourhood. */
+  /** A neighbour is dropped after this many consecutive strikes. */
   strikes: 3,
-  /** A liar is left alone for this long, doubled each time, at most `banMsMax`. */
+  /** The length of a peer's first ban. It doubles with each ban, up to `banMsMax`. */
   banMs: 30_000,
   banMsMax: 30 * 60_000,
-  /** Peers remembered per blob for their faults; the oldest go first. */
+  /** How many penalised peers are remembered per blob. The oldest is forgotten first. */
   faultsKept: 256,
-  /** After a false proof among several makers only one of them is believed; without a piece for this long, all again. */
+  /** After a digest mismatch with several signers, only one signer is trusted. That ends if no piece arrives for this long. */
   oneMakerMs: 10_000,
-  /** This host's disk takes nothing: offers are declined for this long. A peer without room is offered nothing for as long, at most. */
+  /** How long this host declines offers after its disk was full, and the longest pause in offers to a peer that is at capacity. */
   fullMs: 5_000,
 
   // Memory
-  /** Blobs open at once. Whole ones that wait make room; above it peers' questions are answered with bye. */
+  /** The limit on open blobs. Complete blobs are closed to stay within it. If there are none, hellos for other blobs get a bye. */
   blobs: 256,
-  /** A whole blob that no neighbour lacks is forgotten after this. */
+  /** A complete blob that no neighbour needs is closed after this long. */
   idleMs: 30_000,
 } as const;
 
-/** Periods (milliseconds of own time) and bounds of the tracker. */
+/** Limits and timeouts of the tracker. Times are in tick time. */
 export const trackerBounds = {
   /**
-   * Joins of one blob come this far apart on average: the more hosts take part, the less often each is told to join, at most every
-   * `rejoinMsMax`. The first copies of all pieces pass over the tracker's cable, and what joins take of a slow one holds up everybody.
+   * The target interval between joins for one blob. The rejoin interval grows with the swarm, up to `rejoinMsMax`. The first
+   * copy of every piece leaves through the tracker's link, so on a slow link too many joins delay all hosts.
    */
   joinGapMs: 200,
   rejoinMsMax: 10_000,
-  /** A host that has missed so many joins wants the blob no more. */
+  /** A host that misses this many joins is removed from the swarm. */
   joinsMissed: 3,
-  /** After its start or a change of members a tracker may not know what there is for this long ... */
+  /** For this long after startup or a membership change, the tracker may not know all holders yet. */
   unsettledMs: 3_000,
-  /** ... and then waits this long after the first join before it goes to the upstream: others tell what they have. */
+  /** During that time, it waits this long after the first join before using the upstream, so that holders can announce themselves. */
   graceMs: 1_000,
-  /** ... or this long when somebody has pieces: all who take part join again meanwhile, and whoever fetched until now has told. */
+  /** The longer wait if a participant already has pieces. It lets every participant rejoin, including the previous seed. */
   graceBegunMs: REJOIN_MS + 500,
-  /** Pieces that nobody has any more are fetched again after this: a host that just got all may be about to announce it. */
+  /** The wait before lost pieces are fetched again, because a host that just completed the blob may be about to announce it. */
   missingMs: 1_500,
   /**
-   * Nobody told of a new piece for this, `slowestPieceMs` and the time between two joins although all pieces are said to be there:
-   * somebody lies, so the upstream is asked. Less costs a second copy where links are slow.
+   * A swarm is stuck if no host reports a new piece for this time plus `slowestPieceMs` and one rejoin interval. If all
+   * pieces appear to be available, some peer is reporting false data, so the tracker uses the upstream. A shorter timeout
+   * causes a second download on slow links.
    */
   stuckMs: 8_000,
-  /** The next fetch for one blob starts this long after the last, doubled each time, at most `originAgainMsMax`. */
+  /** The backoff between upstream fetches of one blob. It doubles each time, up to `originBackoffMsMax`. */
   originAgainMs: 500,
   originAgainMsMax: 15_000,
-  /** A failure is told until all had time to join again, and for this long, and until the next fetch may start. */
+  /** An upstream failure is reported for one rejoin interval plus this time, and at least until the backoff ends. */
   failureMs: 1_000,
-  /** So is that an upstream has other bytes than it should; an engine asks again after 5 and 10 s. */
+  /** How long a digest mismatch in upstream data is reported. It covers Docker's retries after 5 and 10 s. */
   falseMs: 60_000,
-  /** Nobody has it and nobody can get it for this long: not found. */
+  /** If no host has the blob and there is no upstream for this long, the blob is reported as not found. */
   notFoundMs: 5_000,
-  /** Peers in one answer. More cost a hello each. */
+  /** Peers per response. Each one costs a hello. */
   peers: 10,
-  /** Of those at most so many that have it whole, and at least so many of other zones when there are some. */
+  /** A response lists at most this many complete holders, and at least this many peers from other zones if there are any. */
   holdersNamed: 3,
   otherZonesNamed: 3,
-  /** Hosts that are told of the one that fetches: enough to take all that it can send, few enough not to crowd it. */
+  /** How many hosts get the seed as a peer. This is enough to fill its uplink without overloading it. */
   seedNeighbours: 10,
-  /** Blobs with a swarm at once, participants of one, and blobs that one host may say it holds. */
+  /** Limits on concurrent swarms, on participants per swarm, and on the blobs that one host may announce. */
   swarms: 4_096,
   participants: 1_000,
   heldPerHost: 65_536,

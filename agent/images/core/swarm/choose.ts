@@ -1,31 +1,32 @@
 import type { PieceSet } from '../pieces.ts';
 
-/** What one peer could be sent, and how much sense it makes. */
+/** The best piece to send to one peer, with the counts used to rank it. */
 export interface Choice {
   readonly piece: number;
-  /** How often it left this host. */
+  /** How many times this host has sent it. */
   readonly sent: number;
-  /** Neighbours that have or get it. */
+  /** How many neighbours have it or are downloading it. */
   readonly spread: number;
 }
 
-/** What is known where, one number per piece. */
+/** This host's pieces, with the send count and the availability of each. */
 export interface Copies {
   readonly have: PieceSet;
   readonly sent: Uint16Array;
   readonly spread: Uint16Array;
 }
 
-/** Behind all that were never sent, however many neighbours have those. */
+/** Ranks a piece that was already sent behind all unsent pieces, whatever their availability. */
 const SENT_RANK = 0x1_00_00;
 
-/** Pieces that a peer has, gets or does not want now. */
+/** Pieces that a peer has, is downloading or has declined. */
 export type Excluded = readonly PieceSet[];
 
 /**
- * The piece to send to one peer: never sent ones first, so that the first copy of each leaves a seed before any second one,
- * then the rarest in sight. Of equal ones who has all sends the first, for the peer's engine reads in order; who still gets the
- * blob sends any, so that hosts which get it together have different ones to pass on. Undefined when it needs nothing that is here.
+ * Selects the piece to send to one peer, or undefined if this host has none that it needs. Unsent pieces come first, so
+ * that a seed sends every piece once before any repeats. Then it selects rarest first. A host with the complete blob breaks
+ * ties by lowest index, because Docker reads in order. Other hosts break ties randomly, so that they have different pieces
+ * to share.
  */
 export function choosePiece(copies: Copies, excluded: Excluded, rng: () => number): Choice | undefined {
   const { have, sent, spread } = copies;
@@ -36,18 +37,18 @@ export function choosePiece(copies: Copies, excluded: Excluded, rng: () => numbe
     const rank = rankOf(copies, piece);
     if (rank > bestRank) continue;
     equals = rank < bestRank ? 1 : equals + 1;
-    // Each of the equal ones is kept with the same chance.
+    // Reservoir sampling gives each tied piece the same chance.
     if (rank < bestRank || (!have.isFull && rng() * equals < 1)) best = piece;
     bestRank = rank;
   }
   return best === undefined ? undefined : { piece: best, sent: sent[best] ?? 0, spread: spread[best] ?? 0 };
 }
 
-/** The lower, the more urgent to send. */
+/** A lower rank is sent first. */
 const rankOf = ({ sent, spread }: Copies, piece: number): number =>
   (sent[piece] === 0 ? 0 : SENT_RANK) + (spread[piece] ?? 0);
 
-/** Pieces of one set that are in none of the others. */
+/** Returns the pieces of `set` that are in none of the excluded sets. */
 export function difference(set: PieceSet, excluded: Excluded): number[] {
   const pieces: number[] = [];
   for (let index = 0; index < set.bits.length; index++) {
@@ -58,19 +59,19 @@ export function difference(set: PieceSet, excluded: Excluded): number[] {
   return pieces;
 }
 
-/** A peer that could be sent something. */
+/** A peer that needs a piece from this host. */
 export interface Candidate<T> {
   readonly peer: T;
   readonly choice: Choice;
-  /** Uploads to it now. */
+  /** The number of uploads to it in progress. */
   readonly uploads: number;
-  /** Pieces that it has or gets. */
+  /** The number of pieces that it has or is downloading. */
   readonly pieces: number;
 }
 
 /**
- * Whom to send to: where a first copy goes; else who has fewest pieces, so that all have something to pass on soon and end
- * together; else by chance.
+ * Selects the peer to send to. A peer that can take an unsent piece comes first. Next is the peer with the fewest pieces, so
+ * that all peers soon have something to share and finish together. Ties are broken randomly.
  */
 export function chooseCandidate<T>(candidates: readonly Candidate<T>[], rng: () => number): Candidate<T> | undefined {
   let best: Candidate<T> | undefined;
@@ -88,16 +89,16 @@ const compareCandidates = (a: Candidate<unknown>, b: Candidate<unknown>): number
   Math.min(a.choice.sent, 1) - Math.min(b.choice.sent, 1) || piecesSoon(a) - piecesSoon(b) || a.uploads - b.uploads;
 
 /**
- * One on its way from here counts for two: it may not be heard yet that the peer gets it, and several at once to one peer wait
- * for each other on its cable while others have nothing to pass on.
+ * An upload in progress counts as two pieces. The peer may not have announced it yet, and several uploads to one peer compete
+ * for its link while other peers have nothing to share.
  */
 const piecesSoon = ({ pieces, uploads }: Candidate<unknown>): number => pieces + 2 * uploads;
 
 /**
- * Whether a transfer takes so much longer than usual that it should not hold up others.
+ * Returns whether a transfer has taken so much longer than the median that it should no longer block others.
  *
- * @param usualMs undefined while none is known
- * @param firstMs how long it may take while none are known
+ * @param medianMs undefined until a transfer has finished
+ * @param firstMs the timeout to use while there is no median
  */
 export function isOverdue(
   sinceMs: number,
@@ -108,7 +109,7 @@ export function isOverdue(
   return sinceMs >= (usualMs === undefined ? firstMs : Math.max(leastMs, factor * usualMs));
 }
 
-/** How many times the usual time, and how long at least. */
+/** A timeout of `factor` times the median transfer time, and at least `minMs`. */
 export interface Patience {
   readonly factor: number;
   readonly leastMs: number;

@@ -9,10 +9,10 @@ import type { PieceProof } from './messages.ts';
 import { dropIfDone, removeNeighbour, sayBye, sayHello } from './neighbours.ts';
 import { tell, tellOthers } from './news.ts';
 
-/** What to do with an offer. */
+/** The decision about an offer. */
 export type Verdict = 'take' | 'decline' | 'full';
 
-/** Whether an offered piece is wanted from this peer now. */
+/** Decides whether to accept an offered piece from this peer now. */
 export function judge(
   state: ExchangeState,
   blob: Blob,
@@ -48,7 +48,7 @@ export function fetchPiece(turn: Turn, blob: Blob, piece: number, from: HostId, 
 
 const hexOf = (bytes: Uint8Array): string => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** A fetch ended. */
+/** Handles the result of a fetch. */
 export function onFetched(turn: Turn, blob: Blob, piece: number, from: HostId, end: FetchEnd): void {
   const { state } = turn;
   const fetch = blob.fetches.find((one) => one.piece === piece && one.from === from);
@@ -68,7 +68,7 @@ export function onFetched(turn: Turn, blob: Blob, piece: number, from: HostId, e
   else if (neighbour?.isDoubted) removeNeighbour(turn, blob, from);
 }
 
-/** Whether a peer is no neighbour any more after a fetch that ended like this. */
+/** Penalises a peer for a failed fetch. Returns whether to drop it as a neighbour. */
 function isGivenUp(turn: Turn, blob: Blob, from: HostId, end: FetchEnd): boolean {
   switch (end) {
     case 'corrupt':
@@ -78,7 +78,7 @@ function isGivenUp(turn: Turn, blob: Blob, from: HostId, end: FetchEnd): boolean
       if (!strike(turn, blob, from)) return false;
       ban(turn, blob, from, 'stalled');
       return true;
-    // May be honest: it found that its own copy is wrong, or its link is down.
+    // No ban: the peer may have discarded a damaged copy, or its link may be down.
     case 'absent':
     case 'unreachable':
       return strike(turn, blob, from);
@@ -93,9 +93,9 @@ function part(turn: Turn, blob: Blob, peer: HostId): void {
 }
 
 /**
- * A piece is here: others learn it, other fetches of it end, and after the last one the whole is checked.
+ * Records a new piece, announces it, and cancels other fetches of it. After the last piece it requests the digest check.
  *
- * @param fetch undefined when it came from the upstream
+ * @param fetch undefined if the piece came from the upstream
  */
 export function gain(turn: Turn, blob: Blob, piece: number, sha256: string, fetch: Fetch | undefined): void {
   if (blob.isComplete || !blob.have.add(piece)) return;
@@ -108,14 +108,14 @@ export function gain(turn: Turn, blob: Blob, piece: number, sha256: string, fetc
   checkWhole(turn, blob);
 }
 
-/** Asks for the check of a blob whose pieces are all here. */
+/** Requests the digest check if the blob has all its pieces. */
 export function checkWhole({ effects }: Turn, blob: Blob): void {
   if (blob.isComplete || blob.isChecking || !blob.have.isFull) return;
   blob.isChecking = true;
   effects.push({ type: 'complete', digest: blob.digest });
 }
 
-/** The whole was checked. */
+/** Handles the result of the digest check. After a mismatch, the download starts again. */
 export function onCompleted(turn: Turn, blob: Blob, isSound: boolean): void {
   blob.isChecking = false;
   if (isSound) {
@@ -136,8 +136,8 @@ export function onCompleted(turn: Turn, blob: Blob, isSound: boolean): void {
 }
 
 /**
- * All pieces had the hashes that somebody vouched for, and yet the whole is wrong. A single maker is the liar. Of several at
- * least one is: from now on one of them alone is believed, so that the next failure names it.
+ * Handles a blob whose pieces all matched their signed hashes but whose digest is wrong. If there was one signer, it is banned.
+ * If there were several, the next attempt trusts only one of them, so that another failure identifies it.
  */
 function blame(turn: Turn, blob: Blob): void {
   const makers = new Set([...blob.proofs.values()].map(({ maker }) => maker));
@@ -149,7 +149,7 @@ function blame(turn: Turn, blob: Blob): void {
   part(turn, blob, liar);
 }
 
-/** Pieces at the end that take much longer than usual may come from a second peer; the faster one counts. */
+/** Endgame mode: allows overdue pieces at the end of a download to be fetched from a second peer. The first to arrive wins. */
 export function endgame(turn: Turn, blob: Blob): void {
   if (
     blob.fetches.length === 0 ||

@@ -2,17 +2,17 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { PieceProof, SwarmMessage } from './messages.ts';
 
-/** How a fetch of one piece ended; `FetchedPiece` of the blobs port without its byte count. */
+/** The result of fetching one piece. It mirrors `FetchedPiece` without the byte count. */
 export type FetchEnd = 'ok' | 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'not-stored';
 
-/** What a peer did: sent damaged bytes, vouched for wrong ones, or offered piece after piece and sent none. */
+/** Why a peer was banned: it sent corrupt data, signed a wrong hash, or repeatedly offered pieces and did not send them. */
 export type BanReason = 'corrupt-piece' | 'false-proof' | 'stalled';
 
-/** What can happen to one host's exchange of pieces. */
+/** The inputs of the peer state machine. */
 export type ExchangeEvent =
   /**
-   * A blob is open in this host's store: wanted, or whole and asked for by a peer. Said again for a blob that is open, it
-   * replaces what is had. `sha256`: lower-case hex, empty for pieces that are not there.
+   * A blob was opened in this host's store, because this host wants it or a peer asked for it. For a blob that is already
+   * open, the event replaces the set of pieces. `sha256` is in lower-case hex, and empty for missing pieces.
    */
   | {
       readonly type: 'opened';
@@ -22,15 +22,15 @@ export type ExchangeEvent =
       readonly sha256: readonly string[];
       readonly isComplete: boolean;
     }
-  /** Nobody here wants it any more, or it was removed: fetches end, peers are told. */
+  /** The blob is no longer wanted or was removed. Its fetches are cancelled and its neighbours get a bye. */
   | { readonly type: 'closed'; readonly digest: Digest }
-  /** Members to exchange this blob with, from its tracker. Those known already stay. */
+  /** The tracker returned peers for this blob. Existing neighbours are kept. */
   | { readonly type: 'peers'; readonly digest: Digest; readonly peers: readonly HostId[] }
-  /** Signatures of offers were checked. */
+  /** A peer sent a message. The caller has already verified the signature of an offer. */
   | { readonly type: 'message'; readonly from: HostId; readonly message: SwarmMessage }
-  /** A piece came from the upstream. */
+  /** A piece arrived from the upstream. */
   | { readonly type: 'origin-piece'; readonly digest: Digest; readonly piece: number; readonly sha256: string }
-  /** Answer to `fetch`. */
+  /** The result of a `fetch` effect. */
   | {
       readonly type: 'fetched';
       readonly digest: Digest;
@@ -38,15 +38,15 @@ export type ExchangeEvent =
       readonly from: HostId;
       readonly end: FetchEnd;
     }
-  /** Answer to `complete`. */
+  /** The result of a `complete` effect. */
   | { readonly type: 'completed'; readonly digest: Digest; readonly isSound: boolean }
-  /** A member is dead, left or evicted. */
+  /** A member died, left or was evicted. */
   | { readonly type: 'gone'; readonly peer: HostId }
   | { readonly type: 'tick' };
 
 export type ExchangeEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: SwarmMessage }
-  /** Send an offer; the shell adds the proof: the maker's that came with the piece (`proof`), or one of its own. */
+  /** Send an offer. The caller attaches `proof`, or signs the hash itself if that is undefined. */
   | {
       readonly type: 'offer';
       readonly to: HostId;
@@ -56,7 +56,7 @@ export type ExchangeEffect =
       readonly sha256: string;
       readonly proof: PieceProof | undefined;
     }
-  /** Bring a piece here from a peer. Answered once by `fetched`. */
+  /** Download a piece from a peer. The caller reports exactly one `fetched` event. */
   | {
       readonly type: 'fetch';
       readonly digest: Digest;
@@ -65,20 +65,20 @@ export type ExchangeEffect =
       readonly sha256: string;
       readonly from: HostId;
     }
-  /** Another peer was faster, or nobody wants it: end this fetch. It is still answered (`cancelled`). */
+  /** Cancel a fetch that is no longer needed. The caller still reports `fetched`, with the result `cancelled`. */
   | { readonly type: 'cancel'; readonly digest: Digest; readonly piece: number; readonly from: HostId }
-  /** All pieces are here: check the whole. Answered by `completed`. */
+  /** All pieces have arrived, so verify the digest. The caller reports `completed`. */
   | { readonly type: 'complete'; readonly digest: Digest }
-  /** A peer asks for a blob that is not open here. When the store has it whole: `opened`, then the message again. */
+  /** A peer asked for a blob that is not open. If the store has the complete blob, report `opened` and then the message again. */
   | { readonly type: 'look'; readonly digest: Digest; readonly from: HostId; readonly message: SwarmMessage }
-  /** Nothing has moved for a while, or there are too few peers: ask the tracker again. */
+  /** Ask the tracker again, because the download is stuck or has too few useful peers. */
   | { readonly type: 'need-peers'; readonly digest: Digest }
-  /** A peer does not do what it says; it is left alone for some time. For the log and the counters. */
+  /** A misbehaving peer was banned temporarily. This is only for logs and metrics. */
   | { readonly type: 'banned'; readonly peer: HostId; readonly digest: Digest; readonly why: BanReason };
 
-/** What can happen to a tracker: the steward of blobs. */
+/** The inputs of the tracker state machine. The steward of a blob is its tracker. */
 export type TrackerEvent =
-  /** A host tells what it holds whole; `isAll`: and nothing else. */
+  /** A host announced complete blobs. If `isAll` is set, the list replaces its earlier announcements. */
   | {
       readonly type: 'announced';
       readonly from: HostId;
@@ -88,8 +88,8 @@ export type TrackerEvent =
       readonly isAll: boolean;
     }
   /**
-   * A host wants a blob, or goes on wanting it: said as often as the last `joined` asked for while pieces are missing. Answered by
-   * `joined` in the same step. `origin`: repository name with the upstream's host from which the mesh may fetch it.
+   * A host wants a blob. It repeats this at the interval given in `joined` until it has all pieces. The same step returns a
+   * `joined` effect. `origin` is the upstream repository, including the registry host, that the blob can be fetched from.
    */
   | {
       readonly type: 'join';
@@ -98,27 +98,27 @@ export type TrackerEvent =
       readonly digest: Digest;
       readonly sizeBytes: number;
       readonly have: Uint8Array;
-      /** Only from a host that wants it itself: one that opened it to fetch it for others leaves this out. */
+      /** Set only by a host that wants the blob itself, not by one that fetches it for others. */
       readonly origin: string | undefined;
       /**
-       * The member that is in charge of the blob as this host sees it, when that is another one: whoever asks here may take it for dead
-       * by mistake. It is named as a peer and left to fetch from the upstream, unless nobody here gets anywhere.
+       * The blob's tracker in this host's view, if that is another member. The joining host may wrongly consider it dead. This
+       * host returns that member as a peer and leaves the upstream fetch to it, unless the swarm is stuck.
        */
       readonly inCharge?: HostId | undefined;
     }
-  /** A host wants it no longer. */
+  /** A host no longer wants the blob. */
   | { readonly type: 'leave'; readonly from: HostId; readonly digest: Digest }
-  /** The upstream gave a piece; it is on this host now. */
+  /** A piece from the upstream was stored on this host. */
   | { readonly type: 'origin-piece'; readonly digest: Digest; readonly piece: number }
   | { readonly type: 'origin-ended'; readonly digest: Digest; readonly failure: OriginFailure | undefined }
-  /** Everything came from the upstream, and is not what the digest says. */
+  /** All pieces came from the upstream, but the blob does not match its digest. */
   | { readonly type: 'origin-false'; readonly digest: Digest; readonly failure: OriginFailure }
   | { readonly type: 'gone'; readonly peer: HostId }
-  /** Members changed, so this host may have become tracker of blobs whose holders have not told it yet. */
+  /** Membership changed, so this host may now track blobs whose holders have not announced them yet. */
   | { readonly type: 'members-changed' }
   | { readonly type: 'tick' };
 
-/** A code of the error table and one sentence. */
+/** Why a blob cannot be fetched: an error code and a one-sentence message. */
 export interface OriginFailure {
   readonly code: string;
   readonly detail: string;
@@ -129,14 +129,14 @@ export type TrackerEffect =
       readonly type: 'joined';
       readonly to: HostId;
       readonly digest: Digest;
-      /** Members that have or get pieces, for the one that asked. */
+      /** Members that have or are downloading pieces of the blob. */
       readonly peers: readonly HostId[];
-      /** When to join again, while pieces are missing. Milliseconds. */
+      /** When the host should join again if it still lacks pieces. */
       readonly rejoinMs: number;
-      /** Nobody has it and nobody can get it: why. */
+      /** Set if no host has the missing pieces and they cannot be fetched from an upstream. */
       readonly failure: OriginFailure | undefined;
     }
-  /** This host holds the lease: fetch these pieces from the upstream, in this order. Answered by `origin-piece`s and `origin-ended`. */
+  /** Fetch these pieces from the upstream, in order. The caller reports `origin-piece` for each and then `origin-ended`. */
   | {
       readonly type: 'fetch-origin';
       readonly digest: Digest;
@@ -144,5 +144,5 @@ export type TrackerEffect =
       readonly origin: string;
       readonly pieces: readonly number[];
     }
-  /** All who wanted it have gone, or all pieces are on other hosts. Not answered: no `origin-ended` follows. */
+  /** Cancel the upstream fetch, because no host wants the blob or other hosts have all pieces. No `origin-ended` follows. */
   | { readonly type: 'cancel-origin'; readonly digest: Digest };

@@ -11,7 +11,7 @@ import { endUpload } from './uploads.ts';
 
 type Message<T extends SwarmMessage['type']> = Extract<SwarmMessage, { type: T }>;
 
-/** A peer said something. */
+/** Handles a message from a peer. */
 export function onMessage(turn: Turn, from: HostId, message: SwarmMessage): void {
   if (from === turn.state.self) return;
   const blob = turn.state.blobs.get(message.digest);
@@ -33,7 +33,7 @@ export function onMessage(turn: Turn, from: HostId, message: SwarmMessage): void
       onDecline(turn, blob, from, message);
       break;
     case 'swarm-bye':
-      // Not at once again: it had a reason.
+      // The peer had a reason to leave, so do not reconnect immediately.
       if (blob.neighbours.has(from) || blob.asked.has(from)) strike(turn, blob, from);
       removeNeighbour(turn, blob, from);
       break;
@@ -42,7 +42,7 @@ export function onMessage(turn: Turn, from: HostId, message: SwarmMessage): void
   }
 }
 
-/** The blob is not open here: the store may have it; an offer of it holds a slot for nothing. */
+/** Handles a message about a blob that is not open. The store may have the blob. An offer gets a bye, to free the sender's slot. */
 function onUnknown(turn: Turn, from: HostId, message: SwarmMessage): void {
   const { digest } = message;
   const { blobs } = turn.state;
@@ -80,7 +80,7 @@ function onHave(turn: Turn, blob: Blob, from: HostId, { got, getting, dropped }:
   dropIfDone(turn, blob, neighbour);
 }
 
-/** A host's downloads are bounded for all blobs together: the end of one makes room for any. */
+/** A host's download limit covers all blobs, so any finished download frees capacity for all of them. */
 function noteRoom({ blobs }: ExchangeState, peer: HostId): void {
   for (const { neighbours } of blobs.values()) {
     const neighbour = neighbours.get(peer);
@@ -109,7 +109,7 @@ function onOffer(turn: Turn, blob: Blob, from: HostId, { digest, piece, proof }:
     });
 }
 
-/** Whether the piece would be fetched now: then its proof matters. */
+/** Returns whether an offer would be accepted now. Only then does its signature need to be verified. */
 export function isWelcome(state: ExchangeState, from: HostId, offer: Message<'swarm-offer'>): boolean {
   const blob = state.blobs.get(offer.digest);
   return blob?.neighbours.has(from) === true && judge(state, blob, from, offer) === 'take';

@@ -6,41 +6,41 @@ import type { ExchangeEffect } from './events.ts';
 import { LastTimes } from './last-times.ts';
 import type { PieceProof } from './messages.ts';
 
-/** A change that a neighbour was not told yet. */
+/** A change in the state of one piece, as sent in a have-announcement. */
 export type News = 'got' | 'getting' | 'dropped';
 
-/** A peer that exchanges a blob with this host, and what it said it has. Times are own time in milliseconds. */
+/** A peer that shares a blob with this host, and the pieces that it has announced. Times are in tick time. */
 export interface Neighbour {
   readonly hostId: HostId;
   readonly have: PieceSet;
   readonly getting: PieceSet;
-  /** Offers of these it declined, until `declinedUntilMs`. */
+  /** The pieces that it declined. The set is cleared at `declinedUntilMs`. */
   readonly declined: PieceSet;
   declinedUntilMs: number;
-  /** It said that it has no room, and is offered nothing until then, or until it tells of the end of a fetch of any blob. */
+  /** It declined an offer for lack of capacity. It gets no offers until this time, or until it announces the end of any fetch. */
   fullUntilMs: number;
-  /** When it was last offered a piece that had not left this host before, in `turns`. */
+  /** The value of `offerCount` when it was last offered the first copy of a piece. */
   fedAt: number;
-  /** It is said to be dead, and was sending a piece. */
+  /** It was declared dead while it was sending a piece. */
   isDoubted: boolean;
   readonly news: Map<number, News>;
-  /** It was told that this host has or gets these. */
+  /** The pieces that this host has announced to it as stored or downloading. */
   informed: PieceSet;
-  /** Messages with news in this tick. */
+  /** How many announcements were sent to it in this tick. */
   told: number;
-  /** When it was told news last. */
+  /** When the last announcement was sent to it. */
   toldAtMs: number;
   saidAllAtMs: number;
 }
 
-/** A piece on its way to this host. */
+/** A piece download in progress. */
 export interface Fetch {
   readonly piece: number;
   readonly from: HostId;
   readonly sha256: string;
   readonly proof: PieceProof;
   readonly startedAtMs: number;
-  /** It takes so long that another peer may bring it too. */
+  /** The download is so slow that the piece may also be fetched from a second peer. */
   isLate: boolean;
 }
 
@@ -52,74 +52,74 @@ interface Upload {
   readonly startedAtMs: number;
 }
 
-/** What is remembered of a peer's faults, for one blob. */
+/** A peer's strikes and bans for one blob. */
 export interface Fault {
   strikes: number;
   bans: number;
-  /** No exchange with it until then. */
+  /** The peer is ignored until this time. */
   untilMs: number;
-  /** What it vouches for is not believed until then. */
+  /** Hashes signed by the peer are rejected until this time. */
   makerUntilMs: number;
 }
 
-/** One blob that is open here. */
+/** The swarm state of one open blob. */
 export interface Blob {
   readonly digest: Digest;
   readonly sizeBytes: number;
   have: PieceSet;
-  /** Lower-case hex, empty for pieces that are not there. */
+  /** Piece hashes in lower-case hex, empty for missing pieces. */
   sha256: string[];
-  /** What others vouched for, while the blob is not whole. A piece without one is vouched for by this host. */
+  /** Hashes signed by other hosts, kept until the blob is complete. This host signs any piece that has no proof. */
   readonly proofs: Map<number, PieceProof>;
   isComplete: boolean;
-  /** The shell is checking the whole. */
+  /** The digest is being verified. */
   isChecking: boolean;
-  /** Pieces come from the upstream to this host. */
+  /** This host is the seed: it downloads pieces from the upstream. */
   isSeed: boolean;
   readonly neighbours: Map<HostId, Neighbour>;
-  /** Neighbours that have or get each piece. */
+  /** For each piece, how many neighbours have it or are downloading it. */
   readonly spread: Uint16Array;
-  /** How often each piece was sent from here or is being sent. */
+  /** For each piece, how many uploads from this host have finished or are in progress. */
   readonly sent: Uint16Array;
-  /** Hellos without an answer, and when they were sent. */
+  /** The send times of hellos that have no reply yet. */
   readonly asked: Map<HostId, number>;
   fetches: Fetch[];
   readonly fetchTimes: LastTimes;
   readonly uploadTimes: LastTimes;
   readonly faults: Map<HostId, Fault>;
-  /** After a false proof: whom to believe. `undefined` is the first maker of a believable offer. */
+  /** The only signer to trust after a digest mismatch. If `maker` is undefined, the next accepted offer selects it. */
   oneMaker: { readonly maker: HostId | undefined } | undefined;
   progressAtMs: number;
   neededAtMs: number;
   askedForPeersAtMs: number;
   fullUntilMs: number;
-  /** When a piece of it was last offered; blobs take turns. */
+  /** The value of `offerCount` when a piece of this blob was last offered. Blobs are served round-robin. */
   servedAt: number;
 }
 
-/** What one host knows of its exchanges. Owned by `stepExchange`. */
+/** The state of one host across all its swarms. Only `stepPeer` changes it. */
 export interface ExchangeState {
   readonly self: HostId;
-  /** Own time: ticks so far, in milliseconds. */
+  /** Tick time: the number of ticks so far times the tick interval. */
   nowMs: number;
-  /** Offers so far; orders blobs and neighbours by their last turn. */
+  /** The number of offers so far. It serves as a logical clock for the round-robin order of blobs and neighbours. */
   turns: number;
   readonly blobs: Map<Digest, Blob>;
   uploads: Upload[];
-  /** Pieces that may be on their way from here at once, by how long the last ones took. */
+  /** The current number of upload slots, which adapts to recent transfer times. */
   uploadSlots: number;
-  /** Of all blobs: what is usual for one that had no fetch yet. */
+  /** Fetch times across all blobs, used for a blob that has no samples yet. */
   readonly fetchTimes: LastTimes;
 }
 
-/** One step on its way: the state, chance, and what is to be done. */
+/** The context of one step: the state, a random source, and the effects collected so far. */
 export interface Turn {
   readonly state: ExchangeState;
   readonly rng: () => number;
   readonly effects: ExchangeEffect[];
 }
 
-/** A host that exchanges nothing yet. */
+/** Creates the state of a host that is not in any swarm. */
 export const createExchange = ({ self }: { readonly self: HostId }): ExchangeState => ({
   self,
   nowMs: 0,
@@ -130,7 +130,7 @@ export const createExchange = ({ self }: { readonly self: HostId }): ExchangeSta
   fetchTimes: new LastTimes(),
 });
 
-/** Whether time has nothing to do here: no tick is needed until something happens. */
+/** Returns whether ticks can be paused until the next event. */
 export const isIdle = ({ blobs, uploads }: ExchangeState): boolean => blobs.size === 0 && uploads.length === 0;
 
 export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob {
@@ -161,12 +161,12 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
   };
 }
 
-/** Whether all who exchange it seem to be each other's neighbours: in a crowd this host would find as many as it wants. */
+/** Returns whether the swarm seems small enough to be fully connected. In a large swarm this host would have more neighbours. */
 export const isAmongFew = ({ neighbours }: Blob): boolean => neighbours.size < bounds.neighboursWanted;
 
 export const isGetting = (blob: Blob, piece: number): boolean => blob.fetches.some((fetch) => fetch.piece === piece);
 
-/** Pieces on their way here, each once. */
+/** Returns the pieces being downloaded, without duplicates. */
 export const gettingOf = (blob: Blob): readonly number[] => [...new Set(blob.fetches.map(({ piece }) => piece))];
 
 export const downloadsOf = (state: ExchangeState): number => {

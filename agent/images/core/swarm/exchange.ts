@@ -15,7 +15,14 @@ import { expireUploads, fillSlots } from './uploads.ts';
 export { isWelcome } from './exchange-messages.ts';
 export { createExchange, type ExchangeState, isIdle } from './exchange-state.ts';
 
-/** Decides which pieces go where from one host's view. Effects are to be carried out in order. */
+/**
+ * Runs one step of a host's swarm peer, which decides which pieces to send and receive. The caller must apply the effects in
+ * order.
+ *
+ * A host gets peers from the tracker and sends each a hello to become its neighbour. Neighbours announce the pieces that they
+ * have or are downloading. Unlike in BitTorrent, the sender chooses: with a free upload slot it offers a piece, and the
+ * receiver fetches or declines it. Slots take the place of choking, and let a seed send every piece once before any repeats.
+ */
 export function stepExchange(state: ExchangeState, event: ExchangeEvent, { rng }: Context): ExchangeEffect[] {
   const turn: Turn = { state, rng, effects: [] };
   onEvent(turn, event);
@@ -44,7 +51,7 @@ function onEvent(turn: Turn, event: ExchangeEvent): void {
     case 'fetched':
     case 'completed': {
       const blob = turn.state.blobs.get(event.digest);
-      // Closed meanwhile: fetches and checks end later.
+      // Fetches and digest checks can finish after their blob was closed.
       if (blob !== undefined) onBlobEvent(turn, blob, event);
       break;
     }
@@ -104,7 +111,7 @@ function openBlob(turn: Turn, digest: Digest, sizeBytes: number): Blob {
   return blob;
 }
 
-/** Whole blobs go first, longest unserved first: whoever needs one says hello again. */
+/** Closes the complete blob that has been unused for the longest time. A peer that needs it can send a new hello. */
 function makeRoom(turn: Turn, except: Blob): void {
   const whole = [...turn.state.blobs.values()].filter((blob) => blob.isComplete && blob !== except);
   const [oldest] = whole.sort((a, b) => a.neededAtMs - b.neededAtMs);
@@ -121,7 +128,7 @@ function close(turn: Turn, blob: Blob): void {
   state.blobs.delete(blob.digest);
 }
 
-/** Busy hosts are taken for dead by mistake. Who was sending a piece stays until it is known how that ended. */
+/** A busy host can be declared dead by mistake, so a neighbour that is sending a piece is kept until that transfer ends. */
 function onGone(turn: Turn, peer: HostId): void {
   for (const blob of turn.state.blobs.values()) {
     const neighbour = blob.neighbours.get(peer);
@@ -153,11 +160,11 @@ function expireNotes(turn: Turn, blob: Blob): void {
     if (declined.size > 0 && nowMs >= declinedUntilMs) for (const piece of [...declined]) declined.delete(piece);
 }
 
-/** A whole blob is kept open while somebody lacks something of it. */
+/** Closes a complete blob once no neighbour needs it. */
 function forgetIdle(turn: Turn, blob: Blob): void {
   const { nowMs } = turn.state;
   if (nowMs - blob.neededAtMs < bounds.idleMs) return;
-  // Neighbours that lack pieces and say nothing any more are kept as long as members are: `gone` removes them.
+  // A silent neighbour that lacks pieces is kept for as long as it is a member. The `gone` event removes it.
   if (blob.neighbours.size === 0) turn.state.blobs.delete(blob.digest);
 }
 
@@ -172,7 +179,7 @@ function onTickOfWanted(turn: Turn, blob: Blob): void {
   blob.askedForPeersAtMs = nowMs;
   turn.effects.push({ type: 'need-peers', digest: blob.digest });
   if (!isStuck) return;
-  // What was lost on the way is said again.
+  // Resend the full state, in case earlier messages were lost.
   for (const { hostId, saidAllAtMs } of blob.neighbours.values())
     if (nowMs - saidAllAtMs >= bounds.helloAgainMs) sayHello(turn, blob, hostId, false);
 }

@@ -19,7 +19,7 @@ export const isIgnored = ({ nowMs }: ExchangeState, blob: Blob, peer: HostId): b
 export const isBannedMaker = ({ nowMs }: ExchangeState, blob: Blob, maker: HostId): boolean =>
   nowMs < (blob.faults.get(maker)?.makerUntilMs ?? 0);
 
-/** Leaves a peer alone for a while, longer each time; whether it failed so often that it is no neighbour any more. */
+/** Ignores a peer for a time that grows with each strike. Returns whether it should now be dropped as a neighbour. */
 export function strike({ state }: Turn, blob: Blob, peer: HostId): boolean {
   const fault = faultOf(blob, peer);
   fault.strikes += 1;
@@ -27,13 +27,13 @@ export function strike({ state }: Turn, blob: Blob, peer: HostId): boolean {
   return fault.strikes >= bounds.strikes;
 }
 
-/** It did what it should. */
+/** Resets a peer's strikes after a successful transfer. */
 export function forgive(blob: Blob, peer: HostId): void {
   const fault = blob.faults.get(peer);
   if (fault !== undefined) fault.strikes = 0;
 }
 
-/** Leaves one alone that does not do what it says. */
+/** Bans a misbehaving peer for a time that doubles with each ban. */
 export function ban(turn: Turn, blob: Blob, peer: HostId, why: BanReason): void {
   const fault = faultOf(blob, peer);
   const untilMs = turn.state.nowMs + Math.min(bounds.banMsMax, bounds.banMs * 2 ** fault.bans);

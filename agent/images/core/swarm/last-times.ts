@@ -1,12 +1,12 @@
 import { median } from '../../../lib/core/order.ts';
 import { bounds } from './bounds.ts';
 
-/** How long the last transfers took, and what is usual after them. It is asked for at every step. Milliseconds. */
+/** Keeps the durations of recent transfers. The median is cached because every step reads it. */
 export class LastTimes {
   readonly #lastMs: number[] = [];
   #usualMs: number | undefined;
 
-  /** Undefined before the first one. */
+  /** Undefined until the first transfer finishes. */
   get usualMs(): number | undefined {
     return this.#usualMs;
   }

@@ -7,7 +7,7 @@ import { isIgnored } from './faults.ts';
 import type { SwarmMessage } from './messages.ts';
 import { flush } from './news.ts';
 
-/** Begins with nothing known of the peer. */
+/** Adds a neighbour with no known pieces. */
 export function addNeighbour(blob: Blob, hostId: HostId, nowMs: number): Neighbour {
   const { count } = blob.have;
   const neighbour: Neighbour = {
@@ -31,7 +31,7 @@ export function addNeighbour(blob: Blob, hostId: HostId, nowMs: number): Neighbo
 
 const holdsOrGets = ({ have, getting }: Neighbour, piece: number): boolean => have.has(piece) || getting.has(piece);
 
-/** Sets what the neighbour said of one piece, and keeps the count of copies. */
+/** Records a neighbour's update for one piece and adjusts the piece's availability. */
 export function note(blob: Blob, neighbour: Neighbour, piece: number, news: News): void {
   if (piece >= blob.have.count) return;
   const before = holdsOrGets(neighbour, piece);
@@ -42,7 +42,7 @@ export function note(blob: Blob, neighbour: Neighbour, piece: number, news: News
   if (before !== after) blob.spread[piece] = (blob.spread[piece] ?? 0) + (after ? 1 : -1);
 }
 
-/** Forgets all that the neighbour said. */
+/** Forgets everything that the neighbour has announced. */
 export function clearNotes(blob: Blob, neighbour: Neighbour): void {
   for (let piece = 0; piece < blob.have.count; piece++) {
     if (holdsOrGets(neighbour, piece)) blob.spread[piece] = Math.max(0, (blob.spread[piece] ?? 0) - 1);
@@ -53,7 +53,7 @@ export function clearNotes(blob: Blob, neighbour: Neighbour): void {
   neighbour.fullUntilMs = 0;
 }
 
-/** Ends a neighbourhood and what was offered in it; fetches from there end by themselves. */
+/** Removes a neighbour and the offers made to it. Fetches from it are left to finish. */
 export function removeNeighbour(turn: Turn, blob: Blob, hostId: HostId): void {
   const neighbour = blob.neighbours.get(hostId);
   blob.asked.delete(hostId);
@@ -68,7 +68,7 @@ export function removeNeighbour(turn: Turn, blob: Blob, hostId: HostId): void {
   state.uploads = state.uploads.filter(({ digest, to }) => digest !== blob.digest || to !== hostId);
 }
 
-/** Nothing can pass between two that have all. The other one has to know that too, or it would wait for ever. */
+/** Disconnects when both sides have all pieces. It flushes announcements first, or the neighbour would wait forever. */
 export function dropIfDone(turn: Turn, blob: Blob, neighbour: Neighbour): void {
   if (!blob.isComplete || !neighbour.have.isFull) return;
   flush(turn, blob, neighbour);
@@ -84,7 +84,7 @@ const helloOf = (blob: Blob, isReply: boolean): SwarmMessage => ({
   isReply,
 });
 
-/** Tells everything: what the neighbour was not told yet is in it. */
+/** Sends a hello with this host's full state, which replaces any pending announcements. */
 export function sayHello(turn: Turn, blob: Blob, to: HostId, isReply: boolean): void {
   const neighbour = blob.neighbours.get(to);
   if (neighbour !== undefined) {
@@ -100,16 +100,16 @@ export const sayBye = (turn: Turn, blob: Pick<Blob, 'digest'>, to: HostId): void
   turn.effects.push({ type: 'send', to, message: { type: 'swarm-bye', digest: blob.digest } });
 };
 
-/** Whether the neighbour has or gets something that is missing here. */
+/** Returns whether the neighbour has or is downloading a piece that this host lacks. */
 export function isUseful(blob: Blob, { have, getting }: Neighbour): boolean {
   return have.bits.some((byte, index) => ((byte | (getting.bits[index] ?? 0)) & ~(blob.have.bits[index] ?? 0)) !== 0);
 }
 
-/** Whether pieces have stopped coming. */
+/** Returns whether pieces have stopped arriving. */
 export const hasStopped = ({ nowMs }: ExchangeState, { progressAtMs, fetchTimes, sizeBytes }: Blob): boolean =>
   isOverdue(nowMs - progressAtMs, fetchTimes.usualMs, bounds.stuckPatience, firstPieceMs(sizeBytes));
 
-/** Says hello to new ones, in their order, while there is room. */
+/** Sends hellos to new peers, in the given order, up to the neighbour limit. */
 export function meet(turn: Turn, blob: Blob, peers: readonly HostId[]): void {
   const { state } = turn;
   const isStuck = hasStopped(state, blob);
@@ -123,7 +123,7 @@ export function meet(turn: Turn, blob: Blob, peers: readonly HostId[]): void {
   }
 }
 
-/** Makes room by leaving a neighbour that has nothing for this host; whether there was one. */
+/** Drops a random neighbour that has no useful pieces. Returns whether there was one. */
 function dropUseless(turn: Turn, blob: Blob): boolean {
   const useless = [...blob.neighbours.values()].filter((neighbour) => !isUseful(blob, neighbour));
   const one = useless[Math.floor(turn.rng() * useless.length)];

@@ -3,9 +3,12 @@ import { bounds, EXCHANGE_TICK_MS } from './bounds.ts';
 import type { Blob, Neighbour, News, Turn } from './exchange-state.ts';
 
 /**
- * Tells neighbours what changed of a piece here. Who offered it holds a slot until it knows, so it is told at once. That a piece
- * is being got keeps those who have it from offering it, so where pieces pass quickly they are told at once too, until `newsPerTick` in this
- * tick. To the others it changes nothing yet. What is not told at once goes with the next message, after `newsWait` or `idleNewsWait` at the latest.
+ * Queues a have-announcement about one piece for all neighbours. It is sent immediately in two cases:
+ *
+ * - The neighbour offered the piece, so it holds an upload slot until it gets the result.
+ * - Transfers are fast and the announcement affects what the neighbour offers (up to `announcementsPerTick`).
+ *
+ * Otherwise it is piggybacked on the next message, or sent after `announceDelay` or `idleAnnounceDelay`.
  */
 export function tell(turn: Turn, blob: Blob, piece: number, news: News, offeredBy: readonly HostId[] = []): void {
   const areAtOnce = waitMs(turn, blob, bounds.newsWait) === 0;
@@ -16,15 +19,15 @@ export function tell(turn: Turn, blob: Blob, piece: number, news: News, offeredB
   }
 }
 
-/** Whether a neighbour offers other pieces when it knows: it must have this one, or soon, and not be informed yet. */
+/** Returns whether an update affects what a neighbour offers. It must have or be downloading the piece, and not know yet. */
 const decides = (neighbour: Neighbour, piece: number, news: News): boolean =>
   (neighbour.have.has(piece) || neighbour.getting.has(piece)) && isUnexpected(neighbour, piece, news);
 
-/** That a piece has come which was said to be on its way is expected. */
+/** The arrival of a piece that was already announced as downloading is expected. */
 const isUnexpected = ({ informed }: Neighbour, piece: number, news: News): boolean =>
   news === 'dropped' || !informed.has(piece);
 
-/** How long news may be late, by the time that a piece takes. */
+/** Returns how long announcements may be delayed, based on the median transfer time. */
 function waitMs(
   { state }: Turn,
   { fetchTimes }: Blob,
@@ -35,7 +38,7 @@ function waitMs(
   return ms < EXCHANGE_TICK_MS ? 0 : ms;
 }
 
-/** Sends what has waited long enough. Once a tick. */
+/** Sends the announcements whose delay has passed. Called once per tick. */
 export function flushDue(turn: Turn, blob: Blob): void {
   if (blob.neighbours.size === 0) return;
   const newsWaitMs = waitMs(turn, blob, bounds.newsWait);
@@ -49,8 +52,8 @@ export function flushDue(turn: Turn, blob: Blob): void {
 }
 
 /**
- * Whoever is sent something in this step gets the news of all blobs with it. They share a frame, which costs both sides several times
- * as much as a message in it.
+ * Piggybacks the pending announcements of all blobs on any message that this step sends to a peer. They share one frame, and
+ * a frame costs several times more to process than an extra message in it.
  */
 export function flushAlong(turn: Turn): void {
   const peers = new Set(turn.effects.flatMap((effect) => ('to' in effect ? [effect.to] : [])));
@@ -66,7 +69,7 @@ export function flushAlong(turn: Turn): void {
   }
 }
 
-/** Others than the one that is sending it may offer the piece. */
+/** Announces a piece as dropped to all neighbours except its current sender, so that they may offer it too. */
 export function tellOthers(turn: Turn, blob: Blob, piece: number, sender: HostId): void {
   for (const neighbour of blob.neighbours.values()) {
     if (neighbour.hostId === sender) continue;
@@ -75,7 +78,7 @@ export function tellOthers(turn: Turn, blob: Blob, piece: number, sender: HostId
   }
 }
 
-/** Sends what waits for one neighbour. */
+/** Sends one neighbour's pending announcements. */
 export function flush({ effects, state }: Turn, blob: Blob, neighbour: Neighbour): void {
   if (neighbour.news.size === 0) return;
   const lists: Record<News, number[]> = { got: [], getting: [], dropped: [] };

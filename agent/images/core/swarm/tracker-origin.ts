@@ -4,7 +4,7 @@ import { difference } from './choose.ts';
 import type { OriginFailure, TrackerEffect } from './events.ts';
 import { holdersOf, missingPieces, type Swarm, type TrackerState } from './tracker-state.ts';
 
-/** Starts or ends the fetch from the upstream, after anything that may have changed who has what. */
+/** Starts or cancels the upstream fetch. Call it after any change in which hosts have which pieces. */
 export function reviewOrigin(state: TrackerState, swarm: Swarm): TrackerEffect[] {
   if (swarm.lease !== undefined) return isLeaseNeeded(state, swarm) ? [] : callOff(state, swarm);
   const missing = piecesToFetch(state, swarm);
@@ -21,7 +21,7 @@ export function reviewOrigin(state: TrackerState, swarm: Swarm): TrackerEffect[]
   return [{ type: 'fetch-origin', digest, sizeBytes, origin, pieces: missing }];
 }
 
-/** Participants may name different repositories that have it; after a failure it is the next one's turn. */
+/** Participants may name different upstream repositories. Each attempt uses the next one. */
 function originOf({ participants, attempts }: Swarm): string | undefined {
   const origins = new Set([...participants.values()].flatMap(({ origin }) => (origin === undefined ? [] : [origin])));
   return [...origins][attempts % Math.max(1, origins.size)];
@@ -32,7 +32,7 @@ function callOff(state: TrackerState, swarm: Swarm): TrackerEffect[] {
   return [{ type: 'cancel-origin', digest: swarm.digest }];
 }
 
-/** The next fetch has to wait a little longer each time. */
+/** Ends the fetch and sets an exponential backoff for the next one. */
 function endLease({ nowMs }: TrackerState, swarm: Swarm): void {
   const { originAgainMs, originAgainMsMax } = trackerBounds;
   swarm.lease = undefined;
@@ -42,7 +42,7 @@ function endLease({ nowMs }: TrackerState, swarm: Swarm): void {
 }
 
 function isLeaseNeeded(state: TrackerState, swarm: Swarm): boolean {
-  // All has come, and its end will be told.
+  // All pieces have arrived, and `origin-ended` will follow.
   if (swarm.lease?.open.size === 0) return true;
   const others = [...swarm.participants.values()].filter(({ hostId }) => hostId !== state.self);
   const isOwn = swarm.participants.get(state.self)?.origin !== undefined;
@@ -52,13 +52,13 @@ function isLeaseNeeded(state: TrackerState, swarm: Swarm): boolean {
   return missingPieces(swarm, state.self).some((piece) => swarm.lease?.open.has(piece));
 }
 
-/** Nobody gets a piece although some lack them and all are said to be there. */
+/** Returns whether some participants lack pieces and none has made progress for too long. */
 function isStuck({ nowMs }: TrackerState, { participants, progressAtMs, sizeBytes, rejoinMs }: Swarm): boolean {
   const isWanted = [...participants.values()].some(({ have }) => !have.isFull);
   return isWanted && nowMs - progressAtMs >= trackerBounds.stuckMs + rejoinMs + slowestPieceMs(sizeBytes);
 }
 
-/** Pieces that nobody has; when nothing moves, those that this host does not have itself. */
+/** Returns the pieces that no host has. If the swarm is stuck, returns all pieces that this host lacks. */
 function piecesToFetch(state: TrackerState, swarm: Swarm): readonly number[] {
   if (swarm.participants.size === 0) return [];
   const holders = holdersOf(state, swarm);
@@ -71,41 +71,41 @@ function piecesToFetch(state: TrackerState, swarm: Swarm): readonly number[] {
 
 function isTime(state: TrackerState, swarm: Swarm, missingSinceMs: number): boolean {
   const { nowMs } = state;
-  // The other one does it, unless those who are here get nowhere.
+  // Leave the fetch to the other member, unless this swarm is stuck.
   if (swarm.inCharge !== undefined && !isStuck(state, swarm)) return false;
   if (nowMs < swarm.notBeforeMs || nowMs < (swarm.failure?.untilMs ?? 0)) return false;
   if (swarm.attempts === 0) {
     const isUnsettled = swarm.startedAtMs < state.settledAtMs;
     const changedAtMs = state.settledAtMs - trackerBounds.unsettledMs;
-    // By now it may be another member's turn again, and those who are here with that one.
+    // After a membership change another member may be the tracker, so wait for a new join.
     if (swarm.joinedAtMs < changedAtMs) return false;
     const sinceMs = Math.max(swarm.startedAtMs, changedAtMs);
     const isBegun = [...swarm.participants.values()].some(({ have }) => have.size > 0);
     const graceMs = isBegun ? trackerBounds.graceBegunMs : trackerBounds.graceMs;
-    // Members that come and go all the time don't hold it up for ever.
+    // Constant membership changes must not delay the fetch forever.
     const isLate = nowMs - missingSinceMs >= trackerBounds.unsettledMs;
     return !isUnsettled || isLate || nowMs - sinceMs >= graceMs;
   }
   return nowMs - missingSinceMs >= trackerBounds.missingMs;
 }
 
-/** The upstream's answer is over. */
+/** Handles the end of an upstream fetch. */
 export function onOriginEnded(state: TrackerState, swarm: Swarm, failure: OriginFailure | undefined): void {
-  // Called off: there is nothing to end.
+  // The fetch was already cancelled.
   if (swarm.lease === undefined) return;
   endLease(state, swarm);
   const untilMs = Math.max(swarm.notBeforeMs, state.nowMs + swarm.rejoinMs + trackerBounds.failureMs);
   swarm.failure = failure === undefined ? undefined : { failure, untilMs };
 }
 
-/** What the upstream gave is nothing, wherever it went: whoever wants the blob is told. */
+/** Handles a digest mismatch in upstream data. All pieces become invalid, and every participant gets the failure. */
 export function onOriginFalse(state: TrackerState, swarm: Swarm, failure: OriginFailure): void {
   if (swarm.lease !== undefined) endLease(state, swarm);
   for (const participant of swarm.participants.values()) participant.have = new PieceSet(pieceCountOf(swarm.sizeBytes));
   swarm.failure = { failure, untilMs: state.nowMs + trackerBounds.falseMs };
 }
 
-/** Why a participant can't hope for the pieces that it lacks; undefined when it can. */
+/** Returns why the missing pieces cannot be obtained, or undefined if they still can. */
 export function failureOf(state: TrackerState, swarm: Swarm): OriginFailure | undefined {
   const { nowMs } = state;
   if (

@@ -4,9 +4,12 @@ import { trackerBounds } from './bounds.ts';
 import { holdersOf, type Participant, type Swarm, type TrackerState } from './tracker-state.ts';
 
 /**
- * Peers for one participant: a few that have it whole, of its zone first; the host that fetches for a bounded number of them; then
- * participants, those first that were named least, so that all get about as many neighbours; of its zone first, but always some of
- * others: otherwise each zone would wait for pieces of the other one.
+ * Selects the peers for one participant, in this order:
+ *
+ * 1. A few hosts with the complete blob, preferring the participant's zone.
+ * 2. The seed, for a limited number of participants.
+ * 3. Other participants, least often returned first, so that all get a similar number of neighbours. The participant's zone is
+ *    preferred, but some peers always come from other zones so that pieces can cross between zones.
  */
 export function peersFor(state: TrackerState, swarm: Swarm, asker: Participant, rng: () => number): readonly HostId[] {
   const { peers, holdersNamed } = trackerBounds;
@@ -27,7 +30,7 @@ export function peersFor(state: TrackerState, swarm: Swarm, asker: Participant, 
   return [...named, ...chosen.map((participant) => participant.hostId)];
 }
 
-/** The same ones always, so that the fetching host is not asked by more and more. */
+/** The seed is always returned to the same hosts, so that its number of neighbours stays limited. */
 function isNeighbourOfSeed(state: TrackerState, swarm: Swarm, hostId: HostId): boolean {
   if (swarm.lease === undefined || hostId === state.self) return false;
   if (swarm.seedNeighbours.has(hostId)) return true;

@@ -4,71 +4,71 @@ import { PieceSet, pieceCountOf } from '../pieces.ts';
 import { REJOIN_MS } from './bounds.ts';
 import type { OriginFailure } from './events.ts';
 
-/** A host that wants a blob. Times are own time in milliseconds. */
+/** A host that wants a blob. Times are in tick time. */
 export interface Participant {
   readonly hostId: HostId;
   readonly zone: string;
-  /** Undefined until this host's own join, when it fetches for others. */
+  /** The upstream repository. It is undefined for a seed that only fetches the blob for other hosts. */
   readonly origin: string | undefined;
   have: PieceSet;
   seenAtMs: number;
-  /** How often others were told of it. */
+  /** How many times it was returned as a peer to other hosts. */
   named: number;
 }
 
-/** A fetch from the upstream that goes on. */
+/** An upstream fetch in progress. */
 interface Lease {
   readonly origin: string;
-  /** Nobody got anywhere with what members said to have, so that does not count. */
+  /** The fetch started because the swarm was stuck, so the pieces that members report are not trusted. */
   readonly isDistrustful: boolean;
-  /** Not come yet. */
+  /** The pieces that have not arrived yet. */
   readonly open: Set<number>;
 }
 
-/** The members that exchange one blob now. */
+/** The members that are currently downloading one blob. */
 export interface Swarm {
   readonly digest: Digest;
   readonly sizeBytes: number;
   readonly startedAtMs: number;
   readonly participants: Map<HostId, Participant>;
-  /** Told of the host that fetches. */
+  /** The hosts that were given the seed as a peer. */
   readonly seedNeighbours: Set<HostId>;
-  /** When somebody joined last. */
+  /** The time of the last join. */
   joinedAtMs: number;
-  /** How often its participants are told to join; never more often again, since some stay away for so long. */
+  /** The rejoin interval. It never shrinks, because some participants are still using the longer one. */
   rejoinMs: number;
-  /** Another member that fetches from the upstream instead of this host. */
+  /** Another member that is responsible for the upstream fetch instead of this host. */
   inCharge: HostId | undefined;
   lease: Lease | undefined;
-  /** Fetches that ended, for the pause before the next. */
+  /** The number of finished upstream fetches, which determines the backoff. */
   attempts: number;
   notBeforeMs: number;
-  /** Since when pieces are nowhere. */
+  /** Since when some pieces have been available on no host. */
   missingSinceMs: number | undefined;
   progressAtMs: number;
   failure: { readonly failure: OriginFailure; readonly untilMs: number } | undefined;
 }
 
 export interface Held {
-  /** Of the host. */
+  /** The holder's zone. */
   readonly zone: string;
   readonly sizeBytes: number;
   readonly isPinned: boolean;
 }
 
-/** What one steward knows of its blobs. Owned by `stepTracker`. */
+/** A steward's state for the blobs that it tracks. Only `stepTracker` changes it. */
 export interface TrackerState {
   readonly self: HostId;
-  /** Own time: ticks so far, in milliseconds. */
+  /** Tick time: the number of ticks so far times the tick interval. */
   nowMs: number;
-  /** Until then others may not have told yet what they have. */
+  /** Until this time, some holders may not have announced their blobs yet. */
   settledAtMs: number;
   readonly swarms: Map<Digest, Swarm>;
   readonly holders: Map<Digest, Map<HostId, Held>>;
   readonly heldBy: Map<HostId, Set<Digest>>;
 }
 
-/** Whether time has nothing to do here: no tick is needed until something happens. */
+/** Returns whether ticks can be paused until the next event. */
 export const isResting = ({ swarms, nowMs, settledAtMs }: TrackerState): boolean =>
   swarms.size === 0 && nowMs >= settledAtMs;
 
@@ -91,11 +91,11 @@ export function newSwarm(digest: Digest, sizeBytes: number, nowMs: number): Swar
   };
 }
 
-/** Hosts that have the whole of this blob. */
+/** Returns the hosts that have the complete blob. */
 export const holdersOf = (state: TrackerState, { digest, sizeBytes }: Swarm): readonly HostId[] =>
   [...(state.holders.get(digest) ?? [])].filter(([, held]) => held.sizeBytes === sizeBytes).map(([hostId]) => hostId);
 
-/** Pieces that none of the participants has, in order. */
+/** Returns the pieces that no participant has, in order. */
 export function missingPieces(swarm: Swarm, except?: HostId): readonly number[] {
   const known = new PieceSet(pieceCountOf(swarm.sizeBytes));
   for (const { hostId, have } of swarm.participants.values()) {
@@ -107,7 +107,7 @@ export function missingPieces(swarm: Swarm, except?: HostId): readonly number[] 
   return Array.from({ length: known.count }, (_, piece) => piece).filter((piece) => !known.has(piece));
 }
 
-/** A holder that is announced, or no more. */
+/** Adds a holder of a blob, or removes it if `held` is undefined. */
 export function setHeld(state: TrackerState, hostId: HostId, digest: Digest, held: Held | undefined): void {
   const holders = state.holders.get(digest) ?? new Map<HostId, Held>();
   const digests = state.heldBy.get(hostId) ?? new Set<Digest>();

@@ -10,7 +10,7 @@ import { newSwarm, type Participant, type Swarm, setHeld, type TrackerState } fr
 
 export { isResting, type TrackerState } from './tracker-state.ts';
 
-/** A steward that knows of no blob yet, and that others may not have told what they have. */
+/** Creates a tracker that knows no blobs. It starts unsettled, because holders have not announced their blobs yet. */
 export const createTracker = ({ self }: { readonly self: HostId }): TrackerState => ({
   self,
   nowMs: 0,
@@ -20,7 +20,13 @@ export const createTracker = ({ self }: { readonly self: HostId }): TrackerState
   heldBy: new Map(),
 });
 
-/** Decides who exchanges with whom, and when this host fetches from the upstream. Effects are to be carried out in order. */
+/**
+ * Runs one step of the tracker, which introduces peers to each other and decides when to fetch from the upstream. The caller
+ * must apply the effects in order.
+ *
+ * Only the tracker uses the upstream, and only for pieces that no other host has. If it dies, the next steward briefly collects
+ * announcements and then fetches the rest.
+ */
 export function stepTracker(state: TrackerState, event: TrackerEvent, { rng }: Context): TrackerEffect[] {
   switch (event.type) {
     case 'announced':
@@ -58,18 +64,18 @@ function onSwarm(state: TrackerState, digest: Digest, change: (swarm: Swarm) => 
   return review(state, swarm);
 }
 
-/** Follows a change: the fetch begins or ends, and a swarm without anybody goes. */
+/** Runs after every change. Starts or cancels the upstream fetch, and deletes an empty swarm. */
 function review(state: TrackerState, swarm: Swarm): TrackerEffect[] {
   const effects = reviewOrigin(state, swarm);
   if (effects.some(({ type }) => type === 'fetch-origin')) joinAsSeed(state, swarm);
-  // A failure is kept for those who come back for it; so is the pause before the next fetch.
+  // Keep an empty swarm until its failure and backoff expire, because hosts may retry.
   const isOver = swarm.participants.size === 0 && swarm.lease === undefined;
   if (isOver && state.nowMs >= Math.max(swarm.notBeforeMs, swarm.failure?.untilMs ?? 0))
     state.swarms.delete(swarm.digest);
   return effects;
 }
 
-/** The host that fetches takes part, whether it wants the blob or not. */
+/** The host that fetches from the upstream joins the swarm, even if it does not want the blob itself. */
 function joinAsSeed(state: TrackerState, swarm: Swarm): void {
   const { self } = state;
   const known = swarm.participants.get(self);
@@ -84,7 +90,7 @@ function remove(swarm: Swarm, hostId: HostId): void {
   swarm.seedNeighbours.delete(hostId);
 }
 
-/** Who holds a blob whole wants no more of it. */
+/** Records a host's complete blobs and removes it from their swarms. */
 function onAnnounced(state: TrackerState, event: Extract<TrackerEvent, { type: 'announced' }>): TrackerEffect[] {
   const { from, zone, held, dropped, isAll } = event;
   const named = new Set(held.map(({ digest }) => digest));
@@ -124,7 +130,7 @@ const joined = (
   failure: OriginFailure | undefined,
 ): TrackerEffect => ({ type: 'joined', to: from, digest, peers, rejoinMs, failure });
 
-/** An image may lie about the size of a layer: when nothing came of a fetch, those who believe it give way to others. */
+/** A manifest can state a wrong layer size. If a fetch with that size produced nothing, a join with another size replaces the swarm. */
 const isMistaken = (swarm: Swarm, sizeBytes: number): boolean =>
   swarm.sizeBytes !== sizeBytes &&
   swarm.lease === undefined &&
@@ -151,7 +157,7 @@ function enter(state: TrackerState, swarm: Swarm, event: Extract<TrackerEvent, {
   return participant;
 }
 
-/** From now on this host may be in charge of blobs that others have not told it of yet. */
+/** Starts a period in which this host may be the tracker of blobs that have not been announced to it yet. */
 function unsettle(state: TrackerState): void {
   state.settledAtMs = state.nowMs + trackerBounds.unsettledMs;
 }

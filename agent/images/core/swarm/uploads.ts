@@ -33,13 +33,13 @@ export function fillSlots(turn: Turn): void {
   }
 }
 
-/** Uploads that hold a slot; overdue ones go on beside them. */
+/** Counts the uploads that hold a slot. Overdue uploads continue without one. */
 function slotsHeld(state: ExchangeState): number {
   const { nowMs, blobs, uploads } = state;
   return uploads.filter(({ digest, startedAtMs }) => {
     const blob = blobs.get(digest);
     if (blob === undefined) return false;
-    // Until the first one ends, the cable may be slow and not the peer: more at once would make it worse.
+    // Until the first upload finishes, the link may be slow rather than the peer. More uploads would make that worse.
     return !isOverdue(nowMs - startedAtMs, blob.uploadTimes.usualMs, bounds.slotPatience, Number.POSITIVE_INFINITY);
   }).length;
 }
@@ -50,7 +50,7 @@ interface Next {
   readonly choice: Choice;
 }
 
-/** Blobs take turns, so that one that many want does not starve the others. */
+/** Serves blobs round-robin, so that a popular blob does not starve the others. */
 function nextOffer(turn: Turn): Next | undefined {
   const blobs = [...turn.state.blobs.values()].filter(({ neighbours, have }) => neighbours.size > 0 && have.size > 0);
   for (const blob of blobs.sort((a, b) => a.servedAt - b.servedAt)) {
@@ -62,8 +62,8 @@ function nextOffer(turn: Turn): Next | undefined {
 }
 
 /**
- * Who is given the first copy of a piece sends it to the others, so a seed deals them out in turn: two in a row would wait for each
- * other on one uplink (Li, Chou, Zhang 2005, Mutualcast). All candidates when there is none to deal.
+ * A seed hands out first copies round-robin. Each receiver forwards its piece to the others, so two in a row would compete
+ * for one uplink (Li, Chou, Zhang 2005, Mutualcast). Returns all candidates if there is no first copy to send.
  */
 function nextInLine(state: ExchangeState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
   const takers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
@@ -75,14 +75,14 @@ function nextInLine(state: ExchangeState, blob: Blob, candidates: Candidate<Neig
   return line.filter(({ peer }) => peer.fedAt === longestAgo);
 }
 
-/** Neighbours whose uplinks carry the first copies of other blobs. None when that would leave the work to few. */
+/** Returns the neighbours to skip because their uplinks are busy seeding other blobs. Returns none if too few others would remain. */
 function sparedOf({ blobs }: ExchangeState, blob: Blob): ReadonlySet<HostId> {
   const fetches = [...blobs.values()].flatMap((other) => (other === blob ? [] : other.fetches));
   const makers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
   return 2 * makers.size < blob.neighbours.size ? makers : new Set();
 }
 
-/** While pieces come from the upstream, second copies would take the link from first ones: only when it idles. */
+/** While a seed downloads from the upstream, it sends repeats only if its uplink is idle, so that they do not delay first copies. */
 function isWorthIt(state: ExchangeState, blob: Blob, { choice }: Candidate<Neighbour>): boolean {
   const isFeeding = blob.isSeed && !blob.have.isFull;
   return !isFeeding || choice.sent === 0 || state.uploads.length === 0;
@@ -96,7 +96,7 @@ function candidatesOf({ state, rng }: Turn, blob: Blob): Candidate<Neighbour>[] 
     if (toIt.length >= bounds.uploadsPerPeer) continue;
     const { have, getting, declined } = neighbour;
     const offered = toIt.filter(({ digest }) => digest === blob.digest).map(({ piece }) => piece);
-    // An offered piece is not offered again: for as long as it is chosen it counts as being got.
+    // Temporarily count the offered pieces as downloading, so that they are not selected again.
     const fresh = offered.filter((piece) => getting.add(piece));
     const choice = choosePiece(blob, [have, getting, declined], rng);
     for (const piece of fresh) getting.delete(piece);
@@ -112,7 +112,7 @@ function slotsAfter(slots: number, blob: Blob, tookMs: number): number {
   return tookMs > slowMs ? Math.max(least, slots - 1) : slots;
 }
 
-/** The peer said how it ended: the slot is free. */
+/** Frees an upload's slot. A successful upload also adjusts the number of slots. */
 export function endUpload(state: ExchangeState, blob: Blob, to: string, piece: number, isSent: boolean): void {
   const upload = state.uploads.find((one) => one.digest === blob.digest && one.to === to && one.piece === piece);
   if (upload === undefined) return;
@@ -126,7 +126,7 @@ export function endUpload(state: ExchangeState, blob: Blob, to: string, piece: n
   blob.uploadTimes.add(tookMs);
 }
 
-/** Forgets uploads of which nothing was heard. */
+/** Drops the uploads that got no reply in time. */
 export function expireUploads(turn: Turn): void {
   const { state } = turn;
   for (const { digest, to, piece, startedAtMs } of [...state.uploads]) {
