@@ -120,7 +120,7 @@ async function startImages(config: AgentConfig, identity: HostIdentity, log: Log
   return startImageThread({
     directory,
     quotaBytes: quotaBytes ?? (await quarterOfDisk(directory)),
-    reserveBytes: undefined,
+    minFreeBytes: undefined,
     privateKey: identity.privateKey,
     pieces,
     registry,

@@ -6,15 +6,15 @@ import type { BlobPieces, BlobStore, BlobStoreEvent, StoredBlob, StoreUsage } fr
 import { readWhole } from './blob-store/read-whole.ts';
 import type { Blobs, FetchedPiece, FetchOrigin, FetchPiece, TransferCaps, TransferStats } from './blobs.ts';
 import { pieceRange } from './core/pieces.ts';
-import type { MemoryPieceNetwork, PieceEnd } from './pieces/piece-network-fake.ts';
-import type { MemoryUpstream } from './upstream/upstream-fake.ts';
+import type { FakePieceNetwork, PieceEndpoint } from './pieces/piece-network-fake.ts';
+import type { FakeUpstream } from './upstream/upstream-fake.ts';
 
-export interface MemoryBlobsOptions {
+export interface FakeBlobsOptions {
   readonly hostId: HostId;
   /** Survives an agent restart, like a disk. */
   readonly store: BlobStore;
-  readonly network: MemoryPieceNetwork;
-  readonly upstream: MemoryUpstream;
+  readonly network: FakePieceNetwork;
+  readonly upstream: FakeUpstream;
 }
 
 const NO_CAPS: TransferCaps = { uploadBytesPerS: undefined, downloadBytesPerS: undefined, originBytesPerS: undefined };
@@ -23,19 +23,19 @@ const NO_CAPS: TransferCaps = { uploadBytesPerS: undefined, downloadBytesPerS: u
  * An in-memory `Blobs` for simulations of whole agents. Pieces travel through a `FakePieceNetwork`, upstream registries
  * are a `FakeUpstream`, and all delays use the given clock.
  */
-export class MemoryBlobs implements Blobs {
+export class FakeBlobs implements Blobs {
   readonly piecePort = 7_422;
-  readonly upstream: MemoryUpstream;
+  readonly upstream: FakeUpstream;
   readonly #store: BlobStore;
-  readonly #network: MemoryPieceNetwork;
-  readonly #end: PieceEnd;
+  readonly #network: FakePieceNetwork;
+  readonly #end: PieceEndpoint;
   readonly #handlers = new Set<(event: BlobStoreEvent) => void>();
   readonly #stopped = new AbortController();
   readonly #stopStore: () => void;
   readonly #got = { downloadedBytes: 0, originBytes: 0, wastedBytes: 0 };
 
   /** Replaces any earlier instance for the same host, which simulates a restart. */
-  constructor({ hostId, store, network, upstream }: MemoryBlobsOptions) {
+  constructor({ hostId, store, network, upstream }: FakeBlobsOptions) {
     this.upstream = upstream;
     this.#store = store;
     this.#network = network;
@@ -85,8 +85,8 @@ export class MemoryBlobs implements Blobs {
     return this.#store.open(digest, sizeBytes);
   }
 
-  complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }> {
-    return this.#store.complete(digest, ifFalse);
+  complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
+    return this.#store.complete(digest, mismatchError);
   }
 
   async fail(digest: Digest, error: Error): Promise<void> {
@@ -113,18 +113,18 @@ export class MemoryBlobs implements Blobs {
     return this.#store.remove(digests);
   }
 
-  verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'> {
+  verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'> {
     return this.#store.verify(digest, signal);
   }
 
   async fetchPiece({ digest, piece, sha256, from }: FetchPiece, signal: AbortSignal): Promise<FetchedPiece> {
     const ended = AbortSignal.any([signal, this.#stopped.signal]);
-    const carried = await this.#network.carry(digest, piece, from.hostId, this.#end, ended);
-    if (!carried.ok) return carried;
-    const bytes = carried.bytes.length;
+    const transferred = await this.#network.transfer(digest, piece, from.hostId, this.#end, ended);
+    if (!transferred.ok) return transferred;
+    const bytes = transferred.bytes.length;
     this.#got.downloadedBytes += bytes;
     try {
-      const put = await this.#store.putPiece(digest, piece, carried.bytes, sha256);
+      const put = await this.#store.putPiece(digest, piece, transferred.bytes, sha256);
       if (put.ok) return { ok: true, bytes };
       this.#got.wastedBytes += bytes;
       return { ok: false, reason: 'corrupt' };

@@ -76,7 +76,7 @@ export interface Blobs {
   onEvent(handler: (event: BlobStoreEvent) => void): () => void;
 
   open(digest: Digest, sizeBytes: number): Promise<BlobPieces>;
-  complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }>;
+  complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }>;
   fail(digest: Digest, error: Error): Promise<void>;
   /** Reads a small, complete blob into memory. @throws ShoalError not-found, too-large */
   readAll(digest: Digest, maxBytes: number): Promise<Uint8Array>;
@@ -84,7 +84,7 @@ export interface Blobs {
   pin(digests: readonly Digest[], isPinned: boolean): Promise<void>;
   touch(digests: readonly Digest[]): Promise<void>;
   remove(digests: readonly Digest[]): Promise<void>;
-  verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'>;
+  verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'>;
 
   /** Downloads, verifies and stores one piece of an open blob from another member. Peer failures are returned, not thrown. */
   fetchPiece(request: FetchPiece, signal: AbortSignal): Promise<FetchedPiece>;

@@ -1,8 +1,8 @@
 import type { Services } from '../../agent/daemon/assemble.ts';
 import type { ShoalPlatform } from '../../agent/daemon/shoal-platform.ts';
 import type { MemoryEngine } from '../../agent/docker/engine-fake.ts';
-import type { MemoryBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
-import type { MemoryBlobs } from '../../agent/images/blobs-fake.ts';
+import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
+import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { MemoryFolder } from '../../agent/lib/folder-fake.ts';
 import type { MemoryIdentity } from '../../agent/mesh/identity-fake.ts';
@@ -19,7 +19,7 @@ export class MemoryHost {
   readonly engine: MemoryEngine;
   readonly disk: MemoryDisk;
   /** The part of its disk that holds layers. */
-  readonly layers: MemoryBlobStore;
+  readonly layers: FakeBlobStore;
   /** The part that holds files for containers. */
   readonly files: MemoryMountFiles;
   readonly folders = { recordings: new MemoryFolder(), lastOutput: new MemoryFolder(), forward: new MemoryFolder() };
@@ -33,7 +33,7 @@ export class MemoryHost {
         readonly process: AgentProcess;
         readonly services: Services;
         readonly wires: Transport;
-        readonly blobs: MemoryBlobs;
+        readonly blobs: FakeBlobs;
       }
     | undefined;
 
@@ -43,7 +43,7 @@ export class MemoryHost {
     engine: MemoryEngine,
     memoryBytes: number,
     disk: MemoryDisk,
-    layers: MemoryBlobStore,
+    layers: FakeBlobStore,
     files: MemoryMountFiles,
   ) {
     this.number = number;

@@ -1,10 +1,10 @@
 import { assemble } from '../../agent/daemon/assemble.ts';
 import type { CommandContext, CommandResult } from '../../agent/daemon/platform.ts';
 import { MemoryEngine } from '../../agent/docker/engine-fake.ts';
-import { MemoryBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
-import { MemoryBlobs } from '../../agent/images/blobs-fake.ts';
-import { MemoryPieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
-import { MemoryUpstream } from '../../agent/images/upstream/upstream-fake.ts';
+import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
+import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
+import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
+import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
 import { VirtualClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { MemoryCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
@@ -63,11 +63,11 @@ export class MemoryMesh {
   /** Where logs are forwarded to. */
   readonly collectors = new MemoryCollectors();
   /** Wires for pieces of layers. */
-  readonly pieces: MemoryPieceNetwork;
+  readonly pieces: FakePieceNetwork;
   /** What health checks of agents find, on all hosts. */
   readonly prober = new MemoryProber();
   /** Other registries. */
-  readonly upstream: MemoryUpstream;
+  readonly upstream: FakeUpstream;
   readonly hosts: readonly MemoryHost[];
   readonly #options: Required<MemoryMeshOptions>;
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
@@ -84,8 +84,8 @@ export class MemoryMesh {
     const { hosts, seed, memoryBytes, registry, lineBytesPerS: bytesPerS } = this.#options;
     this.clock = new VirtualClock({ seed });
     this.network = new MemoryNetwork(this.clock, messageBytes);
-    this.pieces = new MemoryPieceNetwork({ clock: this.clock, bytesPerS });
-    this.upstream = new MemoryUpstream({ clock: this.clock, bytesPerS });
+    this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
+    this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
     const contents = new Map<string, Uint8Array>();
     this.hosts = Array.from({ length: hosts }, (_, index) => {
       const files = new MemoryMountFiles();
@@ -99,7 +99,7 @@ export class MemoryMesh {
         listMs: 20,
         readFile: (path) => files.read(path),
       });
-      const layers = new MemoryBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
+      const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
       const identity = new MemoryIdentity(`${seed}/${index + 1}`);
       return new MemoryHost(index + 1, identity, engine, memoryBytes, new MemoryDisk(contents), layers, files);
     });
@@ -171,7 +171,7 @@ export class MemoryMesh {
     const clock = process.clock(() => host.skewMs);
     const store = process.wrap(host.disk);
     const { layers: layerStore, id: hostId } = host;
-    const blobs = new MemoryBlobs({ hostId, store: layerStore, network: this.pieces, upstream: this.upstream });
+    const blobs = new FakeBlobs({ hostId, store: layerStore, network: this.pieces, upstream: this.upstream });
     const services = assemble({
       meshId,
       name: host.name,

@@ -69,9 +69,9 @@ export class RegistryClient {
 
   /** Whether the repository has this tag or manifest. */
   async has(repository: string, reference: string): Promise<boolean> {
-    const answer = await this.send('HEAD', `/v2/${repository}/manifests/${reference}`);
-    answer.resume();
-    return answer.statusCode === 200;
+    const response = await this.send('HEAD', `/v2/${repository}/manifests/${reference}`);
+    response.resume();
+    return response.statusCode === 200;
   }
 
   /** Deletes a tag or a manifest. */
@@ -115,9 +115,10 @@ export class RegistryClient {
   }
 
   async #expect(status: number, method: string, path: string, call: Call = {}): Promise<string> {
-    const answer = await this.send(method, path, call);
-    const body = await text(answer);
-    if (answer.statusCode !== status) throw new Error(`${method} ${path} is answered ${answer.statusCode}: ${body}`);
+    const response = await this.send(method, path, call);
+    const body = await text(response);
+    if (response.statusCode !== status)
+      throw new Error(`${method} ${path} is answered ${response.statusCode}: ${body}`);
     return body;
   }
 }

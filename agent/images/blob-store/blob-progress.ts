@@ -99,7 +99,7 @@ export class BlobProgress {
   }
 
   /** Clears a failure because the download is starting again, so that new readers wait for pieces. */
-  wanted(): void {
+  clearFailure(): void {
     this.#isFailed = false;
   }
 

@@ -12,9 +12,9 @@ import { hasDigest } from './has-digest.ts';
 const CHUNK_BYTES = 512 * 1024;
 const UPLOADS_MAX = 64;
 const UPLOAD_IDLE_MS = 10 * 60_000;
-const UPLOAD_STILL_MS = 60_000;
+const UPLOAD_STALLED_MS = 60_000;
 
-interface MemoryBlob {
+interface FakeBlob {
   readonly digest: Digest;
   bytes: Uint8Array;
   readonly sha256: string[];
@@ -24,19 +24,19 @@ interface MemoryBlob {
   isPinned: boolean;
 }
 
-interface MemoryUpload {
+interface FakeUpload {
   readonly id: string;
   bytes: Uint8Array;
-  movedAtMs: number;
+  progressAtMs: number;
   isBusy: boolean;
 }
 
 /** An in-memory `BlobStore` for tests and simulations. It behaves like a `DiskStore` on a disk as large as its quota. */
-export class MemoryBlobStore implements BlobStore {
+export class FakeBlobStore implements BlobStore {
   readonly #clock: Clock;
   #quotaBytes: number;
-  readonly #blobs = new Map<Digest, MemoryBlob>();
-  readonly #uploads = new Map<string, MemoryUpload>();
+  readonly #blobs = new Map<Digest, FakeBlob>();
+  readonly #uploads = new Map<string, FakeUpload>();
   readonly #handlers = new Set<(event: BlobStoreEvent) => void>();
   #uploadsBegun = 0;
 
@@ -75,7 +75,7 @@ export class MemoryBlobStore implements BlobStore {
     const digest = checkedDigest(`sha256:${hexOf('sha256', bytes)}`);
     if (this.#blobs.get(digest)?.progress.isComplete) this.touch([digest]);
     else {
-      this.#makeRoom(bytes.length);
+      this.#ensureSpace(bytes.length);
       this.#store(digest, bytes.slice());
     }
     return digest;
@@ -86,12 +86,12 @@ export class MemoryBlobStore implements BlobStore {
     if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0) throw new ShoalError('invalid-request', 'No size of a blob');
     if (sizeBytes > limits.blobBytes) throw new ShoalError('too-large', 'The blob is too large');
     if (!this.#blobs.has(digest)) {
-      this.#makeRoom(sizeBytes);
+      this.#ensureSpace(sizeBytes);
       this.#make(digest, sizeBytes);
     }
     const { progress, sha256 } = this.#get(digest);
     if (progress.sizeBytes !== sizeBytes) throw new ShoalError('conflict', 'The blob has another size here');
-    progress.wanted();
+    progress.clearFailure();
     this.touch([digest]);
     return { sizeBytes, isComplete: progress.isComplete, have: progress.have.bits.slice(), sha256: [...sha256] };
   }
@@ -112,12 +112,12 @@ export class MemoryBlobStore implements BlobStore {
     return { ok: true };
   }
 
-  async complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }> {
+  async complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
     const { bytes, progress } = this.#get(digest);
     if (progress.isComplete) return { ok: true };
     if (!progress.have.isFull) throw new ShoalError('conflict', 'Pieces of the blob are missing');
     if (!hasDigest(bytes, digest)) {
-      this.#drop(digest, ifFalse ?? new ShoalError('not-found', 'The pieces do not have the digest together'));
+      this.#drop(digest, mismatchError ?? new ShoalError('not-found', 'The pieces do not have the digest together'));
       return { ok: false };
     }
     this.#store(digest, bytes);
@@ -176,11 +176,11 @@ export class MemoryBlobStore implements BlobStore {
     for (const digest of digests) this.#remove(digest, 'The blob was removed meanwhile');
   }
 
-  async verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'> {
+  async verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'> {
     signal.throwIfAborted();
     const blob = this.#blobs.get(digest);
     if (blob === undefined) return 'absent';
-    if (isSound(blob)) return 'sound';
+    if (isIntact(blob)) return 'intact';
     this.#remove(digest, 'The blob was damaged on the disk and is removed');
     return 'damaged';
   }
@@ -195,7 +195,7 @@ export class MemoryBlobStore implements BlobStore {
     this.#endUploads(UPLOAD_IDLE_MS);
     if (this.#uploads.size >= UPLOADS_MAX) throw new ShoalError('rate-limited', 'Too many pushes are under way');
     const id = `00000000-0000-4000-8000-${String(++this.#uploadsBegun).padStart(12, '0')}`;
-    this.#uploads.set(id, { id, bytes: new Uint8Array(), movedAtMs: this.#clock.nowMs(), isBusy: false });
+    this.#uploads.set(id, { id, bytes: new Uint8Array(), progressAtMs: this.#clock.nowMs(), isBusy: false });
     return { id, offsetBytes: 0 };
   }
 
@@ -206,7 +206,7 @@ export class MemoryBlobStore implements BlobStore {
   }
 
   async append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload> {
-    const upload = this.#uploadAlone(id);
+    const upload = this.#uploadIfFree(id);
     const at = upload.bytes.length;
     if (offsetBytes !== undefined && offsetBytes !== at) {
       throw new ShoalError('conflict', `The upload stands at ${at} bytes, not at ${offsetBytes}`);
@@ -216,8 +216,8 @@ export class MemoryBlobStore implements BlobStore {
       for await (const chunk of body) {
         if (this.#uploads.get(id) !== upload) throw unknownUpload();
         if (upload.bytes.length + chunk.length > limits.blobBytes) throw new ShoalError('too-large', 'Too large');
-        upload.movedAtMs = this.#clock.nowMs();
-        this.#makeRoom(chunk.length);
+        upload.progressAtMs = this.#clock.nowMs();
+        this.#ensureSpace(chunk.length);
         upload.bytes = joined(upload.bytes, chunk);
       }
     } finally {
@@ -228,7 +228,7 @@ export class MemoryBlobStore implements BlobStore {
 
   async finishUpload(id: string, digest: Digest): Promise<StoredBlob> {
     checkedDigest(digest);
-    const { bytes } = this.#uploadAlone(id);
+    const { bytes } = this.#uploadIfFree(id);
     this.#uploads.delete(id);
     if (!hasDigest(bytes, digest)) {
       throw new ShoalError('invalid-request', `What was uploaded does not have the digest ${digest}`);
@@ -242,13 +242,13 @@ export class MemoryBlobStore implements BlobStore {
     this.#uploads.delete(id);
   }
 
-  #get(digest: Digest): MemoryBlob {
+  #get(digest: Digest): FakeBlob {
     const blob = this.#blobs.get(digest);
     if (blob === undefined) throw new ShoalError('not-found', 'There is no such blob on this host');
     return blob;
   }
 
-  #make(digest: Digest, sizeBytes: number): MemoryBlob {
+  #make(digest: Digest, sizeBytes: number): FakeBlob {
     const count = pieceCountOf(sizeBytes);
     const progress = new BlobProgress(sizeBytes, new PieceSet(count), false);
     const nowMs = this.#clock.nowMs();
@@ -294,11 +294,11 @@ export class MemoryBlobStore implements BlobStore {
     return bytes;
   }
 
-  #makeRoom(neededBytes: number): void {
+  #ensureSpace(neededBytes: number): void {
     const shortage = quotaShortage(this.#usedBytes(), neededBytes, this.#quotaBytes);
     if (this.#free(shortage)) return;
-    if (this.#endUploads(UPLOAD_STILL_MS) > 0) {
-      this.#makeRoom(neededBytes);
+    if (this.#endUploads(UPLOAD_STALLED_MS) > 0) {
+      this.#ensureSpace(neededBytes);
       return;
     }
     const isFreeSoon = willBeFree(this.#evictables(), shortage, this.#clock.nowMs());
@@ -322,7 +322,7 @@ export class MemoryBlobStore implements BlobStore {
     });
   }
 
-  #uploadAlone(id: string): MemoryUpload {
+  #uploadIfFree(id: string): FakeUpload {
     this.#endUploads(UPLOAD_IDLE_MS);
     const upload = this.#uploads.get(id);
     if (upload === undefined) throw unknownUpload();
@@ -331,11 +331,11 @@ export class MemoryBlobStore implements BlobStore {
   }
 
   /** Aborts the uploads that made no progress for `stalledMs`. Returns how many there were. */
-  #endUploads(stillMs: number): number {
-    const oldestMs = this.#clock.nowMs() - stillMs;
-    const still = [...this.#uploads.values()].filter(({ movedAtMs }) => movedAtMs <= oldestMs);
-    for (const { id } of still) this.#uploads.delete(id);
-    return still.length;
+  #endUploads(stalledMs: number): number {
+    const oldestMs = this.#clock.nowMs() - stalledMs;
+    const stalled = [...this.#uploads.values()].filter(({ progressAtMs }) => progressAtMs <= oldestMs);
+    for (const { id } of stalled) this.#uploads.delete(id);
+    return stalled.length;
   }
 
   #emit(event: BlobStoreEvent): void {
@@ -345,7 +345,7 @@ export class MemoryBlobStore implements BlobStore {
 
 const hexOf = (algorithm: string, bytes: Uint8Array): string => createHash(algorithm).update(bytes).digest('hex');
 
-function isSound({ digest, bytes, sha256, progress }: MemoryBlob): boolean {
+function isIntact({ digest, bytes, sha256, progress }: FakeBlob): boolean {
   if (progress.isComplete) return hasDigest(bytes, digest);
   return [...progress.have].every((piece) => {
     const { start, end } = pieceRange(bytes.length, piece);
@@ -358,7 +358,7 @@ function checkedDigest(text: string): Digest {
   return text;
 }
 
-function storedOf({ digest, progress, isPinned, usedAtMs, addedAtMs }: MemoryBlob): StoredBlob {
+function storedOf({ digest, progress, isPinned, usedAtMs, addedAtMs }: FakeBlob): StoredBlob {
   const { sizeBytes, isComplete, heldBytes } = progress;
   return { digest, sizeBytes, isComplete, isPinned, heldBytes, usedAtMs, addedAtMs };
 }

@@ -81,7 +81,7 @@ export interface BlobStore {
    * Verifies the digest of a blob that has all its pieces. On a mismatch the partial blob is deleted and its readers fail
    * with `mismatchError`, so that they discard the data they have read.
    */
-  complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }>;
+  complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }>;
   /**
    * Fails the readers that wait for missing pieces of a partial blob, now and until the blob is opened again. The stored
    * pieces are kept.
@@ -112,7 +112,7 @@ export interface BlobStore {
   /** Removes blobs. Unknown digests are ignored. */
   remove(digests: readonly Digest[]): Promise<void>;
   /** Re-hashes a blob and removes it if it is damaged. */
-  verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'>;
+  verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'>;
 
   /** Starts an upload. @throws ShoalError rate-limited if too many uploads are open */
   beginUpload(): Promise<Upload>;

@@ -23,10 +23,10 @@ function notStored(error: unknown): ShoalError {
   const isFull = code === 'ENOSPC' || code === 'EDQUOT';
   const detail = isFull
     ? 'The disk of the image store is full. Free some space on it, or lower the quota of the store.'
-    : `The disk of the image store can not be written: ${wordsOf(error)}.`;
+    : `The disk of the image store can not be written: ${reasonOf(error)}.`;
   return new ShoalError('not-stored', detail, { cause: error });
 }
 
 /** Returns the reason without the file name: `EIO: i/o error, write` becomes `i/o error`. */
-const wordsOf = (error: unknown): string =>
+const reasonOf = (error: unknown): string =>
   error instanceof Error ? (error.message.split(': ')[1]?.split(',')[0] ?? error.message) : String(error);

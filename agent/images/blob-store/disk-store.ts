@@ -6,15 +6,15 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { pieceCountOf, pieceRange } from '../core/pieces.ts';
+import { BlobManager } from './blob-manager.ts';
+import { BlobReader } from './blob-reader.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
 import type { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
+import { DiskSpace } from './disk-space.ts';
 import { sha256Of } from './file-bytes.ts';
 import { Layout } from './layout.ts';
-import { loadBlobs } from './load.ts';
-import { Reading } from './reading.ts';
-import { Room } from './room.ts';
-import { Shelf } from './shelf.ts';
+import { loadBlobs } from './load-blobs.ts';
 import { Uploads } from './uploads.ts';
 
 export interface DiskStoreOptions {
@@ -22,7 +22,7 @@ export interface DiskStoreOptions {
   readonly directory: string;
   readonly quotaBytes: number;
   /** Disk space to leave free. Default: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
-  readonly reserveBytes?: number;
+  readonly minFreeBytes?: number;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -34,20 +34,20 @@ export interface DiskStoreOptions {
  */
 export class DiskStore implements BlobStore {
   readonly #layout: Layout;
-  readonly #shelf: Shelf;
-  readonly #room: Room;
+  readonly #manager: BlobManager;
+  readonly #space: DiskSpace;
   readonly #uploads: Uploads;
-  readonly #reading: Reading;
+  readonly #reader: BlobReader;
   #isClosed = false;
 
-  private constructor({ directory, quotaBytes, clock, log }: DiskStoreOptions, layout: Layout, reserveBytes: number) {
-    const shelf = new Shelf(layout, clock, log);
+  private constructor({ directory, quotaBytes, clock, log }: DiskStoreOptions, layout: Layout, minFreeBytes: number) {
+    const manager = new BlobManager(layout, clock, log);
     const uploads = () => this.#uploads;
     this.#layout = layout;
-    this.#shelf = shelf;
-    this.#room = new Room({ directory, quotaBytes, reserveBytes, shelf, clock, uploads });
-    this.#uploads = new Uploads(layout, clock, this.#room);
-    this.#reading = new Reading(layout, shelf);
+    this.#manager = manager;
+    this.#space = new DiskSpace({ directory, quotaBytes, minFreeBytes, manager, clock, uploads });
+    this.#uploads = new Uploads(layout, clock, this.#space);
+    this.#reader = new BlobReader(layout, manager);
   }
 
   /**
@@ -59,47 +59,47 @@ export class DiskStore implements BlobStore {
     const layout = new Layout(options.directory);
     return writing(async () => {
       const blobs = await loadBlobs(layout, options.clock.nowMs(), options.log);
-      const reserveBytes = options.reserveBytes ?? (await Room.reserveOf(options.directory));
-      const store = new DiskStore(options, layout, reserveBytes);
-      for (const blob of blobs) store.#shelf.index.add(blob);
-      await store.#room.trim();
+      const minFreeBytes = options.minFreeBytes ?? (await DiskSpace.defaultMinFreeBytes(options.directory));
+      const store = new DiskStore(options, layout, minFreeBytes);
+      for (const blob of blobs) store.#manager.index.add(blob);
+      await store.#space.trim();
       return store;
     });
   }
 
   list(): readonly StoredBlob[] {
-    return [...this.#shelf.index].map((blob) => blob.stored);
+    return [...this.#manager.index].map((blob) => blob.stored);
   }
 
   stat(digest: Digest): StoredBlob | undefined {
-    return this.#shelf.index.get(digest)?.stored;
+    return this.#manager.index.get(digest)?.stored;
   }
 
   async usage(): Promise<StoreUsage> {
-    const { index } = this.#shelf;
+    const { index } = this.#manager;
     let pinnedBytes = 0;
     for (const blob of index) if (blob.isPinned) pinnedBytes += blob.sizeBytes;
-    const { usedBytes, quotaBytes } = this.#room;
-    return { blobs: index.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: await this.#room.diskFreeBytes() };
+    const { usedBytes, quotaBytes } = this.#space;
+    return { blobs: index.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: await this.#space.diskFreeBytes() };
   }
 
   onEvent(handler: (event: BlobStoreEvent) => void): () => void {
-    return this.#shelf.onEvent(handler);
+    return this.#manager.onEvent(handler);
   }
 
   async write(bytes: Uint8Array): Promise<Digest> {
     this.#assertOpen();
     const digest = checkedDigest(`sha256:${sha256Of(bytes).toString('hex')}`);
-    const known = this.#shelf.index.get(digest);
+    const known = this.#manager.index.get(digest);
     if (known?.isComplete) {
-      this.#shelf.used(known);
+      this.#manager.used(known);
       return digest;
     }
     const path = this.#layout.upload(randomUUID());
-    await this.#room.with(bytes.length, async () => {
+    await this.#space.withReservation(bytes.length, async () => {
       try {
         await writing(() => writeSynced(path, bytes));
-        await this.#shelf.store(digest, { path, sizeBytes: bytes.length, pieces: pieceHashesOf(bytes) });
+        await this.#manager.store(digest, { path, sizeBytes: bytes.length, pieces: pieceHashesOf(bytes) });
       } finally {
         await rm(path, { force: true }).catch(() => undefined);
       }
@@ -111,13 +111,15 @@ export class DiskStore implements BlobStore {
     this.#assertOpen();
     checkedDigest(digest);
     checkSize(sizeBytes);
-    const { index } = this.#shelf;
-    const blob = index.get(digest) ?? (await this.#room.with(sizeBytes, () => this.#shelf.make(digest, sizeBytes)));
+    const { index } = this.#manager;
+    const blob =
+      index.get(digest) ??
+      (await this.#space.withReservation(sizeBytes, () => this.#manager.getOrCreate(digest, sizeBytes)));
     if (blob.sizeBytes !== sizeBytes) {
       throw new ShoalError('conflict', `The blob has ${blob.sizeBytes} bytes here, not ${sizeBytes}`);
     }
-    this.#shelf.used(blob);
-    blob.progress.wanted();
+    this.#manager.used(blob);
+    blob.progress.clearFailure();
     return blob.pieces;
   }
 
@@ -133,17 +135,17 @@ export class DiskStore implements BlobStore {
     if (bytes.length !== end - start || sha256Of(bytes).toString('hex') !== sha256) {
       return { ok: false, reason: 'corrupt' };
     }
-    await this.#shelf.put(blob, piece, bytes, sha256);
+    await this.#manager.put(blob, piece, bytes, sha256);
     return { ok: true };
   }
 
-  async complete(digest: Digest, ifFalse?: Error): Promise<{ readonly ok: boolean }> {
+  async complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
     this.#assertOpen();
-    return this.#shelf.complete(this.#get(digest), ifFalse);
+    return this.#manager.complete(this.#get(digest), mismatchError);
   }
 
   fail(digest: Digest, error: Error): void {
-    this.#shelf.index.get(digest)?.progress.fail(error);
+    this.#manager.index.get(digest)?.progress.fail(error);
   }
 
   /** Reading starts on the first iteration. The blob is not evicted until the iteration ends. */
@@ -153,35 +155,35 @@ export class DiskStore implements BlobStore {
     signal: AbortSignal,
   ): AsyncIterable<Uint8Array> {
     this.#assertOpen();
-    return this.#reading.read(digest, range, signal);
+    return this.#reader.read(digest, range, signal);
   }
 
   async readPiece(digest: Digest, piece: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
     this.#assertOpen();
-    return this.#reading.readPiece(digest, piece, into);
+    return this.#reader.readPiece(digest, piece, into);
   }
 
   async pin(digests: readonly Digest[], isPinned: boolean): Promise<void> {
     this.#assertOpen();
-    for (const digest of digests) await this.#shelf.pin(digest, isPinned);
-    if (!isPinned) await this.#room.trim();
+    for (const digest of digests) await this.#manager.pin(digest, isPinned);
+    if (!isPinned) await this.#space.trim();
   }
 
   touch(digests: readonly Digest[]): void {
     for (const digest of digests) {
-      const blob = this.#shelf.index.get(digest);
-      if (blob !== undefined) this.#shelf.used(blob);
+      const blob = this.#manager.index.get(digest);
+      if (blob !== undefined) this.#manager.used(blob);
     }
   }
 
   async remove(digests: readonly Digest[]): Promise<void> {
     this.#assertOpen();
-    for (const digest of digests) await this.#shelf.remove(digest);
+    for (const digest of digests) await this.#manager.remove(digest);
   }
 
-  async verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'> {
+  async verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'> {
     this.#assertOpen();
-    return this.#reading.verify(digest, signal);
+    return this.#reader.verify(digest, signal);
   }
 
   async beginUpload(): Promise<Upload> {
@@ -203,7 +205,7 @@ export class DiskStore implements BlobStore {
   async finishUpload(id: string, digest: Digest): Promise<StoredBlob> {
     this.#assertOpen();
     checkedDigest(digest);
-    return this.#uploads.finish(id, digest, async (file) => (await this.#shelf.store(digest, file)).stored);
+    return this.#uploads.finish(id, digest, async (file) => (await this.#manager.store(digest, file)).stored);
   }
 
   cancelUpload(id: string): Promise<void> {
@@ -215,11 +217,11 @@ export class DiskStore implements BlobStore {
     if (this.#isClosed) return;
     this.#isClosed = true;
     await this.#uploads.close();
-    await this.#shelf.close();
+    await this.#manager.close();
   }
 
   #get(digest: Digest): DiskBlob {
-    const blob = this.#shelf.index.get(digest);
+    const blob = this.#manager.index.get(digest);
     if (blob === undefined) throw new ShoalError('not-found', 'There is no such blob on this host');
     return blob;
   }

@@ -42,8 +42,8 @@ export async function syncFolder(path: string): Promise<void> {
 /** Returns the SHA-256 of one piece of a file, or undefined if the file is too short. */
 export async function hashPiece(file: FileHandle, sizeBytes: number, piece: number): Promise<Buffer | undefined> {
   const hash = createHash('sha256');
-  const isThere = await eachChunk(file, pieceRange(sizeBytes, piece), (chunk) => hash.update(chunk));
-  return isThere ? hash.digest() : undefined;
+  const isPresent = await eachChunk(file, pieceRange(sizeBytes, piece), (chunk) => hash.update(chunk));
+  return isPresent ? hash.digest() : undefined;
 }
 
 /** The hashes of a file: the whole file's in hex, and the concatenated SHA-256 hashes of its pieces. */
@@ -65,12 +65,12 @@ export async function hashFile(
   const pieces = Buffer.alloc(count * HASH_BYTES);
   for (let piece = 0; piece < count; piece++) {
     const hash = createHash('sha256');
-    const isThere = await eachChunk(file, pieceRange(sizeBytes, piece), (chunk) => {
+    const isPresent = await eachChunk(file, pieceRange(sizeBytes, piece), (chunk) => {
       signal?.throwIfAborted();
       hash.update(chunk);
       whole?.update(chunk);
     });
-    if (!isThere) return undefined;
+    if (!isPresent) return undefined;
     hash.digest().copy(pieces, piece * HASH_BYTES);
   }
   return { whole: whole?.digest('hex'), pieces };

@@ -15,7 +15,7 @@ export interface JournalRecord {
   /** The SHA-256 of each written piece, in lower-case hex. */
   readonly pieces: ReadonlyMap<number, string>;
   /** The pieces that a `synced` line covers. Their data is known to be on disk. */
-  readonly vouched: ReadonlySet<number>;
+  readonly syncedPieces: ReadonlySet<number>;
   /** The offset for the next line. An incomplete last line is overwritten. */
   readonly endBytes: number;
   readonly pieceLines: number;
@@ -43,24 +43,24 @@ export function parseJournal(text: string): JournalRecord | undefined {
   if (addedText === undefined || sizeBytes > limits.blobBytes) return undefined;
   const count = pieceCountOf(sizeBytes);
   const lines: (readonly [piece: number, sha256: string])[] = [];
-  let [endBytes, isPinned, vouchedLines] = [end + 1, false, 0];
+  let [endBytes, isPinned, syncedLines] = [end + 1, false, 0];
   for (let next = text.indexOf('\n', endBytes); next >= 0; next = text.indexOf('\n', endBytes)) {
     const line = text.slice(endBytes, next);
     const [, piece, sha256] = PIECE.exec(line) ?? [];
     const [, synced] = SYNCED.exec(line) ?? [];
     if (sha256 !== undefined && Number(piece) < count) lines.push([Number(piece), sha256]);
-    else if (synced !== undefined && Number(synced) <= lines.length) vouchedLines = Number(synced);
+    else if (synced !== undefined && Number(synced) <= lines.length) syncedLines = Number(synced);
     else if (line === 'pinned' || line === 'unpinned') isPinned = line === 'pinned';
     else break;
     endBytes = next + 1;
   }
-  const vouched = new Set(lines.slice(0, vouchedLines).map(([piece]) => piece));
+  const syncedPieces = new Set(lines.slice(0, syncedLines).map(([piece]) => piece));
   return {
     sizeBytes,
     addedAtMs: Number(addedText),
     isPinned,
     pieces: new Map(lines),
-    vouched,
+    syncedPieces,
     endBytes,
     pieceLines: lines.length,
   };

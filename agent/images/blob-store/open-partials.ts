@@ -13,7 +13,7 @@ export class OpenPartials {
     for (const oldest of this.#recent) {
       if (this.#recent.size <= OPEN_MAX) return;
       this.#recent.delete(oldest);
-      void oldest.park().catch(() => undefined);
+      void oldest.closeIfIdle().catch(() => undefined);
     }
   }
 

@@ -102,7 +102,7 @@ export class PartialFile {
   }
 
   /** Runs `action` with the open data file, which stays valid across a rename. Returns undefined if the file is not open. */
-  lend<T>(action: (data: FileHandle) => Promise<T>): Promise<T> | undefined {
+  withOpenFile<T>(action: (data: FileHandle) => Promise<T>): Promise<T> | undefined {
     return this.#files === undefined || this.isBroken ? undefined : this.#use(({ data }) => action(data));
   }
 
@@ -130,7 +130,7 @@ export class PartialFile {
   }
 
   /** Closes the files until they are needed again. Does nothing while they are in use. */
-  async park(): Promise<void> {
+  async closeIfIdle(): Promise<void> {
     if (this.#users > 0 || this.#files === undefined) return;
     const files = this.#files;
     this.#files = undefined;
@@ -141,7 +141,7 @@ export class PartialFile {
   /** Closes the files as soon as they are no longer in use. All later operations fail. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
-    await this.park();
+    await this.closeIfIdle();
   }
 
   async #write(
@@ -209,7 +209,7 @@ export class PartialFile {
       return await action(await this.#files);
     } finally {
       this.#users--;
-      if (this.#isDisposed) await this.park();
+      if (this.#isDisposed) await this.closeIfIdle();
     }
   }
 

@@ -44,13 +44,13 @@ export class PrefixHash {
   }
 
   #follow(): Promise<void> {
-    this.#reading ??= this.#readOn().finally(() => {
+    this.#reading ??= this.#hashStoredPieces().finally(() => {
       this.#reading = undefined;
     });
     return this.#reading;
   }
 
-  async #readOn(): Promise<void> {
+  async #hashStoredPieces(): Promise<void> {
     while (this.#have.has(this.#next)) {
       const piece = this.#next;
       try {

@@ -6,13 +6,13 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Upload } from './blob-store.ts';
 import { writing } from './disk-errors.ts';
+import type { DiskSpace } from './disk-space.ts';
 import { CHUNK_BYTES, hashFile, writeFully } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
-import type { Room } from './room.ts';
 
 const UPLOADS_MAX = 64;
 /** When space or an upload slot is needed, uploads that stalled this long ago are aborted. Their clients have probably gone. */
-const STILL_MS = 60_000;
+const STALLED_MS = 60_000;
 const IDLE_MS = 10 * 60_000;
 const SWEEP_MS = 60_000;
 
@@ -22,7 +22,7 @@ interface OpenUpload {
   readonly file: FileHandle;
   readonly hash: Hash;
   offsetBytes: number;
-  movedAtMs: number;
+  progressAtMs: number;
   isBusy: boolean;
   isGone: boolean;
 }
@@ -39,15 +39,15 @@ export interface UploadedFile {
 export class Uploads {
   readonly #layout: Layout;
   readonly #clock: Clock;
-  readonly #room: Room;
+  readonly #space: DiskSpace;
   readonly #uploads = new Map<string, OpenUpload>();
   readonly #stopSweeping: () => void;
   #opening = 0;
 
-  constructor(layout: Layout, clock: Clock, room: Room) {
+  constructor(layout: Layout, clock: Clock, space: DiskSpace) {
     this.#layout = layout;
     this.#clock = clock;
-    this.#room = room;
+    this.#space = space;
     this.#stopSweeping = clock.every(SWEEP_MS, () => {
       // Files that cannot be deleted now are deleted at the next start.
       this.#sweep(IDLE_MS).catch(() => undefined);
@@ -62,7 +62,7 @@ export class Uploads {
 
   /** @throws ShoalError rate-limited, not-stored */
   async begin(): Promise<Upload> {
-    if (this.#uploads.size + this.#opening >= UPLOADS_MAX) await this.#sweep(STILL_MS);
+    if (this.#uploads.size + this.#opening >= UPLOADS_MAX) await this.#sweep(STALLED_MS);
     if (this.#uploads.size + this.#opening >= UPLOADS_MAX) {
       throw new ShoalError('rate-limited', `${UPLOADS_MAX} pushes are under way on this host. Try again later.`);
     }
@@ -71,8 +71,8 @@ export class Uploads {
     this.#opening++;
     try {
       const file = await writing(() => open(path, 'wx+', 0o600));
-      const [hash, movedAtMs] = [createHash('sha256'), this.#clock.nowMs()];
-      this.#uploads.set(id, { id, path, file, hash, offsetBytes: 0, movedAtMs, isBusy: false, isGone: false });
+      const [hash, progressAtMs] = [createHash('sha256'), this.#clock.nowMs()];
+      this.#uploads.set(id, { id, path, file, hash, offsetBytes: 0, progressAtMs, isBusy: false, isGone: false });
     } finally {
       this.#opening--;
     }
@@ -80,8 +80,8 @@ export class Uploads {
   }
 
   /** Aborts stalled uploads to free their space. Returns whether there were any. */
-  makeRoom(): Promise<boolean> {
-    return this.#sweep(STILL_MS);
+  abortStalled(): Promise<boolean> {
+    return this.#sweep(STALLED_MS);
   }
 
   get(id: string): Upload | undefined {
@@ -91,7 +91,7 @@ export class Uploads {
 
   /** If the body stream fails, the bytes received so far are kept. @throws ShoalError, or the stream's error */
   append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload> {
-    return this.#alone(id, async (upload) => {
+    return this.#exclusively(id, async (upload) => {
       if (offsetBytes !== undefined && offsetBytes !== upload.offsetBytes) {
         throw new ShoalError('conflict', `The upload stands at ${upload.offsetBytes} bytes, not at ${offsetBytes}`);
       }
@@ -122,9 +122,9 @@ export class Uploads {
    * @throws ShoalError invalid-request if the data does not match the digest
    */
   finish<T>(id: string, digest: Digest, store: (file: UploadedFile) => Promise<T>): Promise<T> {
-    return this.#alone(id, async (upload) => {
+    return this.#exclusively(id, async (upload) => {
       // The client is waiting, so a slow disk must not make the upload count as stalled.
-      upload.movedAtMs = Number.POSITIVE_INFINITY;
+      upload.progressAtMs = Number.POSITIVE_INFINITY;
       try {
         return await store(await this.#check(upload, digest));
       } finally {
@@ -147,14 +147,14 @@ export class Uploads {
     if (upload.offsetBytes + bytes.length > limits.blobBytes) {
       throw new ShoalError('too-large', `A blob has at most ${limits.blobBytes} bytes`);
     }
-    upload.movedAtMs = this.#clock.nowMs();
-    await this.#room.with(bytes.length, async () => {
+    upload.progressAtMs = this.#clock.nowMs();
+    await this.#space.withReservation(bytes.length, async () => {
       if (upload.isGone) throw unknownUpload();
       // If a write fails halfway, the next write overwrites it.
       await writing(() => writeFully(upload.file, bytes, upload.offsetBytes));
       upload.hash.update(bytes);
       upload.offsetBytes += bytes.length;
-      upload.movedAtMs = this.#clock.nowMs();
+      upload.progressAtMs = this.#clock.nowMs();
     });
   }
 
@@ -171,12 +171,12 @@ export class Uploads {
     return { path, sizeBytes, pieces: hashes.pieces };
   }
 
-  async #alone<T>(id: string, action: (upload: OpenUpload) => Promise<T>): Promise<T> {
+  async #exclusively<T>(id: string, action: (upload: OpenUpload) => Promise<T>): Promise<T> {
     const upload = this.#uploads.get(id);
     if (upload === undefined) throw unknownUpload();
     if (upload.isBusy) throw new ShoalError('conflict', 'Another request of the same upload is under way');
     upload.isBusy = true;
-    upload.movedAtMs = this.#clock.nowMs();
+    upload.progressAtMs = this.#clock.nowMs();
     try {
       return await action(upload);
     } finally {
@@ -194,11 +194,11 @@ export class Uploads {
   }
 
   /** Aborts the uploads that made no progress for `stalledMs`. Returns whether there were any. */
-  async #sweep(stillMs: number): Promise<boolean> {
-    const oldestMs = this.#clock.nowMs() - stillMs;
-    const still = [...this.#uploads.values()].filter(({ movedAtMs }) => movedAtMs <= oldestMs);
-    for (const upload of still) await this.#discard(upload);
-    return still.length > 0;
+  async #sweep(stalledMs: number): Promise<boolean> {
+    const oldestMs = this.#clock.nowMs() - stalledMs;
+    const stalled = [...this.#uploads.values()].filter(({ progressAtMs }) => progressAtMs <= oldestMs);
+    for (const upload of stalled) await this.#discard(upload);
+    return stalled.length > 0;
   }
 }
 

@@ -8,9 +8,9 @@ const IDLE_MS = 10_000;
 const BYTES_MIN = 64 * 1_024;
 
 /** A buffer from the pool. Release it only when nothing can use it any more. If in doubt, do not release it. */
-export interface Loan {
+export interface PooledBuffer {
   readonly bytes: Buffer;
-  giveBack(): void;
+  release(): void;
 }
 
 /**
@@ -29,19 +29,19 @@ export class BufferPool {
   }
 
   /** Returns an uninitialised buffer of the given size. */
-  take(bytes: number): Loan {
+  take(bytes: number): PooledBuffer {
     this.#wasUsed = true;
-    const room = roomFor(bytes);
-    const index = this.#free.findIndex((buffer) => buffer.length === room);
+    const capacity = capacityFor(bytes);
+    const index = this.#free.findIndex((buffer) => buffer.length === capacity);
     const [reused] = index === -1 ? [] : this.#free.splice(index, 1);
-    if (reused !== undefined) this.#freeBytes -= room;
-    const buffer = reused ?? Buffer.allocUnsafeSlow(room);
-    let isGivenBack = false;
+    if (reused !== undefined) this.#freeBytes -= capacity;
+    const buffer = reused ?? Buffer.allocUnsafeSlow(capacity);
+    let isReleased = false;
     return {
       bytes: buffer.subarray(0, bytes),
-      giveBack: () => {
-        if (!isGivenBack) this.#keep(buffer);
-        isGivenBack = true;
+      release: () => {
+        if (!isReleased) this.#keep(buffer);
+        isReleased = true;
       },
     };
   }
@@ -77,4 +77,4 @@ export class BufferPool {
 }
 
 /** Rounds up to a power of two. With few distinct sizes, buffers are reused more often. */
-const roomFor = (bytes: number): number => Math.max(BYTES_MIN, 2 ** Math.ceil(Math.log2(Math.max(1, bytes))));
+const capacityFor = (bytes: number): number => Math.max(BYTES_MIN, 2 ** Math.ceil(Math.log2(Math.max(1, bytes))));

@@ -1,4 +1,4 @@
-export interface SlotBounds {
+export interface SlotLimits {
   /** The limit on all bytes in flight. A larger transfer is allowed if it is the only one. */
   readonly bytes: number;
   readonly bytesPerPeer: number;
@@ -8,7 +8,7 @@ export interface SlotBounds {
 interface Waiter {
   readonly peer: string;
   readonly bytes: number;
-  readonly go: () => void;
+  readonly resolve: () => void;
 }
 
 /**
@@ -16,17 +16,17 @@ interface Waiter {
  * wait in FIFO order, except that one whose peer is at its limit is skipped.
  */
 export class ByteSlots {
-  readonly #bounds: SlotBounds;
+  readonly #limits: SlotLimits;
   readonly #waiters = new Set<Waiter>();
   readonly #byPeer = new Map<string, number>();
   #bytes = 0;
 
-  constructor(bounds: SlotBounds) {
-    this.#bounds = bounds;
+  constructor(limits: SlotLimits) {
+    this.#limits = limits;
   }
 
   /** Returns whether `take` would succeed without waiting. */
-  hasRoom(peer: string, bytes: number): boolean {
+  hasCapacity(peer: string, bytes: number): boolean {
     return this.#waiters.size === 0 && this.#hasShare(peer, bytes) && this.#fits(bytes);
   }
 
@@ -38,8 +38,8 @@ export class ByteSlots {
    */
   async take(peer: string, bytes: number, signal: AbortSignal): Promise<(() => void) | undefined> {
     signal.throwIfAborted();
-    if (this.hasRoom(peer, bytes)) this.#add(peer, bytes);
-    else if (this.#waiters.size >= this.#bounds.waiting) return undefined;
+    if (this.hasCapacity(peer, bytes)) this.#add(peer, bytes);
+    else if (this.#waiters.size >= this.#limits.waiting) return undefined;
     else await this.#wait(peer, bytes, signal);
     return () => {
       this.#add(peer, -bytes);
@@ -53,7 +53,7 @@ export class ByteSlots {
       // If the capacity was already granted, keep it. The same signal aborts the transfer, and the caller then releases it.
       if (this.#waiters.delete(waiter)) reject(signal.reason);
     };
-    const waiter: Waiter = { peer, bytes, go: resolve };
+    const waiter: Waiter = { peer, bytes, resolve: resolve };
     this.#waiters.add(waiter);
     signal.addEventListener('abort', onAbort, { once: true });
     this.#serve();
@@ -65,12 +65,12 @@ export class ByteSlots {
   }
 
   #fits(bytes: number): boolean {
-    return this.#bytes === 0 || this.#bytes + bytes <= this.#bounds.bytes;
+    return this.#bytes === 0 || this.#bytes + bytes <= this.#limits.bytes;
   }
 
   #hasShare(peer: string, bytes: number): boolean {
     const ofPeer = this.#byPeer.get(peer) ?? 0;
-    return ofPeer === 0 || ofPeer + bytes <= this.#bounds.bytesPerPeer;
+    return ofPeer === 0 || ofPeer + bytes <= this.#limits.bytesPerPeer;
   }
 
   #serve(): void {
@@ -79,7 +79,7 @@ export class ByteSlots {
       if (!this.#fits(waiter.bytes)) return;
       this.#waiters.delete(waiter);
       this.#add(waiter.peer, waiter.bytes);
-      waiter.go();
+      waiter.resolve();
     }
   }
 

@@ -69,16 +69,16 @@ export function makeCertificate(privateKey: Uint8Array, nowMs: number): HostCert
 export function hostOfCertificate(der: Uint8Array, nowMs: number): HostId | undefined {
   if (der.length > CERTIFICATE_BYTES_MAX) return undefined;
   try {
-    return isSound(new X509Certificate(der), nowMs) ? provenHost(der) : undefined;
+    return isValid(new X509Certificate(der), nowMs) ? provenHost(der) : undefined;
   } catch {
     // Node.js throws on malformed certificates and keys.
     return undefined;
   }
 }
 
-function isSound(certificate: X509Certificate, nowMs: number): boolean {
-  const isTimely = certificate.validFromDate.getTime() <= nowMs && nowMs <= certificate.validToDate.getTime();
-  return isTimely && certificate.verify(certificate.publicKey);
+function isValid(certificate: X509Certificate, nowMs: number): boolean {
+  const isCurrent = certificate.validFromDate.getTime() <= nowMs && nowMs <= certificate.validToDate.getTime();
+  return isCurrent && certificate.verify(certificate.publicKey);
 }
 
 function provenHost(der: Uint8Array): HostId | undefined {

@@ -3,9 +3,9 @@ import type { SocketConstructorOpts } from 'node:net';
 import { type ConnectionOptions, connect, type SecureContext, type TLSSocket } from 'node:tls';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { type AnswerHead, parseAnswerHead } from './answer-head.ts';
 import { hostOfCertificate } from './certificate.ts';
-import { CONNECTION_IDLE_MS } from './patience.ts';
+import { parseResponseHead, type ResponseHead } from './response-head.ts';
+import { CONNECTION_IDLE_MS } from './timeouts.ts';
 
 /** The timeout for DNS, TCP and the TLS handshake together. On a congested slow link, one lost packet costs 1-3 s. */
 const CONNECT_MS = 5_000;
@@ -14,7 +14,7 @@ const READ_BYTES = 16_384;
 const HEAD_BYTES = 4_096;
 const HEAD_END = '\r\n\r\n';
 
-export interface PeerPlace {
+export interface PeerTarget {
   readonly hostId: HostId;
   readonly address: string;
   readonly port: number;
@@ -25,9 +25,9 @@ export interface PeerPlace {
 }
 
 /** Receives the parts of a response. */
-export interface Asker {
+export interface ResponseHandler {
   /** The handler closes the connection if it does not want the body. */
-  onHead(head: AnswerHead): void;
+  onHead(head: ResponseHead): void;
   /** The buffer is reused, so it is valid only until this call returns. */
   onBytes(bytes: Buffer): void;
   onEnd(): void;
@@ -44,12 +44,12 @@ export interface Asker {
 export class PeerConnection {
   readonly closed: Promise<void>;
   readonly #socket: TLSSocket;
-  #asker: Asker | undefined;
+  #handler: ResponseHandler | undefined;
   #head = '';
   /** The remaining length of the response body, or undefined until the headers are complete. */
   #bytesLeft: number | undefined;
 
-  private constructor({ address, port, context, ended }: PeerPlace) {
+  private constructor({ address, port, context, ended }: PeerTarget) {
     const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
     const callback = (length: number) => {
       this.#read(buffer.subarray(0, length));
@@ -69,7 +69,7 @@ export class PeerConnection {
     this.#socket.on('timeout', () => this.end());
     this.#socket.on('error', () => {}); // A 'close' event follows.
     this.closed = new Promise((resolve) => this.#socket.once('close', () => resolve()));
-    this.#socket.once('close', () => this.#asker?.onClose());
+    this.#socket.once('close', () => this.#handler?.onClose());
   }
 
   /**
@@ -77,15 +77,15 @@ export class PeerConnection {
    *
    * @throws Error if the connection fails or a different host responds, or the signal's reason if it is aborted
    */
-  static async open(place: PeerPlace, signal: AbortSignal): Promise<PeerConnection> {
-    const connection = new PeerConnection(place);
+  static async open(target: PeerTarget, signal: AbortSignal): Promise<PeerConnection> {
+    const connection = new PeerConnection(target);
     const socket = connection.#socket;
-    const cancel = place.clock.after(CONNECT_MS, () => socket.destroy(new Error('the TLS handshake timed out')));
+    const cancel = target.clock.after(CONNECT_MS, () => socket.destroy(new Error('the TLS handshake timed out')));
     try {
       await once(socket, 'secureConnect', { signal });
       const certificate = socket.getPeerX509Certificate();
-      const host = certificate && hostOfCertificate(certificate.raw, place.clock.nowMs());
-      if (host !== place.hostId) throw new Error('the peer has an unexpected host ID');
+      const host = certificate && hostOfCertificate(certificate.raw, target.clock.nowMs());
+      if (host !== target.hostId) throw new Error('the peer has an unexpected host ID');
       return connection;
     } catch (error) {
       connection.end();
@@ -97,15 +97,15 @@ export class PeerConnection {
 
   /** Whether the connection is open and has no request in progress. */
   get isFree(): boolean {
-    return this.#asker === undefined && !this.#socket.destroyed;
+    return this.#handler === undefined && !this.#socket.destroyed;
   }
 
-  ask(path: string, asker: Asker): void {
+  request(path: string, handler: ResponseHandler): void {
     if (this.#socket.destroyed) {
-      asker.onClose();
+      handler.onClose();
       return;
     }
-    this.#asker = asker;
+    this.#handler = handler;
     this.#socket.setTimeout(0);
     this.#socket.write(`GET ${path} HTTP/1.1\r\nhost: member\r\n\r\n`);
   }
@@ -120,7 +120,7 @@ export class PeerConnection {
   }
 
   /** Closes the connection if no request is sent within the idle timeout. */
-  rest(): void {
+  startIdleTimer(): void {
     this.#socket.setTimeout(CONNECTION_IDLE_MS);
   }
 
@@ -129,40 +129,40 @@ export class PeerConnection {
   }
 
   #read(bytes: Buffer): void {
-    const asker = this.#asker;
-    if (asker === undefined) {
+    const handler = this.#handler;
+    if (handler === undefined) {
       // The peer sent data without a request.
       this.end();
       return;
     }
-    const body = this.#bytesLeft === undefined ? this.#takeHead(asker, bytes) : bytes;
+    const body = this.#bytesLeft === undefined ? this.#takeHead(handler, bytes) : bytes;
     if (this.#bytesLeft === undefined || this.#socket.destroyed) return;
     if (body.length > this.#bytesLeft) {
       this.end();
       return;
     }
     this.#bytesLeft -= body.length;
-    if (body.length > 0) asker.onBytes(body);
+    if (body.length > 0) handler.onBytes(body);
     if (this.#bytesLeft > 0 || this.#socket.destroyed) return;
-    this.#asker = undefined;
+    this.#handler = undefined;
     this.#bytesLeft = undefined;
-    asker.onEnd();
+    handler.onEnd();
   }
 
   /** Consumes header bytes. Once the headers are complete, returns the start of the body. */
-  #takeHead(asker: Asker, bytes: Buffer): Buffer {
+  #takeHead(handler: ResponseHandler, bytes: Buffer): Buffer {
     const bytesBefore = this.#head.length;
     this.#head += bytes.toString('latin1', 0, HEAD_BYTES);
     const end = this.#head.indexOf(HEAD_END);
     if (end === -1 && this.#head.length < HEAD_BYTES) return bytes;
-    const head = parseAnswerHead(this.#head.slice(0, end + 2));
+    const head = parseResponseHead(this.#head.slice(0, end + 2));
     if (end === -1 || head === undefined) {
       this.end();
       return bytes;
     }
     this.#head = '';
     this.#bytesLeft = head.bodyBytes;
-    asker.onHead(head);
+    handler.onHead(head);
     return bytes.subarray(end + HEAD_END.length - bytesBefore);
   }
 }

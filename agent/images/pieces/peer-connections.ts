@@ -34,11 +34,17 @@ export class PeerConnections {
 
   /** Connects to the first address that works. Returns undefined if none does or the signal is aborted. */
   async open({ addresses, port }: PieceSource, signal: AbortSignal): Promise<PeerConnection | undefined> {
-    const place = { hostId: this.#hostId, port, context: this.#context, clock: this.#clock, ended: this.#ended.signal };
+    const target = {
+      hostId: this.#hostId,
+      port,
+      context: this.#context,
+      clock: this.#clock,
+      ended: this.#ended.signal,
+    };
     for (const address of inOrder(addresses, this.#lastAddress)) {
       if (signal.aborted || this.#ended.signal.aborted) return undefined;
       try {
-        const connection = await PeerConnection.open({ ...place, address }, signal);
+        const connection = await PeerConnection.open({ ...target, address }, signal);
         connection.closed.then(() => this.#idle.delete(connection));
         this.#lastAddress = address;
         return connection;
@@ -49,12 +55,12 @@ export class PeerConnections {
     return undefined;
   }
 
-  giveBack(connection: PeerConnection): void {
+  release(connection: PeerConnection): void {
     if (!connection.isFree || this.#idle.size >= IDLE_MAX) {
       connection.end();
       return;
     }
-    connection.rest();
+    connection.startIdleTimer();
     this.#idle.add(connection);
   }
 

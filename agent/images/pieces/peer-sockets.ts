@@ -35,24 +35,24 @@ export class PeerSockets {
   }
 
   /** Tracks a new TCP connection until its handshake finishes. */
-  greet(socket: Socket): void {
-    const far = farEnd(socket);
-    if (this.#handshakes.has(far)) {
+  track(socket: Socket): void {
+    const endpoint = remoteEndpoint(socket);
+    if (this.#handshakes.has(endpoint)) {
       socket.destroy();
       return;
     }
     const ofAddress = [...this.#handshakes.keys()].filter((other) => other.startsWith(`${socket.remoteAddress} `));
-    if (ofAddress.length >= HANDSHAKES_PER_ADDRESS) this.#giveWay(ofAddress);
-    else if (this.#handshakes.size >= HANDSHAKES) this.#giveWay(this.#handshakes.keys());
-    this.#handshakes.set(far, socket);
+    if (ofAddress.length >= HANDSHAKES_PER_ADDRESS) this.#dropOldest(ofAddress);
+    else if (this.#handshakes.size >= HANDSHAKES) this.#dropOldest(this.#handshakes.keys());
+    this.#handshakes.set(endpoint, socket);
     socket.once('close', () => {
-      if (this.#handshakes.get(far) === socket) this.#handshakes.delete(far);
+      if (this.#handshakes.get(endpoint) === socket) this.#handshakes.delete(endpoint);
     });
   }
 
   /** Checks a connection after its handshake. Closes it and returns false unless it is from a member that is within its limit. */
   admit(socket: TLSSocket, nowMs: number): boolean {
-    this.#handshakes.delete(farEnd(socket));
+    this.#handshakes.delete(remoteEndpoint(socket));
     const certificate = socket.getPeerX509Certificate();
     const host = certificate && hostOfCertificate(certificate.raw, nowMs);
     const ofPeer = (host && this.#sockets.get(host)) ?? new Set<TLSSocket>();
@@ -73,10 +73,10 @@ export class PeerSockets {
     for (const socket of this.#handshakes.values()) socket.destroy();
   }
 
-  #giveWay([oldest = '']: Iterable<string>): void {
+  #dropOldest([oldest = '']: Iterable<string>): void {
     this.#handshakes.get(oldest)?.destroy();
     this.#handshakes.delete(oldest);
   }
 }
 
-const farEnd = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`;
+const remoteEndpoint = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`;

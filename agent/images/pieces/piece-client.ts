@@ -12,10 +12,10 @@ import { ByteSlots } from './byte-slots.ts';
 import type { HostCertificate } from './certificate.ts';
 import type { PeerConnection } from './peer-connection.ts';
 import { PeerConnections } from './peer-connections.ts';
-import { type DownloadEnd, PieceDownload } from './piece-download.ts';
+import { type DownloadResult, PieceDownload } from './piece-download.ts';
 
 const MiB = 1_048_576;
-const DOWNLOAD_BOUNDS = { bytes: 64 * MiB, bytesPerPeer: 16 * MiB, waiting: 1_024 };
+const DOWNLOAD_LIMITS = { bytes: 64 * MiB, bytesPerPeer: 16 * MiB, waiting: 1_024 };
 
 export interface PieceClientOptions {
   readonly store: Pick<BlobStore, 'putPiece'>;
@@ -30,7 +30,7 @@ export interface PieceClientOptions {
 export class PieceClient {
   readonly #options: PieceClientOptions;
   readonly #context: SecureContext;
-  readonly #slots = new ByteSlots(DOWNLOAD_BOUNDS);
+  readonly #slots = new ByteSlots(DOWNLOAD_LIMITS);
   readonly #peers = new Map<HostId, PeerConnections>();
   #members: ReadonlySet<HostId> = new Set();
   #downloadedBytes = 0;
@@ -87,40 +87,40 @@ export class PieceClient {
     const got = await this.#download(request, buffer.bytes, signal);
     this.#downloadedBytes += got.ok ? bytes : got.wastedBytes;
     if (!got.ok) {
-      buffer.giveBack();
+      buffer.release();
       this.#wastedBytes += got.wastedBytes;
-      return { ok: false, reason: got.reason === 'unanswered' ? 'unreachable' : got.reason };
+      return { ok: false, reason: got.reason === 'no-response' ? 'unreachable' : got.reason };
     }
     const stored = await this.#store(request, buffer.bytes);
-    buffer.giveBack();
+    buffer.release();
     if (!stored.ok) this.#wastedBytes += bytes;
     return stored;
   }
 
-  async #download(request: FetchPiece, bytes: Buffer, signal: AbortSignal): Promise<DownloadEnd> {
+  async #download(request: FetchPiece, bytes: Buffer, signal: AbortSignal): Promise<DownloadResult> {
     const peer = this.#connectionsTo(request.from.hostId);
     const idle = peer?.takeIdle();
     if (peer !== undefined && idle !== undefined) {
-      const end = await this.#ask(peer, idle, request, bytes, signal);
+      const end = await this.#request(peer, idle, request, bytes, signal);
       // No response means that the peer closed the idle connection just as we reused it. Retry on a new one.
-      if (end.ok || end.reason !== 'unanswered') return end;
+      if (end.ok || end.reason !== 'no-response') return end;
     }
     const connection = await peer?.open(request.from, signal);
-    if (peer !== undefined && connection !== undefined) return this.#ask(peer, connection, request, bytes, signal);
+    if (peer !== undefined && connection !== undefined) return this.#request(peer, connection, request, bytes, signal);
     return { ok: false, reason: signal.aborted ? 'cancelled' : 'unreachable', wastedBytes: 0 };
   }
 
-  async #ask(
+  async #request(
     peer: PeerConnections,
     connection: PeerConnection,
     { digest, piece }: FetchPiece,
     bytes: Buffer,
     signal: AbortSignal,
-  ): Promise<DownloadEnd> {
+  ): Promise<DownloadResult> {
     const { download, clock } = this.#options;
     const path = `/blobs/${digest}/pieces/${piece}`;
     const end = await PieceDownload.run({ connection, path, bytes, download, clock, signal });
-    peer.giveBack(connection);
+    peer.release(connection);
     return end;
   }
 

@@ -1,18 +1,18 @@
 import type { Clock } from '../../lib/clock.ts';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
-import type { AnswerHead } from './answer-head.ts';
-import { longestPieceMs } from './patience.ts';
-import type { Asker, PeerConnection } from './peer-connection.ts';
+import type { PeerConnection, ResponseHandler } from './peer-connection.ts';
+import type { ResponseHead } from './response-head.ts';
+import { pieceTimeoutMs } from './timeouts.ts';
 
 /** After this long without data, try another peer. On a congested slow link, a healthy connection can pause for several seconds. */
 const STALL_MS = 10_000;
 
-export type DownloadEnd =
+export type DownloadResult =
   | { readonly ok: true }
   | {
       readonly ok: false;
       /** `no-response` means that the connection closed before the response started. */
-      readonly reason: 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'unanswered';
+      readonly reason: 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'no-response';
       /** Bytes that were received and discarded. */
       readonly wastedBytes: number;
     };
@@ -28,18 +28,18 @@ export interface DownloadOptions {
 }
 
 /** One request for one piece. It never reads more than the piece's size, and it always finishes within a time limit. */
-export class PieceDownload implements Asker {
+export class PieceDownload implements ResponseHandler {
   readonly #options: DownloadOptions;
-  readonly #end = Promise.withResolvers<DownloadEnd>();
+  readonly #end = Promise.withResolvers<DownloadResult>();
   readonly #startedAtMs: number;
   /** The limit on the whole download, so that a very slow peer also counts as stalled. */
-  readonly #longestMs: number;
+  readonly #timeoutMs: number;
   readonly #stop: () => void;
-  #movedAtMs: number;
+  #progressAtMs: number;
   /** Bytes that are waiting for our own bandwidth limit. While there are any, a pause is not the peer's doing. */
   #held = 0;
   #isWhole = false;
-  #isAnswered = false;
+  #hasResponse = false;
   /** Set when the peer returned a well-formed error response. */
   #refusal: 'absent' | 'stalled' | undefined;
   #received = 0;
@@ -48,8 +48,8 @@ export class PieceDownload implements Asker {
     const { connection, path, bytes, clock, signal } = options;
     this.#options = options;
     this.#startedAtMs = clock.monotonicMs();
-    this.#movedAtMs = this.#startedAtMs;
-    this.#longestMs = longestPieceMs(bytes.length);
+    this.#progressAtMs = this.#startedAtMs;
+    this.#timeoutMs = pieceTimeoutMs(bytes.length);
     const onAbort = () => this.#fail('cancelled');
     const cancelWatch = clock.every(STALL_MS / 5, () => this.#watch());
     this.#stop = () => {
@@ -57,18 +57,18 @@ export class PieceDownload implements Asker {
       signal.removeEventListener('abort', onAbort);
     };
     signal.addEventListener('abort', onAbort, { once: true });
-    connection.ask(path, this);
+    connection.request(path, this);
   }
 
   /** Downloads the piece. Afterwards the connection can be reused if it is still open. */
-  static async run(options: DownloadOptions): Promise<DownloadEnd> {
+  static async run(options: DownloadOptions): Promise<DownloadResult> {
     if (options.signal.aborted) return { ok: false, reason: 'cancelled', wastedBytes: 0 };
     return new PieceDownload(options).#end.promise;
   }
 
-  onHead({ status, bodyBytes }: AnswerHead): void {
-    this.#moved();
-    this.#isAnswered = true;
+  onHead({ status, bodyBytes }: ResponseHead): void {
+    this.#markProgress();
+    this.#hasResponse = true;
     if (status !== 200) {
       this.#refusal = status === 503 ? 'stalled' : 'absent';
       if (bodyBytes !== 0) this.#fail(this.#refusal);
@@ -81,19 +81,19 @@ export class PieceDownload implements Asker {
     const { bytes, connection, download, signal } = this.#options;
     chunk.copy(bytes, this.#received);
     this.#received += chunk.length;
-    this.#moved();
+    this.#markProgress();
     const turn = download.take(chunk.length, signal);
     if (turn === undefined) return;
     connection.pause();
     this.#held += chunk.length;
-    const goOn = () => {
+    const resume = () => {
       this.#held -= chunk.length;
-      this.#moved();
+      this.#markProgress();
       if (this.#held > 0) return;
       connection.resume();
       if (this.#isWhole) this.#finish();
     };
-    turn.then(goOn, () => this.#fail('cancelled'));
+    turn.then(resume, () => this.#fail('cancelled'));
   }
 
   onEnd(): void {
@@ -102,7 +102,7 @@ export class PieceDownload implements Asker {
   }
 
   onClose(): void {
-    this.#fail(this.#isAnswered ? 'unreachable' : 'unanswered');
+    this.#fail(this.#hasResponse ? 'unreachable' : 'no-response');
   }
 
   #finish(): void {
@@ -112,17 +112,17 @@ export class PieceDownload implements Asker {
     );
   }
 
-  #moved(): void {
-    this.#movedAtMs = this.#options.clock.monotonicMs();
+  #markProgress(): void {
+    this.#progressAtMs = this.#options.clock.monotonicMs();
   }
 
   #watch(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    const isSilent = this.#held === 0 && nowMs - this.#movedAtMs >= STALL_MS;
-    if (isSilent || nowMs - this.#startedAtMs >= this.#longestMs) this.#fail('stalled');
+    const isSilent = this.#held === 0 && nowMs - this.#progressAtMs >= STALL_MS;
+    if (isSilent || nowMs - this.#startedAtMs >= this.#timeoutMs) this.#fail('stalled');
   }
 
-  #fail(reason: Extract<DownloadEnd, { ok: false }>['reason']): void {
+  #fail(reason: Extract<DownloadResult, { ok: false }>['reason']): void {
     this.#stop();
     this.#end.resolve({ ok: false, reason, wastedBytes: this.#received });
     this.#options.connection.end();

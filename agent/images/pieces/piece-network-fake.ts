@@ -10,7 +10,7 @@ const CONNECT_MS = 5_000;
 const STALL_MS = 10_000;
 
 /** One host's endpoint in the fake network. */
-export interface PieceEnd {
+export interface PieceEndpoint {
   readonly hostId: HostId;
   readonly store: Pick<BlobStore, 'readPiece'>;
   members: ReadonlySet<HostId>;
@@ -22,7 +22,7 @@ export interface PieceEnd {
   downFreeMs: number;
 }
 
-export type CarriedPiece =
+export type TransferredPiece =
   | { readonly ok: true; readonly bytes: Uint8Array }
   | { readonly ok: false; readonly reason: 'absent' | 'unreachable' | 'stalled' | 'cancelled' };
 
@@ -34,11 +34,11 @@ export interface PieceNetworkOptions {
 }
 
 /** Simulates piece transfers between hosts in one process, including slow links, cut links, and corrupt or silent peers. */
-export class MemoryPieceNetwork {
+export class FakePieceNetwork {
   readonly #options: PieceNetworkOptions;
-  readonly #ends = new Map<HostId, PieceEnd>();
+  readonly #ends = new Map<HostId, PieceEndpoint>();
   readonly #cuts = new Set<string>();
-  readonly #liars = new Set<HostId>();
+  readonly #corrupting = new Set<HostId>();
   readonly #silent = new Set<HostId>();
 
   constructor(options: PieceNetworkOptions) {
@@ -55,9 +55,9 @@ export class MemoryPieceNetwork {
   }
 
   /** Sets whether a host sends corrupt data. */
-  corrupt(hostId: HostId, isLiar = true): void {
-    if (isLiar) this.#liars.add(hostId);
-    else this.#liars.delete(hostId);
+  corrupt(hostId: HostId, isCorrupting = true): void {
+    if (isCorrupting) this.#corrupting.add(hostId);
+    else this.#corrupting.delete(hostId);
   }
 
   /** Sets whether a host accepts requests but never responds. */
@@ -67,46 +67,52 @@ export class MemoryPieceNetwork {
   }
 
   /** @internal Replaces the host's earlier endpoint, as after a restart. */
-  attach(end: PieceEnd): void {
+  attach(end: PieceEndpoint): void {
     this.#ends.set(end.hostId, end);
   }
 
   /** @internal */
-  detach(end: PieceEnd): void {
+  detach(end: PieceEndpoint): void {
     if (this.#ends.get(end.hostId) === end) this.#ends.delete(end.hostId);
   }
 
   /** @internal */
-  async carry(digest: Digest, piece: number, from: HostId, to: PieceEnd, signal: AbortSignal): Promise<CarriedPiece> {
+  async transfer(
+    digest: Digest,
+    piece: number,
+    from: HostId,
+    to: PieceEndpoint,
+    signal: AbortSignal,
+  ): Promise<TransferredPiece> {
     const { clock, roundTripMs = 0 } = this.#options;
-    const giver = to.members.has(from) ? this.#ends.get(from) : undefined;
+    const sender = to.members.has(from) ? this.#ends.get(from) : undefined;
     if (this.#isCut(from, to.hostId)) return late(await pause(clock, CONNECT_MS, signal), 'unreachable');
     if (!(await pause(clock, roundTripMs, signal))) return late(false, 'cancelled');
-    if (giver === undefined || !giver.members.has(to.hostId)) return { ok: false, reason: 'unreachable' };
+    if (sender === undefined || !sender.members.has(to.hostId)) return { ok: false, reason: 'unreachable' };
     if (this.#silent.has(from)) return late(await pause(clock, STALL_MS, signal), 'stalled');
-    giver.uploadsOpen += 1;
+    sender.uploadsOpen += 1;
     try {
-      const bytes = await giver.store.readPiece(digest, piece);
+      const bytes = await sender.store.readPiece(digest, piece);
       if (bytes === undefined) return { ok: false, reason: 'absent' };
-      if (!(await pause(clock, this.#occupy(giver, to, bytes.length), signal))) return late(false, 'cancelled');
-      if (this.#ends.get(from) !== giver) return { ok: false, reason: 'unreachable' };
+      if (!(await pause(clock, this.#occupy(sender, to, bytes.length), signal))) return late(false, 'cancelled');
+      if (this.#ends.get(from) !== sender) return { ok: false, reason: 'unreachable' };
       if (this.#isCut(from, to.hostId)) return late(await pause(clock, STALL_MS, signal), 'stalled');
-      giver.uploadedBytes += bytes.length;
-      return { ok: true, bytes: this.#liars.has(from) ? flipped(bytes) : bytes };
+      sender.uploadedBytes += bytes.length;
+      return { ok: true, bytes: this.#corrupting.has(from) ? flipped(bytes) : bytes };
     } finally {
-      giver.uploadsOpen -= 1;
+      sender.uploadsOpen -= 1;
     }
   }
 
   /** Queues a transfer on both links, behind earlier transfers. Returns the milliseconds until it finishes. */
-  #occupy(giver: PieceEnd, taker: PieceEnd, bytes: number): number {
+  #occupy(sender: PieceEndpoint, receiver: PieceEndpoint, bytes: number): number {
     const nowMs = this.#options.clock.monotonicMs();
-    giver.upFreeMs = Math.max(nowMs, giver.upFreeMs) + this.#lineMs(bytes, giver.caps.uploadBytesPerS);
-    taker.downFreeMs = Math.max(nowMs, taker.downFreeMs) + this.#lineMs(bytes, taker.caps.downloadBytesPerS);
-    return Math.max(giver.upFreeMs, taker.downFreeMs) - nowMs;
+    sender.upFreeMs = Math.max(nowMs, sender.upFreeMs) + this.#linkMs(bytes, sender.caps.uploadBytesPerS);
+    receiver.downFreeMs = Math.max(nowMs, receiver.downFreeMs) + this.#linkMs(bytes, receiver.caps.downloadBytesPerS);
+    return Math.max(sender.upFreeMs, receiver.downFreeMs) - nowMs;
   }
 
-  #lineMs(bytes: number, cap = Number.POSITIVE_INFINITY): number {
+  #linkMs(bytes: number, cap = Number.POSITIVE_INFINITY): number {
     return (bytes * 1_000) / Math.min(cap, this.#options.bytesPerS ?? Number.POSITIVE_INFINITY);
   }
 
@@ -117,7 +123,7 @@ export class MemoryPieceNetwork {
 
 const pair = (a: HostId, b: HostId): string => [a, b].sort().join(' ');
 
-const late = (isOver: boolean, reason: 'unreachable' | 'stalled' | 'cancelled'): CarriedPiece => ({
+const late = (isOver: boolean, reason: 'unreachable' | 'stalled' | 'cancelled'): TransferredPiece => ({
   ok: false,
   reason: isOver ? reason : 'cancelled',
 });

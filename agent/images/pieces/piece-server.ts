@@ -15,12 +15,12 @@ import { pieceCountOf, pieceRange } from '../core/pieces.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { ByteSlots } from './byte-slots.ts';
 import type { HostCertificate } from './certificate.ts';
-import { CONNECTION_IDLE_MS, longestPieceMs } from './patience.ts';
 import { PeerSockets } from './peer-sockets.ts';
+import { CONNECTION_IDLE_MS, pieceTimeoutMs } from './timeouts.ts';
 
 const MiB = 1_048_576;
 /** The swarm may offer a peer four pieces at once (`core/swarm/limits.ts`), each of up to 4 MiB. */
-const UPLOAD_BOUNDS = { bytes: 48 * MiB, bytesPerPeer: 16 * MiB, waiting: 64 };
+const UPLOAD_LIMITS = { bytes: 48 * MiB, bytesPerPeer: 16 * MiB, waiting: 64 };
 /** How long a request may wait for capacity. It must be shorter than the client's stall timeout. */
 const QUEUE_MS = 3_000;
 /** The size of one write. It must drain within `DRAIN_MS` when 12 transfers share a 1 Mbit/s link. */
@@ -55,7 +55,7 @@ export class PieceServer {
   readonly #options: PieceServerOptions;
   readonly #server: Server;
   readonly #peers = new PeerSockets();
-  readonly #slots = new ByteSlots(UPLOAD_BOUNDS);
+  readonly #slots = new ByteSlots(UPLOAD_LIMITS);
   #uploadedBytes = 0;
   #uploadsOpen = 0;
 
@@ -78,12 +78,12 @@ export class PieceServer {
         maxHeaderSize: HEADER_BYTES,
         noDelay: true,
       },
-      (request, response) => void this.#answer(request, response),
+      (request, response) => void this.#handle(request, response),
     );
     this.#server.maxConnections = CONNECTIONS;
     this.#server.maxHeadersCount = 32;
     this.#server.on('connection', (socket) => {
-      if (socket instanceof Socket) this.#peers.greet(socket);
+      if (socket instanceof Socket) this.#peers.track(socket);
     });
     // Prepended so that the check runs before the HTTP server reads from the connection.
     this.#server.prependListener('secureConnection', (socket) => {
@@ -99,7 +99,9 @@ export class PieceServer {
     const server = new PieceServer(options);
     server.#server.listen(options.listen.port, options.listen.address);
     await once(server.#server, 'listening');
-    server.#server.on('error', (error) => options.log.warn({ error }, 'The piece server could not accept a connection'));
+    server.#server.on('error', (error) =>
+      options.log.warn({ error }, 'The piece server could not accept a connection'),
+    );
     return server;
   }
 
@@ -125,7 +127,7 @@ export class PieceServer {
     await closed;
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     response.once('close', () => {
       // Aborting creates an error with a stack trace, which is too expensive to do for every piece.
@@ -152,9 +154,9 @@ export class PieceServer {
       response.setHeader('connection', 'close');
       return request.method === 'GET' ? 400 : 405;
     }
-    const wanted = this.#wanted(request.url ?? '');
+    const wanted = this.#parsePath(request.url ?? '');
     if (wanted === undefined) return 404;
-    const release = await this.#room(peer, wanted.bytes, gone);
+    const release = await this.#reserve(peer, wanted.bytes, gone);
     if (release === undefined) return 503;
     this.#uploadsOpen += 1;
     try {
@@ -162,7 +164,7 @@ export class PieceServer {
       const buffer = this.#options.buffers.take(wanted.bytes);
       const bytes = await this.#options.store.readPiece(wanted.digest, wanted.piece, buffer.bytes);
       if (bytes !== undefined) await this.#send(bytes, response, gone);
-      buffer.giveBack();
+      buffer.release();
       return bytes === undefined ? 404 : 200;
     } finally {
       this.#uploadsOpen -= 1;
@@ -170,7 +172,7 @@ export class PieceServer {
     }
   }
 
-  #wanted(path: string): { readonly digest: Digest; readonly piece: number; readonly bytes: number } | undefined {
+  #parsePath(path: string): { readonly digest: Digest; readonly piece: number; readonly bytes: number } | undefined {
     const [, digest = '', pieceText = ''] = PATH.exec(path) ?? [];
     const stored = isDigest(digest) ? this.#options.store.stat(digest) : undefined;
     const piece = Number(pieceText);
@@ -179,9 +181,9 @@ export class PieceServer {
     return { digest: stored.digest, piece, bytes: end - start };
   }
 
-  async #room(peer: HostId, bytes: number, gone: AbortSignal): Promise<(() => void) | undefined> {
+  async #reserve(peer: HostId, bytes: number, gone: AbortSignal): Promise<(() => void) | undefined> {
     // Fast path: a combined signal and a timer are too expensive to create for every piece.
-    if (this.#slots.hasRoom(peer, bytes)) return this.#slots.take(peer, bytes, gone);
+    if (this.#slots.hasCapacity(peer, bytes)) return this.#slots.take(peer, bytes, gone);
     const late = new AbortController();
     const cancel = this.#options.clock.after(QUEUE_MS, () => late.abort());
     try {
@@ -198,19 +200,19 @@ export class PieceServer {
   async #send(bytes: Uint8Array, response: ServerResponse, gone: AbortSignal): Promise<void> {
     const { clock, upload } = this.#options;
     response.writeHead(200, { 'content-type': 'application/octet-stream', 'content-length': bytes.length });
-    let patienceMs = longestPieceMs(bytes.length);
+    let remainingMs = pieceTimeoutMs(bytes.length);
     for (let at = 0; at < bytes.length; ) {
       const chunk = bytes.subarray(at, at + Math.min(WRITE_BYTES, upload.turnBytes));
       const turn = upload.take(chunk.length, gone);
       if (turn !== undefined) await turn;
       const startMs = clock.monotonicMs();
-      const cancel = clock.after(Math.min(DRAIN_MS, patienceMs), () => response.destroy());
+      const cancel = clock.after(Math.min(DRAIN_MS, remainingMs), () => response.destroy());
       try {
         await writeOut(response, chunk, gone);
       } finally {
         cancel();
       }
-      patienceMs -= clock.monotonicMs() - startMs;
+      remainingMs -= clock.monotonicMs() - startMs;
       at += chunk.length;
       this.#uploadedBytes += chunk.length;
     }

@@ -1,10 +1,10 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
-import type { Exchange, Headers } from './exchange.ts';
-import type { Parts } from './parts.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { parseRange } from './range.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
+import type { Headers, RequestContext } from './request-context.ts';
 import type { Name } from './route.ts';
 
 interface BlobRoute {
@@ -13,15 +13,15 @@ interface BlobRoute {
 }
 
 /** Handles `/v2/<name>/blobs/<digest>`. */
-export async function serveBlob(exchange: Exchange, route: BlobRoute, parts: Parts): Promise<void> {
-  switch (exchange.request.method) {
+export async function serveBlob(context: RequestContext, route: BlobRoute, deps: HandlerDeps): Promise<void> {
+  switch (context.request.method) {
     case 'GET':
-      return await getBlob(exchange, route, parts);
+      return await getBlob(context, route, deps);
     case 'HEAD':
-      return await headBlob(exchange, route, parts);
+      return await headBlob(context, route, deps);
     case 'DELETE':
-      await parts.backend.deleteBlob(route.name.repository, route.digest);
-      return exchange.send(202, {});
+      await deps.backend.deleteBlob(route.name.repository, route.digest);
+      return context.send(202, {});
     default:
       throw notAllowed('GET, HEAD, DELETE');
   }
@@ -35,33 +35,37 @@ const headersOf = (digest: Digest): Headers => ({
 });
 
 /** Clients send HEAD before a push, so it does not wait for data. Only a missing upstream blob is looked up as for a GET. */
-async function headBlob(exchange: Exchange, { name, digest }: BlobRoute, { backend }: Parts): Promise<void> {
+async function headBlob(context: RequestContext, { name, digest }: BlobRoute, { backend }: HandlerDeps): Promise<void> {
   let size = await backend.blobSize(name.repository, digest);
   if (size === undefined && upstreamOf(name.repository) !== undefined) {
-    size = await backend.wantBlob(name.repository, digest, exchange.signal);
+    size = await backend.wantBlob(name.repository, digest, context.signal);
   }
   if (size === undefined) throw unknown();
-  exchange.send(200, { ...headersOf(digest), 'Content-Length': size });
+  context.send(200, { ...headersOf(digest), 'Content-Length': size });
 }
 
 /** Retries once if the blob is removed just before its first byte is sent. The retry fetches it again or reports why it cannot. */
-async function getBlob(exchange: Exchange, route: BlobRoute, parts: Parts): Promise<void> {
-  const { headers, socket } = exchange.request;
-  if (headers.range === undefined) await parts.sent.sending(route.digest, socket.remoteAddress ?? '');
+async function getBlob(context: RequestContext, route: BlobRoute, deps: HandlerDeps): Promise<void> {
+  const { headers, socket } = context.request;
+  if (headers.range === undefined) await deps.sent.sending(route.digest, socket.remoteAddress ?? '');
   try {
-    await sendBlob(exchange, route, parts);
+    await sendBlob(context, route, deps);
   } catch (error) {
-    const isGone = error instanceof ShoalError && error.code === 'not-found' && !exchange.hasBegun;
+    const isGone = error instanceof ShoalError && error.code === 'not-found' && !context.hasBegun;
     if (!isGone) throw error;
-    await sendBlob(exchange, route, parts);
+    await sendBlob(context, route, deps);
   }
 }
 
 /** Streams the blob while it is still arriving on this host. After an interruption, Docker resumes with a `Range` request. */
-async function sendBlob(exchange: Exchange, { name, digest }: BlobRoute, { backend, store }: Parts): Promise<void> {
-  const size = await backend.wantBlob(name.repository, digest, exchange.signal);
+async function sendBlob(
+  context: RequestContext,
+  { name, digest }: BlobRoute,
+  { backend, store }: HandlerDeps,
+): Promise<void> {
+  const size = await backend.wantBlob(name.repository, digest, context.signal);
   if (size === undefined) throw unknown();
-  const { range: header, 'if-range': validator } = exchange.request.headers;
+  const { range: header, 'if-range': validator } = context.request.headers;
   const isSame = validator === undefined || validator === `"${digest}"`;
   const range = parseRange(isSame ? header : undefined, size);
   if (range === 'unsatisfiable') {
@@ -72,13 +76,13 @@ async function sendBlob(exchange: Exchange, { name, digest }: BlobRoute, { backe
   const { start, end } = range ?? { start: 0, end: size };
   const partHeaders = range === undefined ? {} : { 'Content-Range': `bytes ${start}-${end - 1}/${size}` };
   const headers = { ...headersOf(digest), ...partHeaders };
-  if (size === 0) return exchange.send(200, headers);
-  exchange.waitWhileArriving(() => store.stat(digest)?.heldBytes);
-  await exchange.stream(
+  if (size === 0) return context.send(200, headers);
+  context.waitWhileArriving(() => store.stat(digest)?.heldBytes);
+  await context.stream(
     range === undefined ? 200 : 206,
     headers,
     end - start,
-    store.read(digest, { start, end }, exchange.signal),
+    store.read(digest, { start, end }, context.signal),
   );
 }
 

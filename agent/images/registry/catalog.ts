@@ -1,22 +1,22 @@
 import type { RegistryAccess } from '../registry-backend.ts';
-import type { Exchange } from './exchange.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo, pageOf } from './pages.ts';
-import type { Parts } from './parts.ts';
 import { notAllowed } from './registry-error.ts';
+import type { RequestContext } from './request-context.ts';
 
 /** Handles `GET /v2/_catalog`, an extension of the Docker registry that is not in the OCI spec. */
 export async function serveCatalog(
-  exchange: Exchange,
+  context: RequestContext,
   query: URLSearchParams,
   access: RegistryAccess,
-  parts: Parts,
+  deps: HandlerDeps,
 ): Promise<void> {
-  if (!exchange.isRead) throw notAllowed('GET, HEAD');
+  if (!context.isRead) throw notAllowed('GET, HEAD');
   const page = pageOf(query);
-  const found = await parts.backend.repositories({ ...page, access });
+  const found = await deps.backend.repositories({ ...page, access });
   const repositories = found.repositories.slice(0, page.count);
   const last = repositories.at(-1);
   const next = new URLSearchParams({ n: String(page.count), last: last ?? '' });
   const hasNext = found.hasMore && last !== undefined;
-  exchange.sendJson({ repositories }, hasNext ? linkTo(`/v2/_catalog?${next}`) : {});
+  context.sendJson({ repositories }, hasNext ? linkTo(`/v2/_catalog?${next}`) : {});
 }

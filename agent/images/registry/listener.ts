@@ -13,7 +13,7 @@ const HEADERS_MS = 15_000;
 const KEEP_ALIVE_MS = 30_000;
 const HANDSHAKE_MS = 10_000;
 /** How often the server checks for clients that have timed out. */
-const LOOK_MS = 5_000;
+const CHECK_INTERVAL_MS = 5_000;
 
 /** The address and port of a listener. */
 export interface ListenAddress {
@@ -50,14 +50,14 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
   });
   server.on('clientError', (error: Error & { readonly code?: string }, socket: Socket) => {
     const response = current.get(socket);
-    const isAnswering = response?.headersSent === true && !response.writableFinished;
+    const isResponding = response?.headersSent === true && !response.writableFinished;
     // Never write an error response into the middle of a blob.
-    if (isAnswering || !socket.writable || error.code === 'ECONNRESET') {
+    if (isResponding || !socket.writable || error.code === 'ECONNRESET') {
       socket.destroy();
       return;
     }
     socket.on('error', () => socket.destroy());
-    socket.write(rawAnswer(error.code));
+    socket.write(rawResponse(error.code));
     socket.destroySoon();
   });
   try {
@@ -81,7 +81,7 @@ function newServer(tls: Binding['tls']): Server {
     headersTimeout: HEADERS_MS,
     requestTimeout: 0,
     keepAliveTimeout: KEEP_ALIVE_MS,
-    connectionsCheckingInterval: LOOK_MS,
+    connectionsCheckingInterval: CHECK_INTERVAL_MS,
   };
   if (tls === undefined) return createServer(options);
   try {
@@ -98,7 +98,7 @@ async function closeServer(server: Server): Promise<void> {
 }
 
 /** Builds a raw HTTP response for a malformed request, which has no `ServerResponse`. */
-function rawAnswer(code: string | undefined): string {
+function rawResponse(code: string | undefined): string {
   const error = badRequest(code);
   const head = [
     `HTTP/1.1 ${error.status} ${STATUS_CODES[error.status]}`,

@@ -3,10 +3,10 @@ import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { Referrer } from '../registry-backend.ts';
-import type { Exchange } from './exchange.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo } from './pages.ts';
-import type { Parts } from './parts.ts';
 import { notAllowed } from './registry-error.ts';
+import type { RequestContext } from './request-context.ts';
 import { type Name, pathIn } from './route.ts';
 import { serveUpstreamList } from './upstream-lists.ts';
 
@@ -14,24 +14,24 @@ const INDEX = 'application/vnd.oci.image.index.v1+json';
 
 /** Handles `GET /v2/<name>/referrers/<digest>`. Returns an index of the manifest's referrers, empty for an unknown manifest. */
 export async function serveReferrers(
-  exchange: Exchange,
+  context: RequestContext,
   { name, digest }: { readonly name: Name; readonly digest: Digest },
   query: URLSearchParams,
-  parts: Parts,
+  deps: HandlerDeps,
 ): Promise<void> {
-  if (!exchange.isRead) throw notAllowed('GET, HEAD');
+  if (!context.isRead) throw notAllowed('GET, HEAD');
   if (upstreamOf(name.repository) !== undefined) {
-    return serveUpstreamList(exchange, { name, path: `referrers/${digest}`, mediaType: INDEX }, query, parts);
+    return serveUpstreamList(context, { name, path: `referrers/${digest}`, mediaType: INDEX }, query, deps);
   }
   const wanted = query.get('artifactType');
   const after = query.get('last') ?? '';
-  const rest = [...(await parts.backend.referrers(name.repository, digest))]
+  const rest = [...(await deps.backend.referrers(name.repository, digest))]
     .filter((r) => (wanted === null || r.artifactType === wanted) && compareText(r.digest, after) > 0)
     .sort((a, b) => compareText(a.digest, b.digest));
   const { descriptors, last } = onePage(rest);
   const filter: Record<string, string> = wanted === null ? {} : { artifactType: wanted };
   const path = last === undefined ? undefined : pathIn(name, `referrers/${digest}`, { ...filter, last });
-  exchange.send(
+  context.send(
     200,
     {
       'Content-Type': INDEX,

@@ -87,14 +87,14 @@ const everywhere: Partial<Record<ErrorCode, readonly [status: number, code: OciC
   'too-large': [413, 'SIZE_INVALID'],
 };
 
-interface PlaceCodes {
+interface RouteCodes {
   readonly notFound: OciCode;
   readonly invalid: OciCode;
 }
 
-const nameCodes: PlaceCodes = { notFound: 'NAME_UNKNOWN', invalid: 'NAME_INVALID' };
-const uploadCodes: PlaceCodes = { notFound: 'BLOB_UPLOAD_UNKNOWN', invalid: 'DIGEST_INVALID' };
-const byPlace: Readonly<Record<Route['kind'], PlaceCodes>> = {
+const nameCodes: RouteCodes = { notFound: 'NAME_UNKNOWN', invalid: 'NAME_INVALID' };
+const uploadCodes: RouteCodes = { notFound: 'BLOB_UPLOAD_UNKNOWN', invalid: 'DIGEST_INVALID' };
+const byRoute: Readonly<Record<Route['kind'], RouteCodes>> = {
   ping: nameCodes,
   catalog: nameCodes,
   tags: nameCodes,
@@ -109,16 +109,16 @@ const byPlace: Readonly<Record<Route['kind'], PlaceCodes>> = {
 const LOGIN_ADVICE = 'If the registry requires a login, add one with: shoal upstream set';
 
 /** Converts a thrown value to an error response. Returns undefined for an unexpected error. */
-export function asRegistryError(thrown: unknown, place: Route['kind']): RegistryError | undefined {
+export function asRegistryError(thrown: unknown, routeKind: Route['kind']): RegistryError | undefined {
   if (thrown instanceof RegistryError) return thrown;
   if (!(thrown instanceof ShoalError) || thrown.code === 'internal') return undefined;
-  const [status, code] = everywhere[thrown.code] ?? atPlace(thrown.code, byPlace[place]);
+  const [status, code] = everywhere[thrown.code] ?? forRoute(thrown.code, byRoute[routeKind]);
   const message = thrown.code === 'upstream-denied' ? `${thrown.message} ${LOGIN_ADVICE}` : thrown.message;
   const detail = thrown.fieldErrors.map((error) => ({ pointer: error.pointer, detail: formatMessage(error.detail) }));
   return new RegistryError(status, code, message, detail.length > 0 ? { detail } : {});
 }
 
-function atPlace(code: ErrorCode, codes: PlaceCodes): readonly [number, OciCode] {
+function forRoute(code: ErrorCode, codes: RouteCodes): readonly [number, OciCode] {
   if (code === 'not-found') return [404, codes.notFound];
   if (code === 'invalid-request') return [400, codes.invalid];
   return [errors[code].status, 'UNKNOWN'];

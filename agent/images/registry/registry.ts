@@ -8,14 +8,14 @@ import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { RegistryAccess, RegistryBackend } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import { serveCatalog } from './catalog.ts';
-import { Exchange } from './exchange.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { type Binding, type ListenAddress, type Listener, openListener } from './listener.ts';
 import { type Authenticate, Login } from './login.ts';
 import { serveManifest } from './manifests.ts';
-import type { Parts } from './parts.ts';
 import { servePing } from './ping.ts';
 import { serveReferrers } from './referrers.ts';
 import { asRegistryError, notAllowed, RegistryError } from './registry-error.ts';
+import { RequestContext } from './request-context.ts';
 import { parseTarget, type Role, type Route, type Target } from './route.ts';
 import { SentBlobs } from './sent-blobs.ts';
 import { serveTags } from './tags.ts';
@@ -23,7 +23,7 @@ import { UploadSessions } from './upload-sessions.ts';
 import { serveUpload, serveUploads } from './uploads.ts';
 
 /** The limit on concurrent requests across all listeners. With pipelining, one connection can have many. */
-const EXCHANGES_MAX = 2_048;
+const REQUESTS_MAX = 2_048;
 
 export interface RegistryOptions {
   readonly backend: RegistryBackend;
@@ -53,26 +53,33 @@ export interface Registry {
 
 /** Creates a registry that serves the mesh's images on any number of listeners, following the OCI distribution spec 1.1. */
 export function createRegistry({ backend, store, clock, log }: RegistryOptions): Registry {
-  const parts: Parts = { backend, store, uploads: new UploadSessions(store), sent: new SentBlobs(store, clock), clock };
+  const deps: HandlerDeps = {
+    backend,
+    store,
+    uploads: new UploadSessions(store),
+    sent: new SentBlobs(store, clock),
+    clock,
+  };
   const listeners: Listener[] = [];
-  let underWay = 0;
+  let inFlight = 0;
 
-  const handle = async (exchange: Exchange, role: Role, login: Login | undefined): Promise<void> => {
-    let place: Route['kind'] = 'ping';
-    underWay++;
+  const handle = async (context: RequestContext, role: Role, login: Login | undefined): Promise<void> => {
+    let routeKind: Route['kind'] = 'ping';
+    inFlight++;
     try {
-      if (underWay > EXCHANGES_MAX) throw new RegistryError(503, 'UNKNOWN', 'Too many concurrent requests. Try again later.');
-      const access = await login?.check(exchange.request);
-      const target = parseTarget(exchange.request.url ?? '', role);
-      place = target.route.kind;
-      if (access === 'pull') await checkPull(exchange, target, backend);
-      if (role === 'hub-mirror' && !exchange.isRead) throw notAllowed('GET, HEAD');
-      await serve(exchange, target, access ?? 'push', parts);
+      if (inFlight > REQUESTS_MAX)
+        throw new RegistryError(503, 'UNKNOWN', 'Too many concurrent requests. Try again later.');
+      const access = await login?.check(context.request);
+      const target = parseTarget(context.request.url ?? '', role);
+      routeKind = target.route.kind;
+      if (access === 'pull') await checkPull(context, target, backend);
+      if (role === 'hub-mirror' && !context.isRead) throw notAllowed('GET, HEAD');
+      await serve(context, target, access ?? 'push', deps);
     } catch (error) {
-      answerError(exchange, error, place, log);
+      sendError(context, error, routeKind, log);
     } finally {
-      underWay--;
-      log.debug({ place, method: exchange.request.method, status: exchange.status }, 'Handled a registry request');
+      inFlight--;
+      log.debug({ routeKind, method: context.request.method, status: context.status }, 'Handled a registry request');
     }
   };
 
@@ -80,7 +87,7 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
     async listen({ address, port, role, tls, authenticate }) {
       const login = authenticate && new Login(authenticate, clock);
       const onRequest = (request: IncomingMessage, response: ServerResponse): void =>
-        void handle(new Exchange(request, response, clock), role, login);
+        void handle(new RequestContext(request, response, clock), role, login);
       const listener = await openListener({ address, port, tls }, onRequest, log);
       listeners.push(listener);
       return listener.at;
@@ -96,8 +103,8 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
  * Enforces pull-only access. Such a client cannot write, and it cannot read upstream content, which the mesh fetches with
  * its own credentials. That also rules out requesting an upstream layer through one of the mesh's repositories.
  */
-async function checkPull(exchange: Exchange, { route }: Target, backend: RegistryBackend): Promise<void> {
-  if (!exchange.isRead) throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling.');
+async function checkPull(context: RequestContext, { route }: Target, backend: RegistryBackend): Promise<void> {
+  if (!context.isRead) throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling.');
   if ('name' in route && upstreamOf(route.name.repository) !== undefined) {
     throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling images that were pushed to the mesh.');
   }
@@ -107,46 +114,46 @@ async function checkPull(exchange: Exchange, { route }: Target, backend: Registr
 }
 
 async function serve(
-  exchange: Exchange,
+  context: RequestContext,
   { route, query }: Target,
   access: RegistryAccess,
-  parts: Parts,
+  deps: HandlerDeps,
 ): Promise<void> {
   switch (route.kind) {
     case 'ping':
-      return servePing(exchange);
+      return servePing(context);
     case 'catalog':
-      return await serveCatalog(exchange, query, access, parts);
+      return await serveCatalog(context, query, access, deps);
     case 'tags':
-      return await serveTags(exchange, route.name, query, parts);
+      return await serveTags(context, route.name, query, deps);
     case 'manifest':
-      return await serveManifest(exchange, route, parts);
+      return await serveManifest(context, route, deps);
     case 'blob':
-      return await serveBlob(exchange, route, parts);
+      return await serveBlob(context, route, deps);
     case 'uploads':
-      return await serveUploads(exchange, route.name, query, parts);
+      return await serveUploads(context, route.name, query, deps);
     case 'upload':
-      return await serveUpload(exchange, route, query, parts);
+      return await serveUpload(context, route, query, deps);
     case 'referrers':
-      return await serveReferrers(exchange, route, query, parts);
+      return await serveReferrers(context, route, query, deps);
     default:
       return assertNever(route);
   }
 }
 
-function answerError(exchange: Exchange, thrown: unknown, place: Route['kind'], log: Log): void {
-  const known = asRegistryError(thrown, place);
+function sendError(context: RequestContext, thrown: unknown, routeKind: Route['kind'], log: Log): void {
+  const known = asRegistryError(thrown, routeKind);
   // A disconnected client needs no response, and an error caused by the disconnect is not a bug.
-  if (known === undefined && exchange.isGone) {
-    if (exchange.hasStalled) log.warn({ place }, 'Aborted a stalled registry request');
-    exchange.destroy();
+  if (known === undefined && context.isGone) {
+    if (context.hasStalled) log.warn({ routeKind }, 'Aborted a stalled registry request');
+    context.destroy();
     return;
   }
-  if (known === undefined) log.error({ error: thrown, place }, 'A registry request failed unexpectedly');
+  if (known === undefined) log.error({ error: thrown, routeKind }, 'A registry request failed unexpectedly');
   // Log it so that the host's operator sees it too, not only the client.
   else if (thrown instanceof ShoalError && known.status >= 500)
-    log.warn({ error: thrown, place }, 'A registry request failed with a temporary error');
-  exchange.fail(known ?? unexpected());
+    log.warn({ error: thrown, routeKind }, 'A registry request failed with a temporary error');
+  context.fail(known ?? unexpected());
 }
 
 /** The cause is not sent to the client, because it may contain paths or secrets. */

@@ -12,7 +12,7 @@ export type Role = 'registry' | 'hub-mirror';
 /** A repository's canonical name, and the name that the client requested. Links in responses must use the requested name. */
 export interface Name {
   readonly repository: string;
-  readonly asked: string;
+  readonly requested: string;
   /** containerd's `ns` parameter, which names the registry that the request was originally meant for. */
   readonly ns: string | undefined;
 }
@@ -46,18 +46,18 @@ export function parseTarget(target: string, role: Role): Target {
   const path = mark < 0 ? target : target.slice(0, mark);
   const query = new URLSearchParams(mark < 0 ? '' : target.slice(mark + 1));
   if (path === '/v2' || path === '/v2/') return { route: { kind: 'ping' }, query };
-  if (!path.startsWith('/v2/')) throw notHere();
+  if (!path.startsWith('/v2/')) throw unknownPath();
   return { route: routeOf(path.slice('/v2/'.length).split('/').map(decode), query, role), query };
 }
 
 function routeOf(segments: readonly string[], query: URLSearchParams, role: Role): Route {
   if (segments.length === 1 && segments[0] === '_catalog') {
     if (role === 'registry') return { kind: 'catalog' };
-    throw notHere();
+    throw unknownPath();
   }
   const named = (tail: number): Name => nameOf(segments.slice(0, -tail).join('/'), query, role);
   const [beforeLast, secondLast, last] = segments.slice(-3);
-  if (last === undefined || secondLast === undefined || beforeLast === undefined) throw notHere();
+  if (last === undefined || secondLast === undefined || beforeLast === undefined) throw unknownPath();
   if (beforeLast === 'blobs' && secondLast === 'uploads' && segments.length > 3) {
     return last === '' ? { kind: 'uploads', name: named(3) } : { kind: 'upload', name: named(3), id: last };
   }
@@ -66,7 +66,7 @@ function routeOf(segments: readonly string[], query: URLSearchParams, role: Role
   if (secondLast === 'manifests') return { kind: 'manifest', name: named(2), reference: last };
   if (secondLast === 'blobs') return { kind: 'blob', name: named(2), digest: digestOf(last) };
   if (secondLast === 'referrers') return { kind: 'referrers', name: named(2), digest: digestOf(last) };
-  throw notHere();
+  throw unknownPath();
 }
 
 /** @throws RegistryError with 400 DIGEST_INVALID */
@@ -78,23 +78,23 @@ export function digestOf(text: string | null): Digest {
 /** Builds a path inside a repository, for `Location` and `Link` headers. */
 export function pathIn(name: Name, rest: string, parameters: Readonly<Record<string, string>> = {}): string {
   const query = new URLSearchParams({ ...parameters, ...(name.ns === undefined ? {} : { ns: name.ns }) }).toString();
-  return `/v2/${name.asked}/${rest}${query === '' ? '' : `?${query}`}`;
+  return `/v2/${name.requested}/${rest}${query === '' ? '' : `?${query}`}`;
 }
 
-function nameOf(asked: string, query: URLSearchParams, role: Role): Name {
+function nameOf(requested: string, query: URLSearchParams, role: Role): Name {
   const [ns, ...others] = query.getAll('ns');
   if (others.length > 0) throw invalidName();
-  if (role === 'registry') return { repository: repositoryOf(asked, ns), asked, ns };
+  if (role === 'registry') return { repository: repositoryOf(requested, ns), requested, ns };
   // A request meant for another registry must not receive the Docker Hub image of the same name.
   if (ns !== undefined && ns !== DOCKER_HUB) {
     throw new RegistryError(404, 'NAME_UNKNOWN', 'This port mirrors only Docker Hub.');
   }
-  return { repository: repositoryOf(asked, DOCKER_HUB), asked, ns };
+  return { repository: repositoryOf(requested, DOCKER_HUB), requested, ns };
 }
 
 /** Returns the canonical repository name, which is the same for every spelling of a registry's host. */
-function repositoryOf(asked: string, ns: string | undefined): string {
-  const full = ns === undefined ? asked : `${ns}/${asked}`;
+function repositoryOf(requested: string, ns: string | undefined): string {
+  const full = ns === undefined ? requested : `${ns}/${requested}`;
   if (!isRepository(full)) throw invalidName();
   const upstream = upstreamOf(full.replace(/^[^/]+/, (host) => host.toLowerCase()));
   if (upstream === undefined) {
@@ -120,4 +120,5 @@ function decode(segment: string): string {
 }
 
 const invalidName = (): RegistryError => new RegistryError(400, 'NAME_INVALID', 'Invalid repository name.');
-const notHere = (): RegistryError => new RegistryError(404, 'UNSUPPORTED', 'This path is not part of the registry API.');
+const unknownPath = (): RegistryError =>
+  new RegistryError(404, 'UNSUPPORTED', 'This path is not part of the registry API.');

@@ -3,7 +3,7 @@ import type { Clock } from '../../lib/clock.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 
 /** Docker retries a rejected blob within seconds, and the agent retries a failed pull within minutes. */
-const AGAIN_MS = 10 * 60_000;
+const RETRY_WINDOW_MS = 10 * 60_000;
 const REMEMBERED_MAX = 4_096;
 /**
  * The longest wait for a verification, because containerd would time out. After that the blob is sent anyway. If it is
@@ -44,7 +44,7 @@ export class SentBlobs {
 
   #forgetOld(nowMs: number): void {
     for (const [key, { atMs }] of this.#sent) {
-      if (nowMs - atMs < AGAIN_MS && this.#sent.size < REMEMBERED_MAX) return;
+      if (nowMs - atMs < RETRY_WINDOW_MS && this.#sent.size < REMEMBERED_MAX) return;
       this.#sent.delete(key);
     }
   }

@@ -2,10 +2,10 @@ import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { errors, ShoalError } from '../../../protocol/errors.ts';
 import { isRepository } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
-import type { Exchange, Headers } from './exchange.ts';
-import type { Parts } from './parts.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { type ByteRange, parseContentRange, uploadedRange } from './range.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
+import type { Headers, RequestContext } from './request-context.ts';
 import { digestOf, type Name, pathIn } from './route.ts';
 import type { UploadSession } from './upload-sessions.ts';
 
@@ -15,55 +15,55 @@ const ADMIT_MS = 60_000;
 
 /** Handles `POST /v2/<name>/blobs/uploads/`: a cross-repository mount, a monolithic upload, or the start of an upload session. */
 export async function serveUploads(
-  exchange: Exchange,
+  context: RequestContext,
   name: Name,
   query: URLSearchParams,
-  parts: Parts,
+  deps: HandlerDeps,
 ): Promise<void> {
-  if (exchange.request.method !== 'POST') throw notAllowed('POST');
+  if (context.request.method !== 'POST') throw notAllowed('POST');
   const digest = query.has('digest') ? digestOf(query.get('digest')) : undefined;
   const mounted = query.get('mount');
-  if (mounted !== null && (await mount(exchange, name, mounted, query.get('from'), parts))) return;
-  await admit(exchange, name, 0, parts);
-  const session = await parts.uploads.begin(name.repository);
+  if (mounted !== null && (await mount(context, name, mounted, query.get('from'), deps))) return;
+  await admit(context, name, 0, deps);
+  const session = await deps.uploads.begin(name.repository);
   if (digest === undefined) {
-    exchange.send(202, progressOf(name, session, parts));
+    context.send(202, progressOf(name, session, deps));
     return;
   }
   try {
-    await parts.uploads.exclusively(session, () => take(exchange, session, parts));
-    await finish(exchange, name, session, digest, parts);
+    await deps.uploads.exclusively(session, () => take(context, session, deps));
+    await finish(context, name, session, digest, deps);
   } finally {
     // The client never received the session ID, so it cannot resume.
-    await parts.uploads.end(session);
+    await deps.uploads.end(session);
   }
 }
 
 /** Handles `/v2/<name>/blobs/uploads/<id>`. */
 export async function serveUpload(
-  exchange: Exchange,
+  context: RequestContext,
   { name, id }: { readonly name: Name; readonly id: string },
   query: URLSearchParams,
-  parts: Parts,
+  deps: HandlerDeps,
 ): Promise<void> {
-  const session = parts.uploads.find(id, name.repository);
-  switch (exchange.request.method) {
+  const session = deps.uploads.find(id, name.repository);
+  switch (context.request.method) {
     case 'GET':
     case 'HEAD':
-      return exchange.send(204, progressOf(name, session, parts));
+      return context.send(204, progressOf(name, session, deps));
     case 'PATCH':
-      await parts.uploads.exclusively(session, () => append(exchange, name, session, parts));
-      return exchange.send(202, progressOf(name, session, parts));
+      await deps.uploads.exclusively(session, () => append(context, name, session, deps));
+      return context.send(202, progressOf(name, session, deps));
     case 'PUT': {
       const digest = digestOf(query.get('digest'));
-      return await parts.uploads.exclusively(session, async () => {
-        if (exchange.hasBody) await append(exchange, name, session, parts);
-        await finish(exchange, name, session, digest, parts);
+      return await deps.uploads.exclusively(session, async () => {
+        if (context.hasBody) await append(context, name, session, deps);
+        await finish(context, name, session, digest, deps);
       });
     }
     case 'DELETE':
-      await parts.uploads.end(session);
-      return exchange.send(204, {});
+      await deps.uploads.end(session);
+      return context.send(204, {});
     default:
       throw notAllowed('GET, HEAD, PATCH, PUT, DELETE');
   }
@@ -71,30 +71,30 @@ export async function serveUpload(
 
 /** Mounts a blob that the mesh already has, from any repository if `from` is missing. Returns false if it must be uploaded. */
 async function mount(
-  exchange: Exchange,
+  context: RequestContext,
   name: Name,
   digest: string,
   from: string | null,
-  { backend }: Parts,
+  { backend }: HandlerDeps,
 ): Promise<boolean> {
   if (!isDigest(digest) || (from !== null && !isRepository(from))) return false;
   const size = await backend.blobSize(name.repository, digest);
   if (size === undefined) return false;
   await backend.admitUpload(name.repository, from === name.repository ? 0 : size);
-  exchange.send(201, { Location: pathIn(name, `blobs/${digest}`), 'Docker-Content-Digest': digest });
+  context.send(201, { Location: pathIn(name, `blobs/${digest}`), 'Docker-Content-Digest': digest });
   return true;
 }
 
-async function append(exchange: Exchange, name: Name, session: UploadSession, parts: Parts): Promise<void> {
-  const chunk = chunkOf(exchange);
-  const offset = parts.uploads.offsetBytes(session);
-  if (chunk !== undefined && chunk.start !== offset) throw outOfOrder(name, session, parts);
-  await admit(exchange, name, offset, parts);
+async function append(context: RequestContext, name: Name, session: UploadSession, deps: HandlerDeps): Promise<void> {
+  const chunk = chunkOf(context);
+  const offset = deps.uploads.offsetBytes(session);
+  if (chunk !== undefined && chunk.start !== offset) throw outOfOrder(name, session, deps);
+  await admit(context, name, offset, deps);
   try {
-    await take(exchange, session, parts, chunk);
+    await take(context, session, deps, chunk);
   } catch (error) {
     // An interrupted upload can resume. One that sent invalid data or ran out of space is discarded.
-    if (isFinal(error)) await parts.uploads.end(session);
+    if (isFinal(error)) await deps.uploads.end(session);
     throw error;
   }
 }
@@ -104,13 +104,18 @@ const isFinal = (error: unknown): boolean =>
   (error instanceof ShoalError && (error.code === 'not-stored' || !errors[error.code].retryable));
 
 /** Appends the request body to the upload, checking its length and the quota on the way. */
-async function take(exchange: Exchange, session: UploadSession, { backend, store, clock }: Parts, chunk?: ByteRange) {
+async function take(
+  context: RequestContext,
+  session: UploadSession,
+  { backend, store, clock }: HandlerDeps,
+  chunk?: ByteRange,
+) {
   const startBytes = store.upload(session.id)?.offsetBytes ?? 0;
   async function* checked(): AsyncGenerator<Uint8Array> {
     let endBytes = startBytes;
-    let admittedBytes = startBytes + Math.max(exchange.bodyBytes ?? 0, ADMIT_BYTES);
+    let admittedBytes = startBytes + Math.max(context.bodyBytes ?? 0, ADMIT_BYTES);
     let admittedMs = clock.monotonicMs();
-    for await (const bytes of exchange.body()) {
+    for await (const bytes of context.body()) {
       endBytes += bytes.length;
       if (chunk !== undefined && endBytes > chunk.end) throw wrongSize();
       if (endBytes > admittedBytes || clock.monotonicMs() - admittedMs >= ADMIT_MS) {
@@ -126,11 +131,11 @@ async function take(exchange: Exchange, session: UploadSession, { backend, store
 }
 
 async function finish(
-  exchange: Exchange,
+  context: RequestContext,
   name: Name,
   session: UploadSession,
   digest: Digest,
-  { backend, store, uploads }: Parts,
+  { backend, store, uploads }: HandlerDeps,
 ): Promise<void> {
   try {
     await backend.admitUpload(name.repository, uploads.offsetBytes(session));
@@ -139,12 +144,17 @@ async function finish(
   } finally {
     await uploads.end(session);
   }
-  exchange.send(201, { Location: pathIn(name, `blobs/${digest}`), 'Docker-Content-Digest': digest });
+  context.send(201, { Location: pathIn(name, `blobs/${digest}`), 'Docker-Content-Digest': digest });
 }
 
 /** @throws RegistryError 413, ShoalError forbidden, quota-exceeded */
-async function admit(exchange: Exchange, name: Name, offsetBytes: number, { backend }: Parts): Promise<void> {
-  const sizeBytes = offsetBytes + (exchange.bodyBytes ?? 0);
+async function admit(
+  context: RequestContext,
+  name: Name,
+  offsetBytes: number,
+  { backend }: HandlerDeps,
+): Promise<void> {
+  const sizeBytes = offsetBytes + (context.bodyBytes ?? 0);
   if (sizeBytes > limits.blobBytes) {
     throw new RegistryError(413, 'SIZE_INVALID', `The blob exceeds the limit of ${limits.blobBytes} bytes.`);
   }
@@ -153,16 +163,16 @@ async function admit(exchange: Exchange, name: Name, offsetBytes: number, { back
 }
 
 /** Parses `Content-Range`. Without the header it returns undefined, and the body is appended. @throws RegistryError 400 */
-function chunkOf(exchange: Exchange): ByteRange | undefined {
-  const header = exchange.request.headers['content-range'];
+function chunkOf(context: RequestContext): ByteRange | undefined {
+  const header = context.request.headers['content-range'];
   if (header === undefined) return undefined;
   const range = parseContentRange(header);
   if (range === undefined) throw new RegistryError(400, 'BLOB_UPLOAD_INVALID', 'Content-Range must be "START-END".');
-  if (exchange.bodyBytes !== undefined && exchange.bodyBytes !== range.end - range.start) throw wrongSize();
+  if (context.bodyBytes !== undefined && context.bodyBytes !== range.end - range.start) throw wrongSize();
   return range;
 }
 
-function progressOf(name: Name, session: UploadSession, { uploads }: Parts): Headers {
+function progressOf(name: Name, session: UploadSession, { uploads }: HandlerDeps): Headers {
   return {
     Location: pathIn(name, `blobs/uploads/${session.id}`),
     Range: uploadedRange(uploads.offsetBytes(session)),
@@ -170,8 +180,8 @@ function progressOf(name: Name, session: UploadSession, { uploads }: Parts): Hea
   };
 }
 
-function outOfOrder(name: Name, session: UploadSession, parts: Parts): RegistryError {
-  const { Location = '', Range = '', 'Docker-Upload-UUID': id = '' } = progressOf(name, session, parts);
+function outOfOrder(name: Name, session: UploadSession, deps: HandlerDeps): RegistryError {
+  const { Location = '', Range = '', 'Docker-Upload-UUID': id = '' } = progressOf(name, session, deps);
   return new RegistryError(416, 'BLOB_UPLOAD_INVALID', "The chunk does not start at the upload's current offset.", {
     headers: { Location: String(Location), Range: String(Range), 'Docker-Upload-UUID': String(id) },
   });

@@ -1,7 +1,7 @@
 import type { ListPath } from '../upstream/upstream.ts';
-import type { Exchange } from './exchange.ts';
+import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo } from './pages.ts';
-import type { Parts } from './parts.ts';
+import type { RequestContext } from './request-context.ts';
 import { type Name, pathIn } from './route.ts';
 
 interface Listed {
@@ -15,14 +15,14 @@ interface Listed {
  * the upstream returns 404 for referrers, clients fall back to a tag (distribution spec, "Referrers Tag Schema").
  */
 export async function serveUpstreamList(
-  exchange: Exchange,
+  context: RequestContext,
   { name, path, mediaType }: Listed,
   query: URLSearchParams,
-  { backend }: Parts,
+  { backend }: HandlerDeps,
 ): Promise<void> {
-  const asked = new URLSearchParams(query);
-  asked.delete('ns');
-  const { bytes, next } = await backend.upstreamList(name.repository, path, asked.toString(), exchange.signal);
+  const requested = new URLSearchParams(query);
+  requested.delete('ns');
+  const { bytes, next } = await backend.upstreamList(name.repository, path, requested.toString(), context.signal);
   const link = next === undefined ? {} : linkTo(pathIn(name, path, Object.fromEntries(new URLSearchParams(next))));
-  exchange.send(200, { 'Content-Type': mediaType, ...link }, bytes);
+  context.send(200, { 'Content-Type': mediaType, ...link }, bytes);
 }

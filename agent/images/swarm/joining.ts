@@ -3,7 +3,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { type ImageCalls, PASSED_OVER_MAX, type RequestOf } from '../calls.ts';
-import { REJOIN_MS } from '../core/swarm/bounds.ts';
+import { REJOIN_MS } from '../core/swarm/limits.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { Want } from './want.ts';
 

@@ -7,10 +7,10 @@ import type { Identity } from '../../mesh/identity.ts';
 import type { BlobPieces } from '../blob-store/blob-store.ts';
 import type { Blobs, FetchedPiece, FetchPiece, PieceSource } from '../blobs.ts';
 import type { ImageCalls } from '../calls.ts';
-import { EXCHANGE_TICK_MS } from '../core/swarm/bounds.ts';
-import type { ExchangeEffect, ExchangeEvent } from '../core/swarm/events.ts';
-import { createExchange, isIdle, isWelcome, stepExchange } from '../core/swarm/exchange.ts';
+import type { PeerEffect, PeerEvent } from '../core/swarm/events.ts';
+import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { pieceStatement, type SwarmMessage } from '../core/swarm/messages.ts';
+import { createPeer, isIdle, stepPeer, wouldAccept } from '../core/swarm/peer.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { Joining } from './joining.ts';
 import { openInTurn } from './opening.ts';
@@ -38,7 +38,7 @@ export interface SwarmParts {
 /** Carries out the exchange of pieces: the core decides who gets which piece from whom, the blobs port moves the bytes. */
 export class Swarm {
   readonly #parts: SwarmParts;
-  readonly #exchange;
+  readonly #peerState;
   readonly #wants = new Map<Digest, Want>();
   readonly #fetches = new Map<string, AbortController>();
   readonly #proofs: Proofs;
@@ -48,12 +48,12 @@ export class Swarm {
 
   constructor(parts: SwarmParts) {
     this.#parts = parts;
-    this.#exchange = createExchange({ self: parts.peers.hostId });
+    this.#peerState = createPeer({ self: parts.peers.hostId });
     this.#proofs = new Proofs(parts.identity);
     this.#ticks = new Ticks({
       clock: parts.clock,
-      periodMs: EXCHANGE_TICK_MS,
-      isActive: () => !isIdle(this.#exchange),
+      periodMs: SWARM_TICK_MS,
+      isActive: () => !isIdle(this.#peerState),
       onTick: () => this.#step({ type: 'tick' }),
     });
     this.#joining = new Joining({
@@ -122,7 +122,7 @@ export class Swarm {
 
   /** Of the offers that would be taken, those without a valid proof are dropped before the core sees them. */
   async receive(from: HostId, message: SwarmMessage): Promise<void> {
-    const isToCheck = message.type === 'swarm-offer' && isWelcome(this.#exchange, from, message);
+    const isToCheck = message.type === 'swarm-offer' && wouldAccept(this.#peerState, from, message);
     if (isToCheck && !(await this.#isProven(from, message))) return;
     if (!this.#isStopped) this.#step({ type: 'message', from, message });
   }
@@ -174,16 +174,16 @@ export class Swarm {
     if (holder !== this.#parts.peers.hostId) this.#step({ type: 'peers', digest, peers: [holder] });
   }
 
-  #step(event: ExchangeEvent): void {
+  #step(event: PeerEvent): void {
     if (this.#isStopped) return;
     const { clock } = this.#parts;
     const context = { nowMs: clock.monotonicMs(), rng: () => clock.random() };
-    const effects = stepExchange(this.#exchange, event, context);
+    const effects = stepPeer(this.#peerState, event, context);
     this.#ticks.wake();
     for (const effect of effects) this.#carryOut(effect);
   }
 
-  #carryOut(effect: ExchangeEffect): void {
+  #carryOut(effect: PeerEffect): void {
     const { send, log } = this.#parts;
     switch (effect.type) {
       case 'send':
@@ -201,8 +201,8 @@ export class Swarm {
       case 'complete':
         void this.#complete(effect.digest);
         break;
-      case 'look':
-        void this.#look(effect);
+      case 'lookup':
+        void this.#lookup(effect);
         break;
       case 'need-peers': {
         const want = this.#wants.get(effect.digest);
@@ -218,7 +218,7 @@ export class Swarm {
     }
   }
 
-  async #offer(effect: Extract<ExchangeEffect, { type: 'offer' }>): Promise<void> {
+  async #offer(effect: Extract<PeerEffect, { type: 'offer' }>): Promise<void> {
     const { to, digest, sizeBytes, piece, sha256, proof } = effect;
     const shown = proof ?? (await this.#proofs.make(digest, sizeBytes, piece, sha256));
     if (!this.#isStopped) this.#parts.send(to, { type: 'swarm-offer', digest, piece, proof: shown });
@@ -241,7 +241,7 @@ export class Swarm {
     return false;
   }
 
-  async #fetch(effect: Extract<ExchangeEffect, { type: 'fetch' }>): Promise<void> {
+  async #fetch(effect: Extract<PeerEffect, { type: 'fetch' }>): Promise<void> {
     const { peers } = this.#parts;
     const { digest, piece, from, sizeBytes, sha256 } = effect;
     const key = fetchKey(effect);
@@ -279,15 +279,15 @@ export class Swarm {
     const want = this.#wants.get(digest);
     try {
       const isAllFromOrigin = want?.originBytes === want?.blob.sizeBytes;
-      const ifFalse = isAllFromOrigin ? falseOrigin(digest) : falsePieces(digest);
-      const { ok } = await blobs.complete(digest, ifFalse);
-      if (!ok && isAllFromOrigin) throw ifFalse;
+      const mismatchError = isAllFromOrigin ? falseOrigin(digest) : falsePieces(digest);
+      const { ok } = await blobs.complete(digest, mismatchError);
+      if (!ok && isAllFromOrigin) throw mismatchError;
       if (ok && want !== undefined && this.#wants.get(digest) === want) this.#settle(digest, want);
       if (!ok) {
         log.warn({ digest }, 'a blob did not have its digest once whole; it is fetched again');
         if (want !== undefined) await this.#reopen(digest, want);
       }
-      this.#step({ type: 'completed', digest, isSound: ok });
+      this.#step({ type: 'completed', digest, isValid: ok });
     } catch (error) {
       if (want !== undefined) this.#end(digest, want, asShoalError(error));
     }
@@ -300,7 +300,7 @@ export class Swarm {
   }
 
   /** A peer asks for a blob that the exchange does not know: it is served when the store has it whole. */
-  async #look({ digest, from, message }: Extract<ExchangeEffect, { type: 'look' }>): Promise<void> {
+  async #lookup({ digest, from, message }: Extract<PeerEffect, { type: 'lookup' }>): Promise<void> {
     if (message.type !== 'swarm-hello') return;
     const { blobs, heldBytes, send, log } = this.#parts;
     const coming = this.#wants.get(digest);
@@ -356,7 +356,7 @@ export class Swarm {
 const fetchKey = ({ digest, piece, from }: { digest: Digest; piece: number; from: HostId }): string =>
   `${digest} ${piece} ${from}`;
 
-const openedEvent = (digest: Digest, { sizeBytes, have, sha256, isComplete }: BlobPieces): ExchangeEvent => ({
+const openedEvent = (digest: Digest, { sizeBytes, have, sha256, isComplete }: BlobPieces): PeerEvent => ({
   type: 'opened',
   digest,
   sizeBytes,

@@ -6,9 +6,9 @@ import type { Log } from '../../lib/log.ts';
 import { Limiter } from '../../runtime/limiter.ts';
 import type { Blobs } from '../blobs.ts';
 import type { ImageCalls, ReplyOf, RequestOf } from '../calls.ts';
-import { EXCHANGE_TICK_MS } from '../core/swarm/bounds.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from '../core/swarm/events.ts';
-import { createTracker, isResting, stepTracker } from '../core/swarm/tracker.ts';
+import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
+import { createTracker, isTrackerIdle, stepTracker } from '../core/swarm/tracker.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { Origins } from './origins.ts';
 import { FALSE_ORIGIN, type Swarm } from './swarm.ts';
@@ -54,8 +54,8 @@ export class Tracking {
     calls.handle('images.locate', async (_from, { digests }) => ({ blobs: digests.flatMap((d) => this.#locate(d)) }));
     this.#ticks = new Ticks({
       clock: parts.clock,
-      periodMs: EXCHANGE_TICK_MS,
-      isActive: () => !isResting(this.#tracker),
+      periodMs: SWARM_TICK_MS,
+      isActive: () => !isTrackerIdle(this.#tracker),
       onTick: () => this.#step({ type: 'tick' }),
     });
   }
@@ -127,7 +127,7 @@ export class Tracking {
       // Called off: its end is nobody's news, and there may be another fetch by now.
       if (lease.signal.aborted) return;
       const failure = this.#failureOf(digest, error);
-      this.#step({ type: failure.code === FALSE_ORIGIN ? 'origin-false' : 'origin-ended', digest, failure });
+      this.#step({ type: failure.code === FALSE_ORIGIN ? 'origin-mismatch' : 'origin-ended', digest, failure });
     } finally {
       if (this.#leases.get(digest) === lease) this.#leases.delete(digest);
       lease.abort(unwanted());

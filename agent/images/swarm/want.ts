@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
-import { REJOIN_MS } from '../core/swarm/bounds.ts';
+import { REJOIN_MS } from '../core/swarm/limits.ts';
 
 /** Members that are named as sources of one transfer. */
 const PEERS_SHOWN = 64;

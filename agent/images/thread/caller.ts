@@ -21,7 +21,7 @@ type Send = (...args: readonly unknown[]) => Promise<unknown>;
 
 interface OpenCall {
   /** Undefined once the call has returned. */
-  answer: PromiseWithResolvers<unknown> | undefined;
+  result: PromiseWithResolvers<unknown> | undefined;
   readonly isLasting: boolean;
   readonly callbacks: ReadonlyMap<number, Callback>;
   readonly signal: AbortSignal | undefined;
@@ -77,9 +77,9 @@ class Caller {
     const callbacks = new Map([...args.entries()].filter(isCallback));
     const isLasting = this.#lasting.has(method);
     this.#port.postMessage(requestOf(id, method, args, isLasting));
-    const answer = Promise.withResolvers<unknown>();
+    const result = Promise.withResolvers<unknown>();
     const call: OpenCall = {
-      answer,
+      result,
       isLasting,
       callbacks,
       signal,
@@ -88,35 +88,35 @@ class Caller {
     this.#open.set(id, call);
     signal?.addEventListener('abort', call.onAbort, { once: true });
     if (signal?.aborted === true) call.onAbort();
-    return answer.promise;
+    return result.promise;
   }
 
   /** Forwards an abort. The call still settles with the target's result, because the work may already be done. */
   #cancel(id: number, reason: unknown): void {
     const cancel: Request = { type: 'cancel', id, reason: packAs('cancelled', reason) };
     this.#port.postMessage(cancel);
-    if (this.#open.get(id)?.answer === undefined) this.#open.delete(id);
+    if (this.#open.get(id)?.result === undefined) this.#open.delete(id);
   }
 
   #take(reply: Reply): void {
     const call = this.#open.get(reply.id);
-    if (call?.answer === undefined) return;
+    if (call?.result === undefined) return;
     switch (reply.type) {
       case 'event':
         call.callbacks.get(reply.at)?.(...reply.args);
         return;
       case 'value':
-        call.answer.resolve(reply.value);
+        call.result.resolve(reply.value);
         break;
       case 'error':
-        call.answer.reject(unpack(reply.error));
+        call.result.reject(unpack(reply.error));
         break;
     }
-    this.#answered(reply, call);
+    this.#onReturned(reply, call);
   }
 
-  #answered(reply: Reply, call: OpenCall): void {
-    call.answer = undefined;
+  #onReturned(reply: Reply, call: OpenCall): void {
+    call.result = undefined;
     const hasResult = reply.type === 'value' && reply.value !== undefined;
     if (call.isLasting && hasResult && call.signal?.aborted === false) return;
     call.signal?.removeEventListener('abort', call.onAbort);
@@ -125,9 +125,9 @@ class Caller {
 
   #close(): void {
     this.#isClosed = true;
-    for (const { answer, signal, onAbort } of this.#open.values()) {
+    for (const { result, signal, onAbort } of this.#open.values()) {
       signal?.removeEventListener('abort', onAbort);
-      answer?.reject(notReady());
+      result?.reject(notReady());
     }
     this.#open.clear();
   }

@@ -15,7 +15,7 @@ export interface ImageThreadSettings {
   readonly directory: string;
   readonly quotaBytes: number;
   /** Disk space to leave free. Undefined selects the blob store's default. */
-  readonly reserveBytes: number | undefined;
+  readonly minFreeBytes: number | undefined;
   /** `HostIdentity.privateKey`. */
   readonly privateKey: Uint8Array;
   /** The address of the piece server. */
@@ -32,7 +32,7 @@ export interface ImageThreadSettings {
 }
 
 /** The addresses and ports that the thread actually listens on. */
-export interface ImageThreadPlaces {
+export interface ImageThreadAddresses {
   readonly piecePort: number;
   readonly registry: ListenAt | undefined;
   readonly mirror: ListenAt | undefined;
@@ -41,7 +41,7 @@ export interface ImageThreadPlaces {
 /** Controls the life cycle of the image thread. */
 export interface ImageThreadControl {
   /** Starts the thread's services. @throws ShoalError conflict or invalid-request (naming the setting), not-stored */
-  start(): Promise<ImageThreadPlaces>;
+  start(): Promise<ImageThreadAddresses>;
   /** Resolves if the thread is responsive. */
   ping(): Promise<void>;
   /** Closes the registry's listeners and aborts its requests. */

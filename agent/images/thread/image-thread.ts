@@ -16,16 +16,16 @@ import { blobMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 import {
   backendMethods,
+  type ImageThreadAddresses,
   type ImageThreadControl,
   type ImageThreadData,
-  type ImageThreadPlaces,
   type ImageThreadSettings,
   lastingBackendMethods,
   threadMethods,
 } from './image-thread-contract.ts';
 import { listeningAs } from './listening.ts';
 import { LocalBlobs } from './local-blobs.ts';
-import { sendLog } from './log-wire.ts';
+import { sendLog } from './log-forwarding.ts';
 import { serve } from './serve.ts';
 
 // The entry point of the worker thread that handles all blob data. start-image-thread.ts starts it.
@@ -46,7 +46,7 @@ class ImageThread implements ImageThreadControl {
   }
 
   /** If startup fails, the services that already started are stopped. */
-  async start(): Promise<ImageThreadPlaces> {
+  async start(): Promise<ImageThreadAddresses> {
     try {
       return await this.#start(this.#data.settings);
     } catch (error) {
@@ -55,13 +55,13 @@ class ImageThread implements ImageThreadControl {
     }
   }
 
-  async #start(settings: ImageThreadSettings): Promise<ImageThreadPlaces> {
+  async #start(settings: ImageThreadSettings): Promise<ImageThreadAddresses> {
     const { ports } = this.#data;
     const clock = systemClock;
     const log = this.#log;
-    const { directory, quotaBytes, reserveBytes } = settings;
-    const reserve = reserveBytes === undefined ? {} : { reserveBytes };
-    const opened = await DiskStore.open({ directory, quotaBytes, ...reserve, clock, log });
+    const { directory, quotaBytes, minFreeBytes } = settings;
+    const minFree = minFreeBytes === undefined ? {} : { minFreeBytes };
+    const opened = await DiskStore.open({ directory, quotaBytes, ...minFree, clock, log });
     const store = this.#started.adopt(opened, (disk) => disk.close());
 
     const caps = {
@@ -102,9 +102,9 @@ class ImageThread implements ImageThreadControl {
 
     const { secure } = settings;
     if (secure !== undefined) {
-      const { cert, key, ...place } = secure;
+      const { cert, key, ...address } = secure;
       const authenticate = (username: string, password: string) => backend.authenticate(username, password);
-      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', place, (at) =>
+      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', address, (at) =>
         registry.listen({ ...at, role: 'registry', tls: { cert, key }, authenticate }),
       );
     }

@@ -10,8 +10,8 @@ export async function listeningAs<T>(setting: string, at: ListenAt, listen: (at:
   try {
     return await listen(at);
   } catch (cause) {
-    const isOfSystem = cause instanceof Error && 'syscall' in cause && 'code' in cause;
-    if (!(cause instanceof ShoalError) && !isOfSystem) throw cause;
+    const isSystemError = cause instanceof Error && 'syscall' in cause && 'code' in cause;
+    if (!(cause instanceof ShoalError) && !isSystemError) throw cause;
     const isTaken = cause instanceof ShoalError ? cause.code === 'conflict' : cause.code === 'EADDRINUSE';
     const words = cause.message.replace(/\.$/, '');
     throw new ShoalError(

@@ -9,7 +9,7 @@ import type { PieceServer } from '../pieces/piece-server.ts';
 import type { OriginFetcher } from '../upstream/origin-fetcher.ts';
 import type { BlobCalls } from './blob-calls.ts';
 
-export interface LocalBlobsParts {
+export interface LocalBlobsDeps {
   readonly store: BlobStore;
   readonly server: Pick<PieceServer, 'stats' | 'setMembers'>;
   readonly client: Pick<PieceClient, 'stats' | 'setMembers' | 'fetchPiece'>;
@@ -19,46 +19,46 @@ export interface LocalBlobsParts {
 
 /** Implements `Blobs` inside the image thread, using the store, the piece server and client, and the upstream fetcher. */
 export class LocalBlobs implements BlobCalls {
-  readonly #parts: LocalBlobsParts;
+  readonly #deps: LocalBlobsDeps;
 
-  constructor(parts: LocalBlobsParts) {
-    this.#parts = parts;
+  constructor(deps: LocalBlobsDeps) {
+    this.#deps = deps;
   }
 
-  list = async () => this.#parts.store.list();
-  usage = () => this.#parts.store.usage();
-  open = (digest: Digest, sizeBytes: number) => this.#parts.store.open(digest, sizeBytes);
-  complete = (digest: Digest, ifFalse?: Error) => this.#parts.store.complete(digest, ifFalse);
-  fail = async (digest: Digest, error: Error) => this.#parts.store.fail(digest, error);
-  readAll = (digest: Digest, maxBytes: number) => readWhole(this.#parts.store, digest, maxBytes);
-  write = (bytes: Uint8Array) => this.#parts.store.write(bytes);
-  pin = (digests: readonly Digest[], isPinned: boolean) => this.#parts.store.pin(digests, isPinned);
-  touch = async (digests: readonly Digest[]) => this.#parts.store.touch(digests);
-  remove = (digests: readonly Digest[]) => this.#parts.store.remove(digests);
-  verify = (digest: Digest, signal: AbortSignal) => this.#parts.store.verify(digest, signal);
-  fetchPiece = (request: FetchPiece, signal: AbortSignal) => this.#parts.client.fetchPiece(request, signal);
+  list = async () => this.#deps.store.list();
+  usage = () => this.#deps.store.usage();
+  open = (digest: Digest, sizeBytes: number) => this.#deps.store.open(digest, sizeBytes);
+  complete = (digest: Digest, mismatchError?: Error) => this.#deps.store.complete(digest, mismatchError);
+  fail = async (digest: Digest, error: Error) => this.#deps.store.fail(digest, error);
+  readAll = (digest: Digest, maxBytes: number) => readWhole(this.#deps.store, digest, maxBytes);
+  write = (bytes: Uint8Array) => this.#deps.store.write(bytes);
+  pin = (digests: readonly Digest[], isPinned: boolean) => this.#deps.store.pin(digests, isPinned);
+  touch = async (digests: readonly Digest[]) => this.#deps.store.touch(digests);
+  remove = (digests: readonly Digest[]) => this.#deps.store.remove(digests);
+  verify = (digest: Digest, signal: AbortSignal) => this.#deps.store.verify(digest, signal);
+  fetchPiece = (request: FetchPiece, signal: AbortSignal) => this.#deps.client.fetchPiece(request, signal);
   fetchOrigin = (request: FetchOrigin, onPiece: (piece: number, sha256: string) => void, signal: AbortSignal) =>
-    this.#parts.origin.fetchOrigin(request, onPiece, signal);
+    this.#deps.origin.fetchOrigin(request, onPiece, signal);
 
   async stats(): Promise<TransferStats> {
-    const { server, client, origin } = this.#parts;
+    const { server, client, origin } = this.#deps;
     return { ...server.stats, ...client.stats, ...origin.stats };
   }
 
   async setMembers(members: readonly HostId[]): Promise<void> {
-    this.#parts.server.setMembers(members);
-    this.#parts.client.setMembers(members);
+    this.#deps.server.setMembers(members);
+    this.#deps.client.setMembers(members);
   }
 
   async setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS }: TransferCaps): Promise<void> {
-    const { upload, download, origin } = this.#parts.caps;
+    const { upload, download, origin } = this.#deps.caps;
     upload.setRate(uploadBytesPerS);
     download.setRate(downloadBytesPerS);
     origin.setRate(originBytesPerS);
   }
 
   watch(onEvent: (event: BlobStoreEvent) => void, signal: AbortSignal): Promise<void> {
-    const stop = this.#parts.store.onEvent(onEvent);
+    const stop = this.#deps.store.onEvent(onEvent);
     return new Promise((resolve) => {
       const end = () => {
         stop();

@@ -13,7 +13,7 @@ export function serve<T extends object>(port: MessagePort, target: T, methods: r
 
   const reply = (message: Reply): void => port.postMessage(message);
 
-  const answer = async (call: Call): Promise<void> => {
+  const handle = async (call: Call): Promise<void> => {
     const { id, method } = call;
     const controller = new AbortController();
     running.set(id, controller);
@@ -36,7 +36,7 @@ export function serve<T extends object>(port: MessagePort, target: T, methods: r
   };
 
   port.on('message', (request: Request) => {
-    if (request.type === 'call') void answer(request);
+    if (request.type === 'call') void handle(request);
     else cancel(request.id, request.reason);
   });
   port.once('close', () => {

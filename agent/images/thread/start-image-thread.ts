@@ -7,14 +7,14 @@ import type { RegistryBackend } from '../registry-backend.ts';
 import { callerOf } from './caller.ts';
 import {
   backendMethods,
+  type ImageThreadAddresses,
   type ImageThreadControl,
   type ImageThreadData,
-  type ImageThreadPlaces,
   type ImageThreadPorts,
   type ImageThreadSettings,
   threadMethods,
 } from './image-thread-contract.ts';
-import { receiveLog } from './log-wire.ts';
+import { receiveLog } from './log-forwarding.ts';
 import { remoteBlobs } from './remote-blobs.ts';
 import { serve } from './serve.ts';
 
@@ -23,10 +23,10 @@ const STOP_MS = 10_000;
 const CRASHED = 1;
 /** Six missed pings take 30 s, the same timeout as the main thread's watchdog. */
 const PING_MS = 5_000;
-const UNANSWERED_MAX = 6;
+const MISSED_PINGS_MAX = 6;
 
 /** The entry point is TypeScript in a checkout. In the bundle, this code is either next to it or in a chunk directory. */
-const PLACES = ['./image-thread.ts', './image-thread.js', '../image-thread.js'];
+const ENTRY_PATHS = ['./image-thread.ts', './image-thread.js', '../image-thread.js'];
 
 /**
  * Piece buffers are allocated outside this heap. The young generation is small because few objects outlive a request, and an
@@ -45,8 +45,8 @@ export interface ImageThreadOptions extends ImageThreadSettings {
 export interface ImageThread {
   readonly blobs: Blobs;
   readonly piecePort: number;
-  readonly registryAddress: ImageThreadPlaces['registry'];
-  readonly mirrorAddress: ImageThreadPlaces['mirror'];
+  readonly registryAddress: ImageThreadAddresses['registry'];
+  readonly mirrorAddress: ImageThreadAddresses['mirror'];
   /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
   serveBackend(backend: RegistryBackend): void;
   /** Stops accepting registry requests. */
@@ -83,11 +83,11 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
     await worker.terminate();
   };
   let stopping: Promise<void> | undefined;
-  let places: ImageThreadPlaces;
+  let addresses: ImageThreadAddresses;
   try {
     // A thread's ports close shortly before its exit event, which has the real cause.
     const start = control.start().catch((error) => (isClosed(error) ? ended.promise : Promise.reject(error)));
-    places = await Promise.race([start, ended.promise]);
+    addresses = await Promise.race([start, ended.promise]);
   } catch (error) {
     await end();
     throw error;
@@ -95,10 +95,10 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
   crashed = onCrash ?? ((error) => endProcess(error, log));
   stopWatching = watch(control, () => crashed(new Error('the image thread is not responding')));
   return {
-    blobs: remoteBlobs({ ...here, piecePort: places.piecePort }),
-    piecePort: places.piecePort,
-    registryAddress: places.registry,
-    mirrorAddress: places.mirror,
+    blobs: remoteBlobs({ ...here, piecePort: addresses.piecePort }),
+    piecePort: addresses.piecePort,
+    registryAddress: addresses.registry,
+    mirrorAddress: addresses.mirror,
     serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
     stopServing: () => control.stopServing(),
     stop: () => {
@@ -133,7 +133,7 @@ function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageTh
 }
 
 function ownEntry(): URL {
-  const entry = PLACES.map((place) => new URL(place, import.meta.url)).find((place) => existsSync(place));
+  const entry = ENTRY_PATHS.map((path) => new URL(path, import.meta.url)).find((path) => existsSync(path));
   if (entry === undefined) throw new Error('the entry point of the image thread is missing');
   return entry;
 }
@@ -151,13 +151,13 @@ function startWorker(entry: URL, data: ImageThreadData): Worker {
 
 /** Counts missed pings instead of time, so that a host that was suspended does not mistake the pause for a hang. */
 function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): () => void {
-  let unanswered = 0;
+  let missedPings = 0;
   const timer = setInterval(() => {
-    if (unanswered >= UNANSWERED_MAX) return onHang();
-    unanswered += 1;
+    if (missedPings >= MISSED_PINGS_MAX) return onHang();
+    missedPings += 1;
     control.ping().then(
       () => {
-        unanswered = 0;
+        missedPings = 0;
       },
       // A ping fails only when the thread exits, which is handled separately.
       () => {},

@@ -6,7 +6,7 @@ import type { TokenBucket } from '../../lib/token-bucket.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { FetchOrigin } from '../blobs.ts';
 import { pieceRange } from '../core/pieces.ts';
-import { brokenFailure, cancelled, garbage, late } from './failures.ts';
+import { cancelled, connectionFailure, invalidResponse, timedOut } from './failures.ts';
 import { StallWatch } from './stall-watch.ts';
 import type { UpstreamClient } from './upstream-client.ts';
 
@@ -70,7 +70,7 @@ export class OriginFetcher {
           failingSinceMs = undefined;
           this.#down.delete(url);
         }
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         failingSinceMs ??= clock.monotonicMs();
         const isOver = retries >= RETRIES_MAX || clock.monotonicMs() - failingSinceMs >= RETRYING_MS;
         if (isOver || this.#isDown(url)) {
@@ -114,7 +114,7 @@ export class OriginFetcher {
         }
         if (run.next > run.last) return;
       }
-      throw garbage(placeOf(request), 'the blob ends too early');
+      throw invalidResponse(resourceOf(request), 'the blob ends too early');
     } finally {
       if (opened.body.complete) opened.body.resume();
       else opened.body.destroy();
@@ -124,10 +124,10 @@ export class OriginFetcher {
   /** Yields the body's chunks within the bandwidth limit, and fails if the body stalls. */
   async *#chunks(body: IncomingMessage, request: FetchOrigin, signal: AbortSignal): AsyncGenerator<Buffer> {
     const { clock, origin } = this.#options;
-    const place = placeOf(request);
+    const resource = resourceOf(request);
     let stall: ShoalError | undefined;
     const watch = new StallWatch(clock, (timeoutMs) => {
-      stall = late(place, timeoutMs);
+      stall = timedOut(resource, timeoutMs);
       body.destroy();
     });
     // The caller closes the body, so that the connection can be reused after the last byte.
@@ -142,8 +142,8 @@ export class OriginFetcher {
       }
       if (stall !== undefined) throw stall;
     } catch (error) {
-      if (signal.aborted) throw cancelled(place);
-      throw stall ?? brokenFailure(error, place);
+      if (signal.aborted) throw cancelled(resource);
+      throw stall ?? connectionFailure(error, resource);
     } finally {
       watch.stop();
     }
@@ -167,7 +167,7 @@ export class OriginFetcher {
     if (!signal.aborted) await promise;
     signal.removeEventListener('abort', onAbort);
     cancel();
-    if (signal.aborted) throw cancelled(placeOf(request));
+    if (signal.aborted) throw cancelled(resourceOf(request));
   }
 }
 
@@ -194,7 +194,7 @@ class PieceBuffer {
 }
 
 /** Returns whether a retry might succeed. */
-const isPassing = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   error instanceof ShoalError && (error.code === 'upstream-unavailable' || error.code === 'timeout');
 
 function runsOf(pieces: readonly number[]): Run[] {
@@ -207,5 +207,5 @@ function runsOf(pieces: readonly number[]): Run[] {
   return runs;
 }
 
-const placeOf = ({ access, repository, digest }: FetchOrigin): string =>
+const resourceOf = ({ access, repository, digest }: FetchOrigin): string =>
   `${URL.parse(access.url)?.host ?? 'registry'}/${repository}@${digest}`;

@@ -5,9 +5,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { Authority } from './authority.ts';
-import { Exchange, readBody } from './exchange.ts';
-import { garbage, statusFailure } from './failures.ts';
+import { AuthCache } from './auth-cache.ts';
+import { invalidResponse, statusFailure } from './failures.ts';
+import { HttpClient, readBody } from './http-client.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 const HEADERS_MS = 10_000;
@@ -35,7 +35,7 @@ export interface BlobRange {
   readonly end: number;
 }
 
-interface Wanted {
+interface RegistryRequest {
   readonly method: 'GET' | 'HEAD';
   readonly kind: 'manifests' | 'blobs' | 'tags' | 'referrers';
   readonly reference: string;
@@ -54,29 +54,29 @@ export interface UpstreamClientOptions {
 /** Implements `Upstream` over HTTP, following the OCI distribution spec and the Docker registry token spec. */
 export class UpstreamClient implements Upstream {
   readonly #clock: Clock;
-  readonly #exchange: Exchange;
-  readonly #authority: Authority;
+  readonly #http: HttpClient;
+  readonly #auth: AuthCache;
 
-  constructor({ clock, ...how }: UpstreamClientOptions) {
+  constructor({ clock, ...connectOptions }: UpstreamClientOptions) {
     this.#clock = clock;
-    this.#exchange = new Exchange(clock, how);
-    this.#authority = new Authority(this.#exchange, clock);
+    this.#http = new HttpClient(clock, connectOptions);
+    this.#auth = new AuthCache(this.#http, clock);
   }
 
   close(): void {
-    this.#exchange.close();
+    this.#http.close();
   }
 
   async resolve(access: UpstreamAccess, repository: string, reference: string, signal: AbortSignal): Promise<Digest> {
     const headers = { accept: MANIFEST_TYPES };
-    const wanted: Wanted = { method: 'HEAD', kind: 'manifests', reference, headers };
-    const answer = await this.#ask(access, repository, wanted, signal);
-    answer.resume();
-    const digest = digestIn(answer);
-    if (answer.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
+    const wanted: RegistryRequest = { method: 'HEAD', kind: 'manifests', reference, headers };
+    const response = await this.#request(access, repository, wanted, signal);
+    response.resume();
+    const digest = digestIn(response);
+    if (response.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
     // If the registry does not support HEAD or returns no digest, fetch the manifest itself.
-    const isHeadless = answer.statusCode === 200 || answer.statusCode === 405 || answer.statusCode === 501;
-    if (!isHeadless) throw statusFailure(answer.statusCode ?? 0, placeOf(access, repository, reference));
+    const needsGet = response.statusCode === 200 || response.statusCode === 405 || response.statusCode === 501;
+    if (!needsGet) throw statusFailure(response.statusCode ?? 0, resourceOf(access, repository, reference));
     return (await this.manifest(access, repository, reference, signal)).digest;
   }
 
@@ -86,17 +86,22 @@ export class UpstreamClient implements Upstream {
     reference: string,
     signal: AbortSignal,
   ): Promise<UpstreamManifest> {
-    const place = placeOf(access, repository, reference);
-    const wanted: Wanted = { method: 'GET', kind: 'manifests', reference, headers: { accept: MANIFEST_TYPES } };
-    const answer = await this.#ok(access, repository, wanted, [200], signal);
-    const bounds = { maxBytes: limits.manifestBytes, timeoutMs: MANIFEST_MS, place };
-    const bytes = await readBody(answer, bounds, this.#clock, signal);
-    const mediaType = (answer.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
-    if (!MEDIA_TYPE.test(mediaType)) throw garbage(place, 'the manifest comes without a media type');
-    const said = [reference, answer.headers['docker-content-digest']].filter(isDigestText);
-    if (said.some((digest) => hashLike(digest, bytes) !== digest))
-      throw garbage(place, 'the manifest does not have the digest that it should');
-    return { digest: said[0] ?? hashLike(undefined, bytes), mediaType, bytes };
+    const resource = resourceOf(access, repository, reference);
+    const wanted: RegistryRequest = {
+      method: 'GET',
+      kind: 'manifests',
+      reference,
+      headers: { accept: MANIFEST_TYPES },
+    };
+    const response = await this.#ok(access, repository, wanted, [200], signal);
+    const readLimits = { maxBytes: limits.manifestBytes, timeoutMs: MANIFEST_MS, resource };
+    const bytes = await readBody(response, readLimits, this.#clock, signal);
+    const mediaType = (response.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
+    if (!MEDIA_TYPE.test(mediaType)) throw invalidResponse(resource, 'the manifest comes without a media type');
+    const declared = [reference, response.headers['docker-content-digest']].filter(isDigestText);
+    if (declared.some((digest) => hashLike(digest, bytes) !== digest))
+      throw invalidResponse(resource, 'the manifest does not have the digest that it should');
+    return { digest: declared[0] ?? hashLike(undefined, bytes), mediaType, bytes };
   }
 
   async list(
@@ -108,19 +113,19 @@ export class UpstreamClient implements Upstream {
   ): Promise<UpstreamList> {
     const reference = path.slice(path.indexOf('/') + 1);
     const kind = path === 'tags/list' ? 'tags' : 'referrers';
-    const answer = await this.#ok(
+    const response = await this.#ok(
       access,
       repository,
       { method: 'GET', kind, reference, query, headers: {} },
       [200],
       signal,
     );
-    const bounds = {
+    const readLimits = {
       maxBytes: limits.manifestBytes,
       timeoutMs: MANIFEST_MS,
-      place: placeOf(access, repository, reference),
+      resource: resourceOf(access, repository, reference),
     };
-    return { bytes: await readBody(answer, bounds, this.#clock, signal), next: nextIn(answer) };
+    return { bytes: await readBody(response, readLimits, this.#clock, signal), next: nextIn(response) };
   }
 
   /**
@@ -136,54 +141,54 @@ export class UpstreamClient implements Upstream {
   ): Promise<BlobBody> {
     const isWhole = start === 0 && end === sizeBytes;
     const headers: Record<string, string> = isWhole ? {} : { range: `bytes=${start}-${end - 1}` };
-    const wanted: Wanted = { method: 'GET', kind: 'blobs', reference: digest, headers };
+    const wanted: RegistryRequest = { method: 'GET', kind: 'blobs', reference: digest, headers };
     const body = await this.#ok(access, repository, wanted, [200, 206], signal);
     const startsAt = body.statusCode === 206 ? start : 0;
-    if (isFitting(body, { digest, sizeBytes, start, end })) return { startsAt, body };
+    if (matchesRange(body, { digest, sizeBytes, start, end })) return { startsAt, body };
     body.destroy();
-    throw garbage(placeOf(access, repository, digest), 'the blob does not have the size that it should');
+    throw invalidResponse(resourceOf(access, repository, digest), 'the blob does not have the size that it should');
   }
 
   async #ok(
     access: UpstreamAccess,
     repository: string,
-    wanted: Wanted,
+    wanted: RegistryRequest,
     statuses: readonly number[],
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
-    const answer = await this.#ask(access, repository, wanted, signal);
-    const status = answer.statusCode ?? 0;
-    if (statuses.includes(status)) return answer;
-    answer.destroy();
-    throw statusFailure(status, placeOf(access, repository, wanted.reference));
+    const response = await this.#request(access, repository, wanted, signal);
+    const status = response.statusCode ?? 0;
+    if (statuses.includes(status)) return response;
+    response.destroy();
+    throw statusFailure(status, resourceOf(access, repository, wanted.reference));
   }
 
   /** Sends a request. After a 401 it authenticates and retries once. */
-  async #ask(
+  async #request(
     access: UpstreamAccess,
     repository: string,
-    { method, kind, reference, query = '', headers }: Wanted,
+    { method, kind, reference, query = '', headers }: RegistryRequest,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
-    const place = placeOf(access, repository, reference);
+    const resource = resourceOf(access, repository, reference);
     if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
-      throw new ShoalError('invalid-request', `${place}: this is no name that a registry could know.`);
+      throw new ShoalError('invalid-request', `${resource}: this is no name that a registry could know.`);
     const url = URL.parse(`/v2/${repository}/${kind}/${reference}`, access.url);
     if (url === null || !/^https?:$/.test(url.protocol))
-      throw new ShoalError('invalid-request', `${place}: this is no address of a registry.`);
+      throw new ShoalError('invalid-request', `${resource}: this is no address of a registry.`);
     url.search = query;
     const scope = `repository:${repository}:pull`;
-    const ask = (authorization: string | undefined) =>
-      this.#exchange.ask({ method, url, headers, authorization, place, timeoutMs: HEADERS_MS }, signal);
-    const answer = await ask(this.#authority.known(access, scope));
-    if (answer.statusCode !== 401) return answer;
-    answer.destroy();
-    const challenge = answer.headers['www-authenticate'];
-    return ask(await this.#authority.obtain(access, scope, challenge, place, signal));
+    const send = (authorization: string | undefined) =>
+      this.#http.send({ method, url, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
+    const response = await send(this.#auth.cached(access, scope));
+    if (response.statusCode !== 401) return response;
+    response.destroy();
+    const challenge = response.headers['www-authenticate'];
+    return send(await this.#auth.obtain(access, scope, challenge, resource, signal));
   }
 }
 
-const placeOf = (access: UpstreamAccess, repository: string, reference: string): string =>
+const resourceOf = (access: UpstreamAccess, repository: string, reference: string): string =>
   `${URL.parse(access.url)?.host ?? 'registry'}/${repository}${reference.includes(':') ? '@' : ':'}${reference}`;
 
 const isDigestText = (text: string | string[] | undefined): text is Digest =>
@@ -207,7 +212,7 @@ function hashLike(digest: Digest | undefined, bytes: Uint8Array): Digest {
 }
 
 /** Returns whether the response headers match the requested range and the blob's size. */
-function isFitting({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {
+function matchesRange({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {
   const encoding = headers['content-encoding'];
   if (encoding !== undefined && encoding !== 'identity') return false;
   const length = headers['content-length'];

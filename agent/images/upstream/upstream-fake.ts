@@ -5,7 +5,7 @@ import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
 
-export interface MemoryUpstreamOptions {
+export interface FakeUpstreamOptions {
   readonly clock: Clock;
   readonly roundTripMs?: number;
   /** The bandwidth shared by all clients. Undefined means unlimited. */
@@ -25,8 +25,8 @@ type Login = UpstreamAccess['login'];
  * In-memory upstream registries, identified by URL. They serve what a test adds and record every request. They can be
  * down or slow, and they can require credentials.
  */
-export class MemoryUpstream implements Upstream {
-  readonly #options: MemoryUpstreamOptions;
+export class FakeUpstream implements Upstream {
+  readonly #options: FakeUpstreamOptions;
   readonly #manifests = new Map<string, UpstreamManifest>();
   readonly #blobs = new Map<Digest, Uint8Array>();
   readonly #logins = new Map<string, NonNullable<Login>>();
@@ -36,7 +36,7 @@ export class MemoryUpstream implements Upstream {
   /** Blob bytes sent, including those sent to clients that had already disconnected. */
   sentBytes = 0;
 
-  constructor(options: MemoryUpstreamOptions) {
+  constructor(options: FakeUpstreamOptions) {
     this.#options = options;
   }
 
@@ -92,7 +92,7 @@ export class MemoryUpstream implements Upstream {
     _query: string,
     signal: AbortSignal,
   ): Promise<UpstreamList> {
-    await this.#ask('list', access, repository, path, signal);
+    await this.#request('list', access, repository, path, signal);
     const start = nameOf(access.url, repository, '');
     const tags = [...this.#manifests.keys()]
       .filter((name) => name.startsWith(start))
@@ -103,7 +103,7 @@ export class MemoryUpstream implements Upstream {
 
   /** @internal Simulates one blob request for `FakeBlobs`. */
   async openBlob(access: UpstreamAccess, repository: string, digest: Digest, signal: AbortSignal): Promise<Uint8Array> {
-    await this.#ask('blob', access, repository, digest, signal);
+    await this.#request('blob', access, repository, digest, signal);
     const bytes = this.#blobs.get(digest);
     if (bytes === undefined)
       throw new ShoalError('not-found', `${nameOf(access.url, repository, digest)} is not there.`);
@@ -128,14 +128,14 @@ export class MemoryUpstream implements Upstream {
     reference: string,
     signal: AbortSignal,
   ): Promise<UpstreamManifest> {
-    await this.#ask(kind, access, repository, reference, signal);
+    await this.#request(kind, access, repository, reference, signal);
     const name = nameOf(access.url, repository, reference);
     const found = this.#manifests.get(name);
     if (found === undefined) throw new ShoalError('not-found', `${name} is not there.`);
     return { ...found, bytes: found.bytes.slice() };
   }
 
-  async #ask(
+  async #request(
     kind: UpstreamRequest['kind'],
     { url, login }: UpstreamAccess,
     repository: string,
@@ -147,8 +147,9 @@ export class MemoryUpstream implements Upstream {
     if (!(await pause(clock, roundTripMs, signal))) throw cancelled();
     this.#assertUp(url);
     const wanted = this.#logins.get(url);
-    const isLetIn = wanted === undefined || (login?.username === wanted.username && login.password === wanted.password);
-    if (!isLetIn) throw new ShoalError('upstream-denied', `${url} refuses the login.`);
+    const isAuthorized =
+      wanted === undefined || (login?.username === wanted.username && login.password === wanted.password);
+    if (!isAuthorized) throw new ShoalError('upstream-denied', `${url} refuses the login.`);
   }
 
   #assertUp(url: string): void {

@@ -6,7 +6,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { digestOf } from '../blobs/content.ts';
 import { ScriptedRegistry, sendBlob } from '../upstream/scripted-registry.ts';
-import { type PlaneHost, planeSuite } from './plane.suite.ts';
+import { blobsSuite, type FixtureHost } from './blobs.suite.ts';
 
 const QUOTA_BYTES = 64 * 1_024 ** 2;
 const loopback = { address: '127.0.0.1', port: 0 };
@@ -16,7 +16,7 @@ interface Content {
   readonly mediaType: string | undefined;
 }
 
-planeSuite('a thread for each host, on loopback', async () => {
+blobsSuite('a thread for each host, on loopback', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-plane-'));
   const contents = new Map<string, Content>();
   const upstream = await ScriptedRegistry.start((request, response) => {
@@ -29,12 +29,12 @@ planeSuite('a thread for each host, on loopback', async () => {
       response.end(request.method === 'HEAD' ? undefined : content.bytes);
     }
   });
-  const host = async (name: string): Promise<PlaneHost> => {
+  const host = async (name: string): Promise<FixtureHost> => {
     const { hostId, privateKey } = await newIdentity();
     const thread = await startImageThread({
       directory: join(directory, name),
       quotaBytes: QUOTA_BYTES,
-      reserveBytes: 0,
+      minFreeBytes: 0,
       privateKey,
       pieces: loopback,
       registry: undefined,

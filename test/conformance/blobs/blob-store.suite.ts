@@ -57,7 +57,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       await fill(store, digest, bytes);
       expect(await store.complete(digest)).toEqual({ ok: true });
       expect((await readAll(store, digest)).equals(bytes)).toBe(true);
-      expect(await store.verify(digest, forever)).toBe('sound');
+      expect(await store.verify(digest, forever)).toBe('intact');
     });
 
     it('tells which pieces are there, with their hashes, and all of them once complete', async () => {
@@ -168,7 +168,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
         await expect(chunksOf(outside)).rejects.toMatchObject({ code: 'invalid-request' });
       }
       for (const piece of [-1, 1_000, 2 ** 32]) expect(await store.readPiece(digest, piece)).toBeUndefined();
-      expect(await store.verify(digest, forever)).toBe('sound');
+      expect(await store.verify(digest, forever)).toBe('intact');
     });
 
     it('waits for pieces, and holds the last one back until the whole was checked', async () => {
@@ -240,7 +240,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
 
     it('finds a damaged blob by reading it again, and removes it', async () => {
       const digest = await store.write(randomBytes(600_000));
-      expect(await store.verify(digest, forever)).toBe('sound');
+      expect(await store.verify(digest, forever)).toBe('intact');
       await opened.damage(digest, 400_000);
       expect(await store.verify(digest, forever)).toBe('damaged');
       expect(store.stat(digest)).toBeUndefined();

@@ -43,7 +43,7 @@ describe('DiskStore after an end', () => {
   });
   /** One that was opened before and not closed stands for a process that was killed. */
   const openStore = async (): Promise<DiskStore> => {
-    const store = await DiskStore.open({ directory, quotaBytes: 200 * MiB, reserveBytes: 0, clock, log: silentLog });
+    const store = await DiskStore.open({ directory, quotaBytes: 200 * MiB, minFreeBytes: 0, clock, log: silentLog });
     stores.push(store);
     return store;
   };
@@ -176,7 +176,7 @@ describe('DiskStore after an end', () => {
 
   it('leaves the reserve of the disk free', async () => {
     const options = { directory, quotaBytes: 200 * MiB, clock, log: silentLog };
-    const store = await DiskStore.open({ ...options, reserveBytes: 2 ** 50 });
+    const store = await DiskStore.open({ ...options, minFreeBytes: 2 ** 50 });
     stores.push(store);
     await expect(store.open(digestOf(randomBytes(2)), MiB)).rejects.toMatchObject({
       code: 'not-stored',
@@ -209,7 +209,7 @@ describe('DiskStore after an end', () => {
         else expect(blob).toMatchObject({ isComplete: true, isPinned: what === 'pinned' });
       }
       const verdicts = await Promise.all(store.list().map(({ digest }) => store.verify(digest, never)));
-      expect(verdicts.filter((verdict) => verdict !== 'sound')).toEqual([]);
+      expect(verdicts.filter((verdict) => verdict !== 'intact')).toEqual([]);
       await store.close();
     }
   });

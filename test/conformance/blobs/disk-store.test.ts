@@ -9,12 +9,12 @@ import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { chunksOf, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
-import { roomSuite } from './room.suite.ts';
+import { diskSpaceSuite } from './disk-space.suite.ts';
 
 async function openStore(): Promise<OpenedStore> {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-blobs-'));
   const clock = new VirtualClock();
-  const store = await DiskStore.open({ directory, quotaBytes: 10 * MiB, reserveBytes: 0, clock, log: silentLog });
+  const store = await DiskStore.open({ directory, quotaBytes: 10 * MiB, minFreeBytes: 0, clock, log: silentLog });
   return {
     store,
     clock,
@@ -57,5 +57,5 @@ describe('DiskStore', () => {
 });
 
 describe('DiskStore that fills up', () => {
-  roomSuite('DiskStore', openStore);
+  diskSpaceSuite('DiskStore', openStore);
 });

@@ -12,7 +12,7 @@ import { bodyOf, cut, digestOf, fill, MiB, randomBytes } from './content.ts';
  */
 const [disk = ''] = process.argv.slice(2);
 const [directory, ballast] = [join(disk, 'store'), join(disk, 'ballast')];
-const options = { directory, quotaBytes: 100 * MiB, reserveBytes: 0, clock: systemClock, log: silentLog };
+const options = { directory, quotaBytes: 100 * MiB, minFreeBytes: 0, clock: systemClock, log: silentLog };
 let store = await DiskStore.open(options);
 
 async function step(name: string, action: () => Promise<unknown>): Promise<void> {

@@ -11,7 +11,7 @@ const [directory = ''] = process.argv.slice(2);
 const store = await DiskStore.open({
   directory,
   quotaBytes: 4_096 * MiB,
-  reserveBytes: 0,
+  minFreeBytes: 0,
   clock: systemClock,
   log: silentLog,
 });

@@ -37,66 +37,66 @@ function talk(port: number, says: string, as?: Host): Promise<string> {
 const get = (blob: Blob, piece = 0, more = '') =>
   `GET /blobs/${blob.digest}/pieces/${piece} HTTP/1.1\r\nHost: x\r\n${more}\r\n`;
 
-async function giverOf(blob: Blob) {
+async function senderOf(blob: Blob) {
   const pair = await world.pair();
-  pair.giver.shelf.fill(blob.digest, blob.bytes);
-  pair.taker.shelf.open(blob.digest, blob.bytes.length);
+  pair.sender.store.fill(blob.digest, blob.bytes);
+  pair.receiver.store.open(blob.digest, blob.bytes.length);
   return pair;
 }
 
 describe('a piece server towards', () => {
   it('a stranger with a sound certificate: not one byte', async () => {
     const blob = randomBlob(1_000);
-    const { giver } = await giverOf(blob);
+    const { sender } = await senderOf(blob);
     const stranger = await world.host();
-    expect(await talk(giver.server.port, get(blob), stranger)).toBe('');
-    stranger.client.setMembers([giver.identity.hostId]);
-    stranger.shelf.open(blob.digest, blob.bytes.length);
-    expect(await stranger.client.fetchPiece(ask(giver, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
-    expect(giver.server.stats.uploadedBytes).toBe(0);
+    expect(await talk(sender.server.port, get(blob), stranger)).toBe('');
+    stranger.client.setMembers([sender.identity.hostId]);
+    stranger.store.open(blob.digest, blob.bytes.length);
+    expect(await stranger.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
+    expect(sender.server.stats.uploadedBytes).toBe(0);
   });
 
   it('somebody without a certificate: not one byte', async () => {
     const blob = randomBlob(1_000);
-    const { giver } = await giverOf(blob);
-    expect(await talk(giver.server.port, get(blob))).toBe('');
+    const { sender } = await senderOf(blob);
+    expect(await talk(sender.server.port, get(blob))).toBe('');
   });
 
   it('somebody who speaks no TLS: nothing that helps', async () => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await giverOf(blob);
-    const socket = tcpConnect(giver.server.port, '127.0.0.1');
+    const { sender, receiver } = await senderOf(blob);
+    const socket = tcpConnect(sender.server.port, '127.0.0.1');
     socket.on('error', () => {});
     socket.end(get(blob));
     await new Promise((resolve) => socket.once('close', resolve));
-    expect(await taker.client.fetchPiece(ask(giver, blob, 0), never)).toMatchObject({ ok: true });
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
   it('strangers that hold connections open: members still get in', async () => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await giverOf(blob);
-    const { port } = giver.server;
+    const { sender, receiver } = await senderOf(blob);
+    const { port } = sender.server;
     const idle = Array.from({ length: 100 }, (_, index) =>
       tcpConnect({ port, host: '127.0.0.1', localAddress: `127.0.0.${1 + (index % 4)}` }),
     );
     for (const socket of idle) socket.on('error', () => {});
     await Promise.all(idle.map((socket) => new Promise((resolve) => socket.once('connect', resolve))));
-    expect(await taker.client.fetchPiece(ask(giver, blob, 0), never)).toMatchObject({ ok: true });
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
     for (const socket of idle) socket.destroy();
   });
 
   it('a member that is evicted while it gets a piece: the connection ends', async () => {
     const blob = randomBlob(1 * MiB);
-    const { giver, taker } = await giverOf(blob);
-    giver.caps.upload.setRate(1_024);
-    const got = taker.client.fetchPiece(ask(giver, blob, 0), never);
-    await waitFor('the first bytes', () => giver.server.stats.uploadedBytes > 0);
-    giver.server.setMembers([giver.identity.hostId]);
+    const { sender, receiver } = await senderOf(blob);
+    sender.caps.upload.setRate(1_024);
+    const got = receiver.client.fetchPiece(ask(sender, blob, 0), never);
+    await waitFor('the first bytes', () => sender.server.stats.uploadedBytes > 0);
+    sender.server.setMembers([sender.identity.hostId]);
     expect(await got).toEqual({ ok: false, reason: 'unreachable' });
-    await waitFor('the upload to end', () => giver.server.stats.uploadsOpen === 0);
-    expect(giver.caps.upload.waiting).toBe(0);
-    giver.caps.upload.setRate(undefined);
-    expect(await taker.client.fetchPiece(ask(giver, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
+    await waitFor('the upload to end', () => sender.server.stats.uploadsOpen === 0);
+    expect(sender.caps.upload.waiting).toBe(0);
+    sender.caps.upload.setRate(undefined);
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
   });
 
   it.each([
@@ -115,25 +115,25 @@ describe('a piece server towards', () => {
     },
   ])('a member that asks for $name: $status', async ({ says, status }) => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await giverOf(blob);
-    const heard = await talk(giver.server.port, says(blob), taker);
+    const { sender, receiver } = await senderOf(blob);
+    const heard = await talk(sender.server.port, says(blob), receiver);
     expect(heard.split('\r\n')[0]).toContain(` ${status} `);
   });
 
   it('a member that sends garbage or endless headers: the connection ends', async () => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await giverOf(blob);
-    expect(await talk(giver.server.port, '\0\0\0\0garbage\r\n\r\n', taker)).toBe('');
-    expect(await talk(giver.server.port, get(blob, 0, `X: ${'y'.repeat(100_000)}\r\n`), taker)).toBe('');
-    expect(await taker.client.fetchPiece(ask(giver, blob, 0), never)).toMatchObject({ ok: true });
+    const { sender, receiver } = await senderOf(blob);
+    expect(await talk(sender.server.port, '\0\0\0\0garbage\r\n\r\n', receiver)).toBe('');
+    expect(await talk(sender.server.port, get(blob, 0, `X: ${'y'.repeat(100_000)}\r\n`), receiver)).toBe('');
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
   it('a member that opens many connections: some', async () => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await giverOf(blob);
+    const { sender, receiver } = await senderOf(blob);
     const answers = Array.from({ length: 30 }, () => {
-      const { cert, key } = taker.certificate;
-      const socket = connect({ host: '127.0.0.1', port: giver.server.port, rejectUnauthorized: false, cert, key });
+      const { cert, key } = receiver.certificate;
+      const socket = connect({ host: '127.0.0.1', port: sender.server.port, rejectUnauthorized: false, cert, key });
       socket.on('error', () => {});
       socket.write(get(blob));
       return new Promise<boolean>((resolve) => {
@@ -149,9 +149,9 @@ describe('a piece server towards', () => {
 describe('a piece client towards', () => {
   /** A member that answers every request with what `answer` does. */
   async function rogue(blob: Blob, answer: (socket: TLSSocket) => void, clock?: VirtualClock) {
-    const { giver, taker } = await world.pair(clock);
-    taker.shelf.open(blob.digest, blob.bytes.length);
-    const { cert, key } = giver.certificate;
+    const { sender, receiver } = await world.pair(clock);
+    receiver.store.open(blob.digest, blob.bytes.length);
+    const { cert, key } = sender.certificate;
     const server = createTlsServer({ cert, key, minVersion: 'TLSv1.3', requestCert: true, rejectUnauthorized: false });
     server.on('secureConnection', (socket) => {
       socket.on('error', () => {});
@@ -159,7 +159,7 @@ describe('a piece client towards', () => {
     });
     servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return { taker, request: ask(giver, blob, 0, portOf(server)) };
+    return { receiver, request: ask(sender, blob, 0, portOf(server)) };
   }
 
   const head = (length: number) => `HTTP/1.1 200 OK\r\nContent-Length: ${length}\r\n\r\n`;
@@ -187,35 +187,35 @@ describe('a piece client towards', () => {
     { name: 'an end at once', reason: 'unreachable', says: () => [null] },
   ])('a member that answers with $name: $reason', async ({ says, reason }) => {
     const blob = randomBlob(1_000);
-    const { taker, request } = await rogue(blob, (socket) => {
+    const { receiver, request } = await rogue(blob, (socket) => {
       for (const part of says(blob.bytes)) {
         if (part === null) socket.destroySoon();
         else socket.write(part);
       }
     });
-    expect(await taker.client.fetchPiece(request, never)).toEqual({ ok: false, reason });
-    expect(taker.shelf.pieces(blob.digest)).toEqual([]);
+    expect(await receiver.client.fetchPiece(request, never)).toEqual({ ok: false, reason });
+    expect(receiver.store.pieces(blob.digest)).toEqual([]);
   });
 
   it('a member that sends its answer in crumbs: takes it', async () => {
     const blob = randomBlob(1_000);
-    const { taker, request } = await rogue(blob, async (socket) => {
+    const { receiver, request } = await rogue(blob, async (socket) => {
       const answer = Buffer.concat([Buffer.from(head(blob.bytes.length)), blob.bytes]);
       for (let at = 0; at < answer.length; at += 7) {
         await new Promise((resolve) => socket.write(answer.subarray(at, at + 7), resolve));
       }
     });
-    expect(await taker.client.fetchPiece(request, never)).toEqual({ ok: true, bytes: 1_000 });
+    expect(await receiver.client.fetchPiece(request, never)).toEqual({ ok: true, bytes: 1_000 });
   });
 
   it('a member that says more than it was asked: ends the connection', async () => {
     const blob = randomBlob(1_000);
     let rest: TLSSocket | undefined;
-    const { taker, request } = await rogue(blob, (socket) => {
+    const { receiver, request } = await rogue(blob, (socket) => {
       socket.write(Buffer.concat([Buffer.from(head(blob.bytes.length)), blob.bytes]));
       rest = socket;
     });
-    expect(await taker.client.fetchPiece(request, never)).toMatchObject({ ok: true });
+    expect(await receiver.client.fetchPiece(request, never)).toMatchObject({ ok: true });
     expect(rest?.destroyed).toBe(false);
     rest?.write(head(0));
     await waitFor('the end of the connection', () => rest?.destroyed);
@@ -230,8 +230,8 @@ describe('a piece client towards', () => {
       socket.write(blob.bytes.subarray(0, 400));
       hasBegun = true;
     };
-    const { taker, request } = await rogue(blob, begin, clock);
-    const got = taker.client.fetchPiece(request, never);
+    const { receiver, request } = await rogue(blob, begin, clock);
+    const got = receiver.client.fetchPiece(request, never);
     await waitFor('the answer to begin', () => hasBegun);
     const end = await waitFor('the fetch to end', async () => {
       await clock.advance(1_000);
@@ -239,17 +239,17 @@ describe('a piece client towards', () => {
     });
     expect(end).toEqual({ ok: false, reason: 'stalled' });
     // 400 bytes may or may not have come before time was moved on.
-    expect(taker.client.stats.wastedBytes).toBe(taker.client.stats.downloadedBytes);
+    expect(receiver.client.stats.wastedBytes).toBe(receiver.client.stats.downloadedBytes);
   });
 
   it('a member that never finishes its handshake: unreachable', async () => {
     const clock = new VirtualClock();
     const blob = randomBlob(1_000);
-    const { giver, taker } = await world.pair(clock);
+    const { sender, receiver } = await world.pair(clock);
     const server = createServer((socket) => socket.on('error', () => {}).resume());
     servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const got = taker.client.fetchPiece(ask(giver, blob, 0, portOf(server)), never);
+    const got = receiver.client.fetchPiece(ask(sender, blob, 0, portOf(server)), never);
     const end = await waitFor('the fetch to end', async () => {
       await clock.advance(1_000);
       return Promise.race([got, undefined]);
@@ -259,24 +259,24 @@ describe('a piece client towards', () => {
 
   it('another member at the address of the one it wants: asks it for nothing', async () => {
     const blob = randomBlob(1_000);
-    const { giver, taker } = await world.pair();
+    const { sender, receiver } = await world.pair();
     const impostor = await world.host();
-    impostor.shelf.fill(blob.digest, blob.bytes);
-    introduce(giver, taker, impostor);
-    const got = await taker.client.fetchPiece(ask(giver, blob, 0, impostor.server.port), never);
+    impostor.store.fill(blob.digest, blob.bytes);
+    introduce(sender, receiver, impostor);
+    const got = await receiver.client.fetchPiece(ask(sender, blob, 0, impostor.server.port), never);
     expect(got).toEqual({ ok: false, reason: 'unreachable' });
     expect(impostor.server.stats.uploadedBytes).toBe(0);
   });
 
   it('a host that is no member any more: takes nothing, also when it was connected', async () => {
     const blob = randomBlob(1 * MiB);
-    const { giver, taker } = await giverOf(blob);
-    expect(await taker.client.fetchPiece(ask(giver, blob, 0), never)).toMatchObject({ ok: true });
-    giver.caps.upload.setRate(1_024);
-    const got = taker.client.fetchPiece(ask(giver, blob, 1), never);
-    await waitFor('the upload to begin', () => giver.server.stats.uploadsOpen === 1);
-    taker.client.setMembers([taker.identity.hostId]);
+    const { sender, receiver } = await senderOf(blob);
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
+    sender.caps.upload.setRate(1_024);
+    const got = receiver.client.fetchPiece(ask(sender, blob, 1), never);
+    await waitFor('the upload to begin', () => sender.server.stats.uploadsOpen === 1);
+    receiver.client.setMembers([receiver.identity.hostId]);
     expect(await got).toEqual({ ok: false, reason: 'unreachable' });
-    expect(await taker.client.fetchPiece(ask(giver, blob, 2), never)).toEqual({ ok: false, reason: 'unreachable' });
+    expect(await receiver.client.fetchPiece(ask(sender, blob, 2), never)).toEqual({ ok: false, reason: 'unreachable' });
   });
 });

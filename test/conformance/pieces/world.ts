@@ -11,7 +11,7 @@ import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
 import { type HostIdentity, newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
-import { PieceShelf } from '../../framework/piece-shelf.ts';
+import { FakePieceStore } from '../../framework/piece-store-fake.ts';
 
 const sha256 = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
@@ -41,7 +41,7 @@ export function randomBlob(sizeBytes: number): Blob {
 export interface Host {
   readonly identity: HostIdentity;
   readonly certificate: HostCertificate;
-  readonly shelf: PieceShelf;
+  readonly store: FakePieceStore;
   readonly server: PieceServer;
   readonly client: PieceClient;
   readonly caps: { readonly upload: TokenBucket; readonly download: TokenBucket };
@@ -54,12 +54,12 @@ export class World {
   async host(clock: Clock = systemClock): Promise<Host> {
     const identity = await newIdentity();
     const certificate = makeCertificate(identity.privateKey, clock.nowMs());
-    const shelf = new PieceShelf();
+    const store = new FakePieceStore();
     const caps = { upload: new TokenBucket(clock, undefined), download: new TokenBucket(clock, undefined) };
     const listen = { address: '127.0.0.1', port: 0 };
     const buffers = new BufferPool(clock);
     const server = await PieceServer.listen({
-      store: shelf,
+      store: store,
       certificate,
       listen,
       upload: caps.upload,
@@ -67,17 +67,17 @@ export class World {
       clock,
       log: silentLog,
     });
-    const client = new PieceClient({ store: shelf, certificate, download: caps.download, buffers, clock });
-    const host: Host = { identity, certificate, shelf, server, client, caps };
+    const client = new PieceClient({ store: store, certificate, download: caps.download, buffers, clock });
+    const host: Host = { identity, certificate, store, server, client, caps };
     this.#hosts.push(host);
     return host;
   }
 
   /** Two hosts that are members to each other. */
-  async pair(clock: Clock = systemClock): Promise<{ readonly giver: Host; readonly taker: Host }> {
-    const [giver, taker] = [await this.host(clock), await this.host(clock)];
-    introduce(giver, taker);
-    return { giver, taker };
+  async pair(clock: Clock = systemClock): Promise<{ readonly sender: Host; readonly receiver: Host }> {
+    const [sender, receiver] = [await this.host(clock), await this.host(clock)];
+    introduce(sender, receiver);
+    return { sender, receiver };
   }
 
   async close(): Promise<void> {
@@ -95,12 +95,12 @@ export function introduce(...hosts: readonly Host[]): void {
 }
 
 /** Asks `giver` for a piece of a blob. */
-export function ask(giver: Host, blob: Blob, piece: number, port = giver.server.port): FetchPiece {
+export function ask(sender: Host, blob: Blob, piece: number, port = sender.server.port): FetchPiece {
   return {
     digest: blob.digest,
     sizeBytes: blob.bytes.length,
     piece,
     sha256: sha256(blob.piece(piece)),
-    from: { hostId: giver.identity.hostId, addresses: ['127.0.0.1'], port },
+    from: { hostId: sender.identity.hostId, addresses: ['127.0.0.1'], port },
   };
 }

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 
-export interface Answer {
+export interface RegistryResponse {
   readonly status: number;
   /** What the status line says behind it. */
   readonly reason: string;
@@ -14,7 +14,7 @@ export interface Answer {
   readonly body: Buffer;
 }
 
-export interface Asked {
+export interface RequestOptions {
   readonly headers?: OutgoingHttpHeaders;
   /** An iterable is sent with chunked encoding, without a length. */
   readonly body?: Uint8Array | string | Iterable<Uint8Array>;
@@ -40,11 +40,11 @@ export class RegistryClient {
     return request.on('error', () => {});
   }
 
-  async ask(method: string, path: string, { headers = {}, body }: Asked = {}): Promise<Answer> {
+  async ask(method: string, path: string, { headers = {}, body }: RequestOptions = {}): Promise<RegistryResponse> {
     const isWhole = typeof body === 'string' || body instanceof Uint8Array;
     const length = isWhole ? { 'Content-Length': Buffer.byteLength(body) } : {};
     const request = this.open(method, path, { ...length, ...headers });
-    const answered = answerTo(request);
+    const answered = responseTo(request);
     if (isWhole) request.end(body);
     else {
       for (const chunk of body ?? []) request.write(chunk);
@@ -83,13 +83,13 @@ export class RegistryClient {
     return digest;
   }
 
-  async pushManifest(repository: string, reference: string, manifest: Manifest): Promise<Answer> {
+  async pushManifest(repository: string, reference: string, manifest: Manifest): Promise<RegistryResponse> {
     const headers = { 'Content-Type': manifest.mediaType };
     return await this.ask('PUT', `/v2/${repository}/manifests/${reference}`, { headers, body: manifest.bytes });
   }
 }
 
-export async function answerTo(request: ClientRequest): Promise<Answer> {
+export async function responseTo(request: ClientRequest): Promise<RegistryResponse> {
   const [response]: [IncomingMessage] = await (once(request, 'response') as Promise<[IncomingMessage]>);
   return {
     status: response.statusCode ?? 0,
@@ -114,15 +114,15 @@ let names = 0;
 /** A repository that no other test uses, also against a registry that keeps what it has. */
 export const newRepository = (): string => `conformance/r${randomBytes(5).toString('hex')}${names++}`;
 
-export function locationOf({ status, headers }: Answer): string {
+export function locationOf({ status, headers }: RegistryResponse): string {
   if (headers.location === undefined) throw new Error(`no Location in an answer with ${status}`);
   return headers.location;
 }
 
-export const jsonOf = ({ body }: Answer): unknown => JSON.parse(body.toString());
+export const jsonOf = ({ body }: RegistryResponse): unknown => JSON.parse(body.toString());
 
 /** The code of an error body of the specification; undefined when it is none. */
-export function errorCode(answer: Answer): string | undefined {
+export function errorCode(answer: RegistryResponse): string | undefined {
   if (answer.headers['content-type'] !== 'application/json') return undefined;
   const { errors } = Object(jsonOf(answer));
   const code: unknown = Array.isArray(errors) ? Object(errors[0]).code : undefined;

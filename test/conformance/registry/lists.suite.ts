@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
-  type Answer,
   descriptorOf,
   digestOf,
   errorCode,
@@ -10,10 +9,12 @@ import {
   newRepository,
   OCI_INDEX,
   type RegistryClient,
+  type RegistryResponse,
 } from './client.ts';
 import { artifact } from './manifests.suite.ts';
 
-const nextOf = (answer: Answer): string | undefined => /^<([^>]+)>; rel="next"$/.exec(String(answer.headers.link))?.[1];
+const nextOf = (answer: RegistryResponse): string | undefined =>
+  /^<([^>]+)>; rel="next"$/.exec(String(answer.headers.link))?.[1];
 
 export function listsSuite(clientOf: () => RegistryClient): void {
   tagsSuite(clientOf);
@@ -40,7 +41,7 @@ function tagsSuite(clientOf: () => RegistryClient): void {
     it('come page by page, each with a link to the next', async () => {
       const pages: unknown[] = [];
       for (let next: string | undefined = `${path}?n=4`; next !== undefined; ) {
-        const answer: Answer = await clientOf().ask('GET', next);
+        const answer: RegistryResponse = await clientOf().ask('GET', next);
         pages.push(Object(jsonOf(answer)).tags);
         next = nextOf(answer);
       }
@@ -77,7 +78,7 @@ function referrersSuite(clientOf: () => RegistryClient): void {
     let image: Manifest;
     let made: Manifest[];
     const ask = (query = '') => clientOf().ask('GET', `/v2/${repository}/referrers/${image.digest}${query}`);
-    const digestsOf = (answer: Answer): unknown[] =>
+    const digestsOf = (answer: RegistryResponse): unknown[] =>
       Object(jsonOf(answer)).manifests.map((m: object) => Object(m).digest);
 
     beforeAll(async () => {
@@ -133,7 +134,7 @@ function catalogSuite(clientOf: () => RegistryClient): void {
     }
     const seen: string[] = [];
     for (let next: string | undefined = '/v2/_catalog?n=1'; next !== undefined; ) {
-      const answer: Answer = await client.ask('GET', next);
+      const answer: RegistryResponse = await client.ask('GET', next);
       expect(answer.status).toBe(200);
       seen.push(...Object(jsonOf(answer)).repositories);
       next = nextOf(answer);

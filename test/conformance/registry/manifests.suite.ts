@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type Answer,
   descriptorOf,
   digestOf,
   errorCode,
@@ -13,6 +12,7 @@ import {
   OCI_EMPTY,
   OCI_INDEX,
   type RegistryClient,
+  type RegistryResponse,
   randomBlob,
 } from './client.ts';
 
@@ -67,7 +67,7 @@ export async function artifact(client: RegistryClient, repository: string, artif
   return manifestOf({ artifactType, config: layerOf(EMPTY, OCI_EMPTY), layers: [layerOf(EMPTY, OCI_EMPTY)], ...more });
 }
 
-function expectSame(answer: Answer, manifest: Manifest): void {
+function expectSame(answer: RegistryResponse, manifest: Manifest): void {
   expect(answer.status).toBe(200);
   expect(answer.headers).toMatchObject({
     'content-type': manifest.mediaType,

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { answerTo, digestOf, errorCode, newImage, randomBlob, withDigest } from './client.ts';
+import { digestOf, errorCode, newImage, randomBlob, responseTo, withDigest } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
 
 const IDLE_MS = 60_000;
@@ -75,7 +75,7 @@ describe('an upload', () => {
       return answer.status === 202 ? undefined : answer;
     });
     expect([second.status, errorCode(second)]).toEqual([409, 'BLOB_UPLOAD_INVALID']);
-    const answered = answerTo(request);
+    const answered = responseTo(request);
     request.end();
     expect((await answered).headers.range).toBe('0-9');
   });
@@ -105,7 +105,7 @@ describe('an upload', () => {
     const location = await world.client.startUpload('team/app');
     const request = world.client.open('PATCH', location, { 'Content-Length': limits.blobBytes + 1 });
     request.flushHeaders();
-    const answer = await answerTo(request);
+    const answer = await responseTo(request);
     expect([answer.status, errorCode(answer)]).toEqual([413, 'SIZE_INVALID']);
     request.destroy();
   });

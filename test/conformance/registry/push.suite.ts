@@ -1,17 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Digest } from '../../../protocol/digest.ts';
 import {
-  type Answer,
   digestOf,
   errorCode,
   locationOf,
   newRepository,
   type RegistryClient,
+  type RegistryResponse,
   randomBlob,
   withDigest,
 } from './client.ts';
 
-type Push = (client: RegistryClient, repository: string, bytes: Uint8Array, digest: Digest) => Promise<Answer>;
+type Push = (
+  client: RegistryClient,
+  repository: string,
+  bytes: Uint8Array,
+  digest: Digest,
+) => Promise<RegistryResponse>;
 
 const chunkHeaders = (start: number, length: number) => ({
   'Content-Range': `${start}-${start + length - 1}`,

@@ -1,17 +1,17 @@
-import { MemoryBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
 import { createRegistry, type ListenOptions, type Registry } from '../../../agent/images/registry/registry.ts';
 import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { RegistryClient } from './client.ts';
-import { MemoryRegistryBackend } from './memory-backend.ts';
+import { FakeRegistryBackend } from './registry-backend-fake.ts';
 
 const LOOPBACK = '127.0.0.1';
 const QUOTA_BYTES = 512 * 1024 * 1024;
 
 /** A registry on loopback with a mesh and a store in memory. */
 export interface MemoryWorld {
-  readonly backend: MemoryRegistryBackend;
-  readonly store: MemoryBlobStore;
+  readonly backend: FakeRegistryBackend;
+  readonly store: FakeBlobStore;
   readonly clock: VirtualClock;
   readonly registry: Registry;
   readonly baseUrl: string;
@@ -24,8 +24,8 @@ export interface MemoryWorld {
 
 export async function memoryWorld(options: Partial<ListenOptions> = {}): Promise<MemoryWorld> {
   const clock = new VirtualClock();
-  const store = new MemoryBlobStore({ clock, quotaBytes: QUOTA_BYTES });
-  const backend = new MemoryRegistryBackend(store);
+  const store = new FakeBlobStore({ clock, quotaBytes: QUOTA_BYTES });
+  const backend = new FakeRegistryBackend(store);
   const errors: string[] = [];
   const warnings: string[] = [];
   const log: Log = {

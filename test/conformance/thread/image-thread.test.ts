@@ -37,7 +37,7 @@ async function started(options: Partial<Omit<ImageThreadOptions, 'secure'>> = {}
   const thread = await startImageThread({
     directory: join(directory, 'images'),
     quotaBytes: 64 * 1_024 ** 2,
-    reserveBytes: 0,
+    minFreeBytes: 0,
     privateKey,
     pieces: loopback,
     registry: loopback,

@@ -9,7 +9,7 @@ import type { Clock } from '../../../agent/lib/clock.ts';
 import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
-import { PieceShelf } from '../../framework/piece-shelf.ts';
+import { FakePieceStore } from '../../framework/piece-store-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf, ScriptedRegistry, sendBlob } from './scripted-registry.ts';
 
@@ -30,11 +30,11 @@ async function registry(answer: (request: IncomingMessage, response: ServerRespo
 }
 
 /** A host that fetches a blob of so many bytes from an upstream. */
-function taker(sizeBytes: number, clock: Clock = systemClock) {
+function fetcherOf(sizeBytes: number, clock: Clock = systemClock) {
   const bytes = randomBytes(sizeBytes);
   const digest = digestOf(bytes);
   const upstream = new UpstreamClient({ clock });
-  const shelf = new PieceShelf();
+  const shelf = new FakePieceStore();
   shelf.open(digest, sizeBytes);
   const origin = new TokenBucket(clock, undefined);
   const fetcher = new OriginFetcher({ upstream, store: shelf, origin, clock });
@@ -74,7 +74,7 @@ async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T | 
 
 describe('a blob from its origin', () => {
   it('comes by one plain request, piece by piece with its hashes', async () => {
-    const to = taker(3 * PIECE + 1_000);
+    const to = fetcherOf(3 * PIECE + 1_000);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub);
     expect(to.shelf.bytes(to.digest).equals(to.bytes)).toBe(true);
@@ -86,7 +86,7 @@ describe('a blob from its origin', () => {
   });
 
   it('comes by one ranged request for each run of neighbours, and no other byte', async () => {
-    const to = taker(6 * PIECE + 1);
+    const to = fetcherOf(6 * PIECE + 1);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub, [4, 5, 6, 1, 2]);
     expect(hub.ranges).toEqual([`bytes=${4 * PIECE}-${6 * PIECE}`, `bytes=${PIECE}-${3 * PIECE - 1}`]);
@@ -95,7 +95,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is not asked for when it is empty', async () => {
-    const to = taker(0);
+    const to = fetcherOf(0);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub);
     expect([...to.got.keys()]).toEqual([0]);
@@ -104,7 +104,7 @@ describe('a blob from its origin', () => {
 
   it('is taken up at the next missing piece when the connection breaks, as often as it takes', async () => {
     const clock = new VirtualClock();
-    const to = taker(10 * PIECE, clock);
+    const to = fetcherOf(10 * PIECE, clock);
     const cutAfter = PIECE + 10_000;
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter }));
     expect(await inTime(clock, to.fetch(hub))).toBeUndefined();
@@ -118,7 +118,7 @@ describe('a blob from its origin', () => {
 
   it('is given up after six attempts that brought nothing', async () => {
     const clock = new VirtualClock();
-    const to = taker(2 * PIECE, clock);
+    const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: 1_000 }));
     expect(await inTime(clock, to.fetch(hub))).toMatchObject({ code: 'upstream-unavailable' });
     expect(hub.asked.length).toBe(6);
@@ -127,7 +127,7 @@ describe('a blob from its origin', () => {
 
   it('is given up within a minute when its registry is silent', async () => {
     const clock = new VirtualClock();
-    const to = taker(PIECE, clock);
+    const to = fetcherOf(PIECE, clock);
     const hub = await registry(() => {});
     const startedMs = clock.monotonicMs();
     expect(await inTime(clock, to.fetch(hub))).toMatchObject({ code: 'timeout' });
@@ -137,7 +137,7 @@ describe('a blob from its origin', () => {
 
   it('is asked for once only while its registry is known to be down, and as often as before when that is over', async () => {
     const clock = new VirtualClock();
-    const to = taker(PIECE, clock);
+    const to = fetcherOf(PIECE, clock);
     let isDown = true;
     const hub = await registry((request, response) => {
       if (isDown) response.writeHead(500).end();
@@ -157,7 +157,7 @@ describe('a blob from its origin', () => {
   });
 
   it('comes from a registry that knows no ranges', async () => {
-    const to = taker(5 * PIECE);
+    const to = fetcherOf(5 * PIECE);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { knowsRange: false }));
     await to.fetch(hub, [2, 3]);
     expect(to.shelf.pieces(to.digest)).toEqual([2, 3]);
@@ -166,7 +166,7 @@ describe('a blob from its origin', () => {
 
   it.each([429, 500, 503])('comes also when the registry first answers %i', async (status) => {
     const clock = new VirtualClock();
-    const to = taker(2 * PIECE, clock);
+    const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => {
       if (hub.asked.length <= 2) response.writeHead(status).end();
       else sendBlob(request, response, to.bytes);
@@ -180,7 +180,7 @@ describe('a blob from its origin', () => {
     { status: 404, code: 'not-found' },
     { status: 403, code: 'upstream-denied' },
   ])('is not asked for again after $status', async ({ status, code }) => {
-    const to = taker(PIECE);
+    const to = fetcherOf(PIECE);
     const hub = await registry((_request, response) => response.writeHead(status).end());
     await expect(to.fetch(hub)).rejects.toMatchObject({ code });
     expect(hub.asked.length).toBe(1);
@@ -193,14 +193,14 @@ describe('a blob from its origin', () => {
     { name: 'a compressed body', head: { 'content-encoding': 'gzip' }, status: 200 },
   ])('is refused with $name', async ({ head, status }) => {
     const clock = new VirtualClock();
-    const to = taker(2 * PIECE, clock);
+    const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((_request, response) => response.writeHead(status, head).end('0123456789'));
     expect(await inTime(clock, to.fetch(hub, [1]))).toMatchObject({ code: 'upstream-unavailable' });
     expect(to.got.size).toBe(0);
   });
 
   it('comes from where the registry sends us, which does not see who we are', async () => {
-    const to = taker(2 * PIECE);
+    const to = fetcherOf(2 * PIECE);
     const cdn = await registry((request, response) => sendBlob(request, response, to.bytes));
     const hub = await registry((request, response) => {
       if (request.headers.authorization === undefined) response.writeHead(401, { 'www-authenticate': 'Basic' }).end();
@@ -220,7 +220,7 @@ describe('a blob from its origin', () => {
     { name: 'nowhere', location: () => 'http://' },
   ])('is given up when the registry sends us $name', async ({ location }) => {
     const clock = new VirtualClock();
-    const to = taker(PIECE, clock);
+    const to = fetcherOf(PIECE, clock);
     const hub: ScriptedRegistry = await registry((_request, response) =>
       response.writeHead(302, { location: location(hub.url) }).end(),
     );
@@ -230,7 +230,7 @@ describe('a blob from its origin', () => {
 
   it('is taken up again when it falls silent or trickles', async () => {
     const clock = new VirtualClock();
-    const to = taker(3 * PIECE, clock);
+    const to = fetcherOf(3 * PIECE, clock);
     const hub = await registry((request, response) => {
       if (request.headers.range !== undefined) return sendBlob(request, response, to.bytes);
       response.writeHead(200, { 'content-length': to.bytes.length }).write(to.bytes.subarray(0, PIECE + 1_000));
@@ -247,7 +247,7 @@ describe('a blob from its origin', () => {
 
   it('keeps to the cap, and waiting for it is no stall', async () => {
     const clock = new VirtualClock();
-    const to = taker(PIECE, clock);
+    const to = fetcherOf(PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     to.origin.setRate(1_024);
     const got = to.fetch(hub);
@@ -263,7 +263,7 @@ describe('a blob from its origin', () => {
 
   it('ends at once when it is cancelled, also between two attempts', async () => {
     const clock = new VirtualClock();
-    const to = taker(2 * PIECE, clock);
+    const to = fetcherOf(2 * PIECE, clock);
     const cut = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: PIECE + 1 }));
     const cancel = new AbortController();
     const got = to.fetch(cut, undefined, cancel.signal).catch((error: unknown) => error);
@@ -283,7 +283,7 @@ describe('a blob from its origin', () => {
   });
 
   it('ends when there is no room for it here', async () => {
-    const to = taker(2 * PIECE);
+    const to = fetcherOf(2 * PIECE);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     to.shelf.isFull = true;
     await expect(to.fetch(hub)).rejects.toMatchObject({ code: 'not-stored' });

@@ -7,7 +7,7 @@ export const digestOf = (bytes: Uint8Array, algorithm = 'sha256'): Digest =>
   `${algorithm}:${createHash(algorithm).update(bytes).digest('hex')}` as Digest;
 
 /** What was asked, in order. */
-export interface Asked {
+export interface RecordedRequest {
   readonly method: string;
   readonly path: string;
   readonly range: string | undefined;
@@ -19,7 +19,7 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 /** A registry on loopback that does what a test says. */
 export class ScriptedRegistry {
   readonly #server: Server;
-  readonly asked: Asked[] = [];
+  readonly asked: RecordedRequest[] = [];
   /** All that were connected once. */
   readonly sockets: Socket[] = [];
   readonly #answer: Answer;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isIdle } from '../../../agent/images/core/swarm/exchange.ts';
+import { isIdle } from '../../../agent/images/core/swarm/peer.ts';
 import { seedsFor } from '../framework/seeds.ts';
 import { boundMs } from './bound.ts';
 import { equalHosts, expectWhole, MiB, mbit, run, trackerOf, wantAll, worldOf } from './scenario.ts';
@@ -92,7 +92,7 @@ describe('hosts that want the same blob at the same time', () => {
       wantAll(world);
       expectWhole(world, world.hosts);
       world.run(60_000);
-      expect(world.hosts.filter(({ exchange }) => !isIdle(exchange)).map(({ id }) => id)).toEqual([]);
+      expect(world.hosts.filter(({ peerState }) => !isIdle(peerState)).map(({ id }) => id)).toEqual([]);
     });
   });
 

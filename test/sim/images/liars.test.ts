@@ -1,23 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { seedsFor } from '../framework/seeds.ts';
 import { equalHosts, expectWhole, honest, MiB, mbit, run, trackerOf, wantAll, worldOf } from './scenario.ts';
-import type { Manner } from './swarm-host.ts';
+import type { Behaviour } from './swarm-host.ts';
 import type { HostPlan, SwarmWorld } from './swarm-world.ts';
 
 const file = 'liars.test.ts';
 const SIZE = 64 * MiB;
 
 /** Nine honest hosts and one that is not; never the tracker, which is a scenario of its own. */
-function worldWith(seed: number, manner: Manner, links: Partial<HostPlan> = {}): SwarmWorld {
-  const isTracker = (world: SwarmWorld) => trackerOf(world).manner !== 'honest';
+function worldWith(seed: number, behaviour: Behaviour, links: Partial<HostPlan> = {}): SwarmWorld {
+  const isTracker = (world: SwarmWorld) => trackerOf(world).behaviour !== 'honest';
   const usual = equalHosts(9, links);
-  const other = equalHosts(1, { ...links, manner });
+  const other = equalHosts(1, { ...links, behaviour });
   const world = worldOf(seed, [...usual, ...other]);
   return isTracker(world) ? worldOf(seed, [...other, ...usual]) : world;
 }
 
 const bansOf = (world: SwarmWorld) => honest(world).flatMap(({ banned }) => banned);
-const liarsOf = (world: SwarmWorld) => world.hosts.filter(({ manner }) => manner !== 'honest').map(({ id }) => id);
+const liarsOf = (world: SwarmWorld) =>
+  world.hosts.filter(({ behaviour }) => behaviour !== 'honest').map(({ id }) => id);
 
 describe('one that lies', () => {
   it.each(seedsFor(61, 5))('is banned for other bytes than it should send (seed %i)', (seed) => {
@@ -52,7 +53,7 @@ describe('one that lies', () => {
   it.each(seedsFor(63, 5))('and is the only one that says to have it costs time and one copy (seed %i)', (seed) => {
     const world = worldWith(seed, 'forges');
     run(file, seed, world, () => {
-      for (const host of world.hosts) if (host.manner !== 'honest') host.want();
+      for (const host of world.hosts) if (host.behaviour !== 'honest') host.want();
       world.run(1_000);
       for (const host of honest(world)) host.want();
       expectWhole(world, honest(world), 90_000);
@@ -64,7 +65,7 @@ describe('one that lies', () => {
   it.each(seedsFor(64, 5))('and has nothing of what it says costs time and one copy (seed %i)', (seed) => {
     const world = worldWith(seed, 'boasts');
     run(file, seed, world, () => {
-      for (const host of world.hosts) if (host.manner !== 'honest') host.want();
+      for (const host of world.hosts) if (host.behaviour !== 'honest') host.want();
       world.run(1_000);
       for (const host of honest(world)) host.want();
       expectWhole(world, honest(world), 60_000);

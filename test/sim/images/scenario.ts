@@ -30,7 +30,7 @@ export const worldOf = (seed: number, hosts: readonly HostPlan[], rest: Partial<
 export const run = (file: string, seed: number, world: SwarmWorld, scenario: (world: SwarmWorld) => void): void =>
   runSeed(seed, `test/sim/images/${file}`, world.trace, () => scenario(world));
 
-export const honest = (world: SwarmWorld): SwarmHost[] => world.hosts.filter(({ manner }) => manner === 'honest');
+export const honest = (world: SwarmWorld): SwarmHost[] => world.hosts.filter(({ behaviour }) => behaviour === 'honest');
 
 export const wantAll = (world: SwarmWorld): void => {
   for (const host of world.hosts) host.want();

@@ -1,14 +1,14 @@
 import { PieceSet } from '../../../agent/images/core/pieces.ts';
-import { bounds, REJOIN_MS } from '../../../agent/images/core/swarm/bounds.ts';
 import type {
-  ExchangeEffect,
-  ExchangeEvent,
-  FetchEnd,
+  FetchResult,
+  PeerEffect,
+  PeerEvent,
   TrackerEffect,
   TrackerEvent,
 } from '../../../agent/images/core/swarm/events.ts';
-import { createExchange, type ExchangeState, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
+import { peerLimits, REJOIN_MS } from '../../../agent/images/core/swarm/limits.ts';
 import type { PieceProof, SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
+import { createPeer, type PeerState, stepPeer } from '../../../agent/images/core/swarm/peer.ts';
 import { createTracker, stepTracker, type TrackerState } from '../../../agent/images/core/swarm/tracker.ts';
 import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -18,7 +18,7 @@ import { type Content, falsified } from './content.ts';
 import type { SwarmWorld } from './swarm-world.ts';
 
 /** How a host misbehaves. */
-export type Manner =
+export type Behaviour =
   | 'honest'
   /** Sends other bytes than it vouches for or passes on. */
   | 'corrupts'
@@ -44,7 +44,7 @@ const hexOf = (bytes: Uint8Array): string => [...bytes].map((byte) => byte.toStr
 export class SwarmHost {
   readonly id: HostId;
   readonly zone: string;
-  readonly manner: Manner;
+  readonly behaviour: Behaviour;
   /** On disk, by piece: the hash of what is there. Survives a restart. */
   readonly disk = new Map<number, string>();
   isWhole = false;
@@ -54,7 +54,7 @@ export class SwarmHost {
   wholeAtMs: number | undefined;
   failure: string | undefined;
   readonly banned: { readonly peer: HostId; readonly why: string }[] = [];
-  exchange: ExchangeState;
+  peerState: PeerState;
   #tracker: TrackerState;
   readonly #world: SwarmWorld;
   readonly #rng: Rng;
@@ -63,13 +63,13 @@ export class SwarmHost {
   #rejoinMs = REJOIN_MS;
   #steward: HostId | undefined;
 
-  constructor(world: SwarmWorld, id: HostId, zone: string, manner: Manner, rng: Rng) {
+  constructor(world: SwarmWorld, id: HostId, zone: string, behaviour: Behaviour, rng: Rng) {
     this.#world = world;
     this.id = id;
     this.zone = zone;
-    this.manner = manner;
+    this.behaviour = behaviour;
     this.#rng = rng;
-    this.exchange = createExchange({ self: id });
+    this.peerState = createPeer({ self: id });
     this.#tracker = createTracker({ self: id });
   }
 
@@ -80,7 +80,7 @@ export class SwarmHost {
   /** Starts, also after a crash: only the disk is left then. */
   boot(members: Iterable<HostId>): void {
     this.isUp = true;
-    this.exchange = createExchange({ self: this.id });
+    this.peerState = createPeer({ self: this.id });
     this.#tracker = createTracker({ self: this.id });
     this.#isOpen = false;
     this.members = new Set(members);
@@ -93,7 +93,7 @@ export class SwarmHost {
   }
 
   want(): void {
-    if (this.manner === 'forges' || this.manner === 'boasts') this.#pretend();
+    if (this.behaviour === 'forges' || this.behaviour === 'boasts') this.#pretend();
     else this.#open();
   }
 
@@ -115,7 +115,8 @@ export class SwarmHost {
   #pretend(): void {
     this.isWhole = true;
     const { sha256 } = this.#content;
-    if (this.manner === 'forges') for (const [piece, hash] of sha256.entries()) this.disk.set(piece, falsified(hash));
+    if (this.behaviour === 'forges')
+      for (const [piece, hash] of sha256.entries()) this.disk.set(piece, falsified(hash));
     this.#announce();
   }
 
@@ -207,24 +208,28 @@ export class SwarmHost {
     }
   }
 
-  step(event: ExchangeEvent): void {
-    const effects = stepExchange(this.exchange, event, this.#context());
+  step(event: PeerEvent): void {
+    const effects = stepPeer(this.peerState, event, this.#context());
     this.#checkSlots();
-    for (const effect of effects) this.#carryOut(effect);
+    for (const effect of effects) this.#apply(effect);
   }
 
   #checkSlots(): void {
-    const { uploads, blobs } = this.exchange;
-    invariant(uploads.length <= bounds.uploadsMax, 'upload slots are bounded', () => `${this.id}: ${uploads.length}`);
+    const { uploads, blobs } = this.peerState;
+    invariant(
+      uploads.length <= peerLimits.uploadsMax,
+      'upload slots are bounded',
+      () => `${this.id}: ${uploads.length}`,
+    );
     const names = new Set(uploads.map(({ to, piece }) => `${to}/${piece}`));
     invariant(names.size === uploads.length, 'a piece is offered once to a peer', () => `${this.id}`);
     for (const { fetches, neighbours } of blobs.values()) {
-      invariant(fetches.length <= bounds.downloadsMax, 'download slots are bounded', () => this.id);
-      invariant(neighbours.size <= bounds.neighbours, 'neighbours are bounded', () => this.id);
+      invariant(fetches.length <= peerLimits.downloadsMax, 'download slots are bounded', () => this.id);
+      invariant(neighbours.size <= peerLimits.neighbours, 'neighbours are bounded', () => this.id);
     }
   }
 
-  #carryOut(effect: ExchangeEffect): void {
+  #apply(effect: PeerEffect): void {
     switch (effect.type) {
       case 'send':
         this.#world.sendSwarm(this.id, effect.to, effect.message);
@@ -249,10 +254,10 @@ export class SwarmHost {
       case 'complete':
         this.#world.after(1, () => this.#complete());
         break;
-      case 'look':
+      case 'lookup':
         if (this.isWhole) {
           this.#isOpen = true;
-          const sha256 = this.manner === 'forges' ? this.#content.sha256.map(falsified) : this.#content.sha256;
+          const sha256 = this.behaviour === 'forges' ? this.#content.sha256.map(falsified) : this.#content.sha256;
           this.#opened(PieceSet.full(sha256.length), sha256);
           this.step({ type: 'message', from: effect.from, message: effect.message });
         } else this.#world.sendSwarm(this.id, effect.from, { type: 'swarm-bye', digest: effect.digest });
@@ -266,7 +271,7 @@ export class SwarmHost {
     }
   }
 
-  onFetched(piece: number, from: HostId, end: FetchEnd, hash: string | undefined): void {
+  onFetched(piece: number, from: HostId, end: FetchResult, hash: string | undefined): void {
     if (end === 'ok' && hash !== undefined) this.#put(piece, hash);
     this.step({ type: 'fetched', digest: this.#content.digest, piece, from, end });
   }
@@ -288,12 +293,12 @@ export class SwarmHost {
     if (!this.isUp || this.isWhole) return;
     const { digest, sha256 } = this.#content;
     invariant(this.disk.size === sha256.length, 'only a whole blob is checked', () => this.id);
-    const isSound = sha256.every((hash, piece) => this.disk.get(piece) === hash);
-    if (isSound) {
+    const isValid = sha256.every((hash, piece) => this.disk.get(piece) === hash);
+    if (isValid) {
       this.isWhole = true;
       this.wholeAtMs = this.#world.nowMs;
       this.#announce();
     } else this.disk.clear();
-    this.step({ type: 'completed', digest, isSound });
+    this.step({ type: 'completed', digest, isValid });
   }
 }

@@ -1,5 +1,5 @@
-import { EXCHANGE_TICK_MS } from '../../../agent/images/core/swarm/bounds.ts';
-import type { FetchEnd } from '../../../agent/images/core/swarm/events.ts';
+import type { FetchResult } from '../../../agent/images/core/swarm/events.ts';
+import { SWARM_TICK_MS } from '../../../agent/images/core/swarm/limits.ts';
 import type { SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
 import { DueQueue } from '../../../agent/lib/due-queue.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -8,14 +8,14 @@ import { forkRng, makeRng, type Rng } from '../framework/rng.ts';
 import { Trace } from '../framework/trace.ts';
 import { type Content, contentOf, pieceSizeOf } from './content.ts';
 import { FluidNetwork, type Transfer } from './fluid-network.ts';
-import { type Manner, SwarmHost, type TrackerMessage } from './swarm-host.ts';
+import { type Behaviour, SwarmHost, type TrackerMessage } from './swarm-host.ts';
 
 /** One host of a simulation; rates in bytes per millisecond. */
 export interface HostPlan {
   readonly upRate: number;
   readonly downRate: number;
   readonly zone?: string;
-  readonly manner?: Manner;
+  readonly behaviour?: Behaviour;
 }
 
 export interface SwarmWorldOptions {
@@ -76,16 +76,16 @@ export class SwarmWorld {
     this.content = contentOf(`blob-${options.seed}`, options.sizeBytes);
     this.#network = new FluidNetwork(this.#queue, () => this.#nowMs);
     this.#network.addHost(ORIGIN, options.originRate, 1);
-    this.hosts = options.hosts.map(({ upRate, downRate, zone = 'a', manner = 'honest' }, index) => {
+    this.hosts = options.hosts.map(({ upRate, downRate, zone = 'a', behaviour = 'honest' }, index) => {
       const id = `host-${String(index).padStart(3, '0')}` as HostId;
       this.#network.addHost(id, upRate, downRate);
-      return new SwarmHost(this, id, zone, manner, forkRng(this.#rng));
+      return new SwarmHost(this, id, zone, behaviour, forkRng(this.#rng));
     });
     this.#byId = new Map(this.hosts.map((host) => [host.id, host]));
     for (const host of this.hosts) {
       host.boot(this.#byId.keys());
       host.settle();
-      this.#scheduleTick(host, this.#rng() * EXCHANGE_TICK_MS);
+      this.#scheduleTick(host, this.#rng() * SWARM_TICK_MS);
     }
   }
 
@@ -126,7 +126,7 @@ export class SwarmWorld {
   #scheduleTick(host: SwarmHost, delayMs: number): void {
     this.after(delayMs, () => {
       if (host.isUp) host.tick();
-      this.#scheduleTick(host, EXCHANGE_TICK_MS);
+      this.#scheduleTick(host, SWARM_TICK_MS);
     });
   }
 
@@ -175,9 +175,10 @@ export class SwarmWorld {
     if (request.isOver) return;
     const { from, piece, sha256 } = request;
     const sender = this.host(from);
-    const isStanding = sender.manner === 'stalls' || this.host(by).manner === 'hoards' || !this.#canReach(by, from);
+    const isStanding =
+      sender.behaviour === 'stalls' || this.host(by).behaviour === 'hoards' || !this.#canReach(by, from);
     if (isStanding) {
-      if (this.host(by).manner !== 'hoards') this.after(STALL_MS, () => this.#end(by, request, 'stalled'));
+      if (this.host(by).behaviour !== 'hoards') this.after(STALL_MS, () => this.#end(by, request, 'stalled'));
       return;
     }
     const hash = sender.disk.get(piece);
@@ -185,13 +186,13 @@ export class SwarmWorld {
       this.after(this.#latencyMs(by, from), () => this.#end(by, request, 'absent'));
       return;
     }
-    const sent = sender.manner === 'corrupts' ? `x${hash}` : hash;
+    const sent = sender.behaviour === 'corrupts' ? `x${hash}` : hash;
     request.transfer = this.#network.start(from, by, pieceSizeOf(this.content, piece), () => {
       this.after(this.#latencyMs(by, from), () => this.#end(by, request, sent === sha256 ? 'ok' : 'corrupt'));
     });
   }
 
-  #end(by: HostId, request: Request, end: FetchEnd): void {
+  #end(by: HostId, request: Request, end: FetchResult): void {
     if (request.isOver) return;
     request.isOver = true;
     const { transfer, piece, from, sha256 } = request;

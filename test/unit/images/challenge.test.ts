@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { mayCarryLogin } from '../../../agent/images/upstream/authority.ts';
+import { canSendCredentials } from '../../../agent/images/upstream/auth-cache.ts';
 import { parseChallenge } from '../../../agent/images/upstream/challenge.ts';
 
 describe('WWW-Authenticate', () => {
@@ -72,6 +72,6 @@ describe('a login', () => {
     { access: 'https://r.example', target: 'http://[::1]/token', may: true },
     { access: 'http://r.example', target: 'http://auth.example/token', may: true },
   ])('for $access may go to $target: $may', ({ access, target, may }) => {
-    expect(mayCarryLogin(access, new URL(target))).toBe(may);
+    expect(canSendCredentials(access, new URL(target))).toBe(may);
   });
 });

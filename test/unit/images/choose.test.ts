@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { PieceSet } from '../../../agent/images/core/pieces.ts';
 import { type Candidate, chooseCandidate, choosePiece, isOverdue } from '../../../agent/images/core/swarm/choose.ts';
-import { LastTimes } from '../../../agent/images/core/swarm/last-times.ts';
+import { TransferTimes } from '../../../agent/images/core/swarm/transfer-times.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 
 const setOf = (...pieces: number[]): PieceSet => {
@@ -9,32 +9,39 @@ const setOf = (...pieces: number[]): PieceSet => {
   for (const piece of pieces) set.add(piece);
   return set;
 };
-const copies = (have: PieceSet, sent: number[], spread: number[]) => ({
+const copies = (have: PieceSet, sent: number[], availability: number[]) => ({
   have,
   sent: Uint16Array.from(sent),
-  spread: Uint16Array.from(spread),
+  availability: Uint16Array.from(availability),
 });
 const first = () => 0.999;
 
 describe('the piece to send', () => {
   it.each([
-    { name: 'nothing that the peer has', have: [1, 2], peer: [1, 2], sent: [], spread: [], piece: undefined },
-    { name: 'what it lacks', have: [1, 2], peer: [1], sent: [], spread: [], piece: 2 },
+    { name: 'nothing that the peer has', have: [1, 2], peer: [1, 2], sent: [], availability: [], piece: undefined },
+    { name: 'what it lacks', have: [1, 2], peer: [1], sent: [], availability: [], piece: 2 },
     {
       name: 'one that never left before a rarer one that did',
       have: [0, 1],
       peer: [],
       sent: [1, 0],
-      spread: [0, 5],
+      availability: [0, 5],
       piece: 1,
     },
-    { name: 'the rarest of those that left', have: [0, 1, 9], peer: [], sent: [9, 1, 1], spread: [1, 3, 2], piece: 9 },
-  ])('is $name', ({ have, peer, sent, spread, piece }) => {
+    {
+      name: 'the rarest of those that left',
+      have: [0, 1, 9],
+      peer: [],
+      sent: [9, 1, 1],
+      availability: [1, 3, 2],
+      piece: 9,
+    },
+  ])('is $name', ({ have, peer, sent, availability, piece }) => {
     const all = {
       sent: [...sent, ...Array(10).fill(1)].slice(0, 10),
-      spread: [...spread, ...Array(10).fill(0)].slice(0, 10),
+      availability: [...availability, ...Array(10).fill(0)].slice(0, 10),
     };
-    expect(choosePiece(copies(setOf(...have), all.sent, all.spread), [setOf(...peer)], first)?.piece).toBe(piece);
+    expect(choosePiece(copies(setOf(...have), all.sent, all.availability), [setOf(...peer)], first)?.piece).toBe(piece);
   });
 
   it.each([
@@ -51,7 +58,7 @@ describe('the piece to send', () => {
 describe('the peer to send to', () => {
   const candidate = (peer: string, sent: number, pieces: number, uploads: number): Candidate<string> => ({
     peer,
-    choice: { piece: 0, sent, spread: 0 },
+    choice: { piece: 0, sent, availability: 0 },
     pieces,
     uploads,
   });
@@ -68,11 +75,11 @@ describe('the peer to send to', () => {
 });
 
 describe('a transfer is overdue', () => {
-  const patience = { factor: 4, leastMs: 3_000 };
+  const patience = { factor: 4, minMs: 3_000 };
   const usualAfter = (lastMs: readonly number[]) => {
-    const times = new LastTimes();
+    const times = new TransferTimes();
     for (const tookMs of lastMs) times.add(tookMs);
-    return times.usualMs;
+    return times.medianMs;
   };
 
   it.each([

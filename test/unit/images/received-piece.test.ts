@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { PieceSet, pieceBytesOf } from '../../../agent/images/core/pieces.ts';
-import { bounds, EXCHANGE_TICK_MS } from '../../../agent/images/core/swarm/bounds.ts';
-import type { ExchangeEffect, ExchangeEvent } from '../../../agent/images/core/swarm/events.ts';
-import { createExchange, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
+import type { PeerEffect, PeerEvent } from '../../../agent/images/core/swarm/events.ts';
+import { peerLimits, SWARM_TICK_MS } from '../../../agent/images/core/swarm/limits.ts';
+import { createPeer, stepPeer } from '../../../agent/images/core/swarm/peer.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
@@ -13,8 +13,8 @@ const PIECE_MS = 300;
 
 /** A host that wants a blob, with neighbours that have nothing yet. */
 function newcomer({ pieces = 100, neighbours = 7 } = {}) {
-  const state = createExchange({ self: hostId(0) });
-  const step = (event: ExchangeEvent): ExchangeEffect[] => stepExchange(state, event, { nowMs: 0, rng: () => 0.5 });
+  const state = createPeer({ self: hostId(0) });
+  const step = (event: PeerEvent): PeerEffect[] => stepPeer(state, event, { nowMs: 0, rng: () => 0.5 });
   const blob = { digest, sizeBytes: pieces * pieceBytesOf(0), have: new PieceSet(pieces).bits };
   step({ type: 'opened', ...blob, sha256: [], isComplete: false });
   for (let number = 1; number <= neighbours; number++)
@@ -23,7 +23,7 @@ function newcomer({ pieces = 100, neighbours = 7 } = {}) {
       from: hostId(number),
       message: { type: 'swarm-hello', ...blob, getting: [], isReply: false },
     });
-  const pass = (ms: number) => Array.from({ length: ms / EXCHANGE_TICK_MS }, () => step({ type: 'tick' })).flat();
+  const pass = (ms: number) => Array.from({ length: ms / SWARM_TICK_MS }, () => step({ type: 'tick' })).flat();
   const get = (piece: number, from: HostId, tookMs = PIECE_MS) => {
     const proof = { maker, sha256: new Uint8Array(32), signature: new Uint8Array(64) };
     step({ type: 'message', from, message: { type: 'swarm-offer', digest, piece, proof } });
@@ -33,7 +33,7 @@ function newcomer({ pieces = 100, neighbours = 7 } = {}) {
   return { get };
 }
 
-const offeredIn = (effects: readonly ExchangeEffect[]): number[] => [
+const offeredIn = (effects: readonly PeerEffect[]): number[] => [
   ...new Set(effects.flatMap((effect) => (effect.type === 'offer' ? effect.piece : []))),
 ];
 
@@ -41,7 +41,7 @@ describe('a received piece', () => {
   it.each([
     { name: 'from its maker', from: maker },
     { name: 'from another neighbour', from: other },
-    { name: 'in a large swarm', from: other, neighbours: bounds.neighboursWanted },
+    { name: 'in a large swarm', from: other, neighbours: peerLimits.neighboursWanted },
     { name: 'of a small blob', from: other, pieces: 16 },
     { name: 'within a tick', from: other, tookMs: 0 },
   ])('$name is offered at once', ({ from, tookMs, name: _, ...swarm }) => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { PieceSet } from '../../../agent/images/core/pieces.ts';
-import { trackerBounds } from '../../../agent/images/core/swarm/bounds.ts';
 import type { TrackerEffect, TrackerEvent } from '../../../agent/images/core/swarm/events.ts';
-import { createTracker, isResting, stepTracker } from '../../../agent/images/core/swarm/tracker.ts';
+import { trackerLimits } from '../../../agent/images/core/swarm/limits.ts';
+import { createTracker, isTrackerIdle, stepTracker } from '../../../agent/images/core/swarm/tracker.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
@@ -20,7 +20,7 @@ class Tracker {
   readonly state = createTracker({ self: host('self') });
 
   constructor() {
-    this.ticks(trackerBounds.unsettledMs);
+    this.ticks(trackerLimits.unsettledMs);
   }
 
   step(event: TrackerEvent): TrackerEffect[] {
@@ -78,7 +78,7 @@ describe('a tracker', () => {
     tracker.join('a', { inCharge: host('steward') });
     tracker.step({ type: 'gone', peer: host('steward') });
     expect(fetched(tracker.join('a'))).toEqual([]);
-    expect(fetched(tracker.ticks(trackerBounds.graceMs))).toEqual([[0, 1, 2, 3]]);
+    expect(fetched(tracker.ticks(trackerLimits.graceMs))).toEqual([[0, 1, 2, 3]]);
   });
 
   it('fetches nothing for those who may be with another member again, until they say that they are not', () => {
@@ -150,9 +150,9 @@ describe('a tracker', () => {
     const tracker = new Tracker();
     tracker.announce('h');
     tracker.join('a');
-    expect(isResting(tracker.state)).toBe(false);
+    expect(isTrackerIdle(tracker.state)).toBe(false);
     tracker.announce('a');
-    expect(isResting(tracker.state)).toBe(true);
+    expect(isTrackerIdle(tracker.state)).toBe(true);
   });
 
   it('fetches again what went with a host, a little later', () => {
@@ -203,7 +203,11 @@ describe('a tracker', () => {
     const tracker = new Tracker();
     tracker.join('liar', { sizeBytes: sizeBytes + 1 });
     tracker.ticks(5_000);
-    tracker.step({ type: 'origin-false', digest, failure: { code: 'upstream-unavailable', detail: 'Other bytes.' } });
+    tracker.step({
+      type: 'origin-mismatch',
+      digest,
+      failure: { code: 'upstream-unavailable', detail: 'Other bytes.' },
+    });
     expect(fetched(tracker.join('a'))).toEqual([[0, 1, 2, 3]]);
   });
 
@@ -222,6 +226,6 @@ describe('a tracker', () => {
     for (let index = 0; index < 200; index++) tracker.join(`p${index}`);
     const named = [...(tracker.state.swarms.get(digest)?.participants.values() ?? [])].map((one) => one.named);
     expect(Math.max(...named)).toBeLessThanOrEqual(20);
-    expect(tracker.state.swarms.get(digest)?.seedNeighbours.size).toBe(trackerBounds.seedNeighbours);
+    expect(tracker.state.swarms.get(digest)?.seedNeighbours.size).toBe(trackerLimits.seedNeighbours);
   });
 });

@@ -6,14 +6,14 @@ export interface Choice {
   /** How many times this host has sent it. */
   readonly sent: number;
   /** How many neighbours have it or are downloading it. */
-  readonly spread: number;
+  readonly availability: number;
 }
 
 /** This host's pieces, with the send count and the availability of each. */
 export interface Copies {
   readonly have: PieceSet;
   readonly sent: Uint16Array;
-  readonly spread: Uint16Array;
+  readonly availability: Uint16Array;
 }
 
 /** Ranks a piece that was already sent behind all unsent pieces, whatever their availability. */
@@ -29,7 +29,7 @@ export type Excluded = readonly PieceSet[];
  * to share.
  */
 export function choosePiece(copies: Copies, excluded: Excluded, rng: () => number): Choice | undefined {
-  const { have, sent, spread } = copies;
+  const { have, sent, availability } = copies;
   let best: number | undefined;
   let bestRank = Number.POSITIVE_INFINITY;
   let equals = 0;
@@ -41,12 +41,12 @@ export function choosePiece(copies: Copies, excluded: Excluded, rng: () => numbe
     if (rank < bestRank || (!have.isFull && rng() * equals < 1)) best = piece;
     bestRank = rank;
   }
-  return best === undefined ? undefined : { piece: best, sent: sent[best] ?? 0, spread: spread[best] ?? 0 };
+  return best === undefined ? undefined : { piece: best, sent: sent[best] ?? 0, availability: availability[best] ?? 0 };
 }
 
 /** A lower rank is sent first. */
-const rankOf = ({ sent, spread }: Copies, piece: number): number =>
-  (sent[piece] === 0 ? 0 : SENT_RANK) + (spread[piece] ?? 0);
+const rankOf = ({ sent, availability }: Copies, piece: number): number =>
+  (sent[piece] === 0 ? 0 : SENT_RANK) + (availability[piece] ?? 0);
 
 /** Returns the pieces of `set` that are in none of the excluded sets. */
 export function difference(set: PieceSet, excluded: Excluded): number[] {
@@ -102,15 +102,15 @@ const piecesSoon = ({ pieces, uploads }: Candidate<unknown>): number => pieces +
  */
 export function isOverdue(
   sinceMs: number,
-  usualMs: number | undefined,
-  { factor, leastMs }: Patience,
-  firstMs = factor * leastMs,
+  medianMs: number | undefined,
+  { factor, minMs }: AdaptiveTimeout,
+  firstMs = factor * minMs,
 ): boolean {
-  return sinceMs >= (usualMs === undefined ? firstMs : Math.max(leastMs, factor * usualMs));
+  return sinceMs >= (medianMs === undefined ? firstMs : Math.max(minMs, factor * medianMs));
 }
 
 /** A timeout of `factor` times the median transfer time, and at least `minMs`. */
-export interface Patience {
+export interface AdaptiveTimeout {
   readonly factor: number;
-  readonly leastMs: number;
+  readonly minMs: number;
 }

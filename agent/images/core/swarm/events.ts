@@ -3,13 +3,13 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import type { PieceProof, SwarmMessage } from './messages.ts';
 
 /** The result of fetching one piece. It mirrors `FetchedPiece` without the byte count. */
-export type FetchEnd = 'ok' | 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'not-stored';
+export type FetchResult = 'ok' | 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'not-stored';
 
 /** Why a peer was banned: it sent corrupt data, signed a wrong hash, or repeatedly offered pieces and did not send them. */
 export type BanReason = 'corrupt-piece' | 'false-proof' | 'stalled';
 
 /** The inputs of the peer state machine. */
-export type ExchangeEvent =
+export type PeerEvent =
   /**
    * A blob was opened in this host's store, because this host wants it or a peer asked for it. For a blob that is already
    * open, the event replaces the set of pieces. `sha256` is in lower-case hex, and empty for missing pieces.
@@ -36,15 +36,15 @@ export type ExchangeEvent =
       readonly digest: Digest;
       readonly piece: number;
       readonly from: HostId;
-      readonly end: FetchEnd;
+      readonly end: FetchResult;
     }
   /** The result of a `complete` effect. */
-  | { readonly type: 'completed'; readonly digest: Digest; readonly isSound: boolean }
+  | { readonly type: 'completed'; readonly digest: Digest; readonly isValid: boolean }
   /** A member died, left or was evicted. */
   | { readonly type: 'gone'; readonly peer: HostId }
   | { readonly type: 'tick' };
 
-export type ExchangeEffect =
+export type PeerEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: SwarmMessage }
   /** Send an offer. The caller attaches `proof`, or signs the hash itself if that is undefined. */
   | {
@@ -70,7 +70,7 @@ export type ExchangeEffect =
   /** All pieces have arrived, so verify the digest. The caller reports `completed`. */
   | { readonly type: 'complete'; readonly digest: Digest }
   /** A peer asked for a blob that is not open. If the store has the complete blob, report `opened` and then the message again. */
-  | { readonly type: 'look'; readonly digest: Digest; readonly from: HostId; readonly message: SwarmMessage }
+  | { readonly type: 'lookup'; readonly digest: Digest; readonly from: HostId; readonly message: SwarmMessage }
   /** Ask the tracker again, because the download is stuck or has too few useful peers. */
   | { readonly type: 'need-peers'; readonly digest: Digest }
   /** A misbehaving peer was banned temporarily. This is only for logs and metrics. */
@@ -112,7 +112,7 @@ export type TrackerEvent =
   | { readonly type: 'origin-piece'; readonly digest: Digest; readonly piece: number }
   | { readonly type: 'origin-ended'; readonly digest: Digest; readonly failure: OriginFailure | undefined }
   /** All pieces came from the upstream, but the blob does not match its digest. */
-  | { readonly type: 'origin-false'; readonly digest: Digest; readonly failure: OriginFailure }
+  | { readonly type: 'origin-mismatch'; readonly digest: Digest; readonly failure: OriginFailure }
   | { readonly type: 'gone'; readonly peer: HostId }
   /** Membership changed, so this host may now track blobs whose holders have not announced them yet. */
   | { readonly type: 'members-changed' }

@@ -1,12 +1,12 @@
 import { PieceSet, pieceCountOf } from '../pieces.ts';
-import { slowestPieceMs, trackerBounds } from './bounds.ts';
 import { difference } from './choose.ts';
 import type { OriginFailure, TrackerEffect } from './events.ts';
+import { slowestPieceMs, trackerLimits } from './limits.ts';
 import { holdersOf, missingPieces, type Swarm, type TrackerState } from './tracker-state.ts';
 
 /** Starts or cancels the upstream fetch. Call it after any change in which hosts have which pieces. */
 export function reviewOrigin(state: TrackerState, swarm: Swarm): TrackerEffect[] {
-  if (swarm.lease !== undefined) return isLeaseNeeded(state, swarm) ? [] : callOff(state, swarm);
+  if (swarm.lease !== undefined) return isLeaseNeeded(state, swarm) ? [] : cancelLease(state, swarm);
   const missing = piecesToFetch(state, swarm);
   if (missing.length === 0) {
     swarm.missingSinceMs = undefined;
@@ -14,9 +14,9 @@ export function reviewOrigin(state: TrackerState, swarm: Swarm): TrackerEffect[]
   }
   swarm.missingSinceMs ??= state.nowMs;
   const origin = originOf(swarm);
-  if (origin === undefined || !isTime(state, swarm, swarm.missingSinceMs)) return [];
+  if (origin === undefined || !isFetchDue(state, swarm, swarm.missingSinceMs)) return [];
   const { digest, sizeBytes } = swarm;
-  swarm.lease = { origin, isDistrustful: isStuck(state, swarm), open: new Set(missing) };
+  swarm.lease = { origin, isStuckRetry: isStuck(state, swarm), open: new Set(missing) };
   swarm.missingSinceMs = undefined;
   return [{ type: 'fetch-origin', digest, sizeBytes, origin, pieces: missing }];
 }
@@ -27,16 +27,16 @@ function originOf({ participants, attempts }: Swarm): string | undefined {
   return [...origins][attempts % Math.max(1, origins.size)];
 }
 
-function callOff(state: TrackerState, swarm: Swarm): TrackerEffect[] {
+function cancelLease(state: TrackerState, swarm: Swarm): TrackerEffect[] {
   endLease(state, swarm);
   return [{ type: 'cancel-origin', digest: swarm.digest }];
 }
 
 /** Ends the fetch and sets an exponential backoff for the next one. */
 function endLease({ nowMs }: TrackerState, swarm: Swarm): void {
-  const { originAgainMs, originAgainMsMax } = trackerBounds;
+  const { originBackoffMs, originBackoffMsMax } = trackerLimits;
   swarm.lease = undefined;
-  swarm.notBeforeMs = nowMs + Math.min(originAgainMsMax, originAgainMs * 2 ** swarm.attempts);
+  swarm.notBeforeMs = nowMs + Math.min(originBackoffMsMax, originBackoffMs * 2 ** swarm.attempts);
   swarm.attempts += 1;
   swarm.progressAtMs = nowMs;
 }
@@ -45,9 +45,9 @@ function isLeaseNeeded(state: TrackerState, swarm: Swarm): boolean {
   // All pieces have arrived, and `origin-ended` will follow.
   if (swarm.lease?.open.size === 0) return true;
   const others = [...swarm.participants.values()].filter(({ hostId }) => hostId !== state.self);
-  const isOwn = swarm.participants.get(state.self)?.origin !== undefined;
-  if (others.length === 0 && !isOwn) return false;
-  if (swarm.lease?.isDistrustful) return [...swarm.participants.values()].some(({ have }) => !have.isFull);
+  const isWantedHere = swarm.participants.get(state.self)?.origin !== undefined;
+  if (others.length === 0 && !isWantedHere) return false;
+  if (swarm.lease?.isStuckRetry) return [...swarm.participants.values()].some(({ have }) => !have.isFull);
   if (holdersOf(state, swarm).length > 0) return false;
   return missingPieces(swarm, state.self).some((piece) => swarm.lease?.open.has(piece));
 }
@@ -55,7 +55,7 @@ function isLeaseNeeded(state: TrackerState, swarm: Swarm): boolean {
 /** Returns whether some participants lack pieces and none has made progress for too long. */
 function isStuck({ nowMs }: TrackerState, { participants, progressAtMs, sizeBytes, rejoinMs }: Swarm): boolean {
   const isWanted = [...participants.values()].some(({ have }) => !have.isFull);
-  return isWanted && nowMs - progressAtMs >= trackerBounds.stuckMs + rejoinMs + slowestPieceMs(sizeBytes);
+  return isWanted && nowMs - progressAtMs >= trackerLimits.stuckMs + rejoinMs + slowestPieceMs(sizeBytes);
 }
 
 /** Returns the pieces that no host has. If the swarm is stuck, returns all pieces that this host lacks. */
@@ -69,24 +69,24 @@ function piecesToFetch(state: TrackerState, swarm: Swarm): readonly number[] {
   return holders.length > 0 ? [] : missingPieces(swarm);
 }
 
-function isTime(state: TrackerState, swarm: Swarm, missingSinceMs: number): boolean {
+function isFetchDue(state: TrackerState, swarm: Swarm, missingSinceMs: number): boolean {
   const { nowMs } = state;
   // Leave the fetch to the other member, unless this swarm is stuck.
   if (swarm.inCharge !== undefined && !isStuck(state, swarm)) return false;
   if (nowMs < swarm.notBeforeMs || nowMs < (swarm.failure?.untilMs ?? 0)) return false;
   if (swarm.attempts === 0) {
     const isUnsettled = swarm.startedAtMs < state.settledAtMs;
-    const changedAtMs = state.settledAtMs - trackerBounds.unsettledMs;
+    const changedAtMs = state.settledAtMs - trackerLimits.unsettledMs;
     // After a membership change another member may be the tracker, so wait for a new join.
     if (swarm.joinedAtMs < changedAtMs) return false;
     const sinceMs = Math.max(swarm.startedAtMs, changedAtMs);
     const isBegun = [...swarm.participants.values()].some(({ have }) => have.size > 0);
-    const graceMs = isBegun ? trackerBounds.graceBegunMs : trackerBounds.graceMs;
+    const graceMs = isBegun ? trackerLimits.graceBegunMs : trackerLimits.graceMs;
     // Constant membership changes must not delay the fetch forever.
-    const isLate = nowMs - missingSinceMs >= trackerBounds.unsettledMs;
+    const isLate = nowMs - missingSinceMs >= trackerLimits.unsettledMs;
     return !isUnsettled || isLate || nowMs - sinceMs >= graceMs;
   }
-  return nowMs - missingSinceMs >= trackerBounds.missingMs;
+  return nowMs - missingSinceMs >= trackerLimits.missingMs;
 }
 
 /** Handles the end of an upstream fetch. */
@@ -94,15 +94,15 @@ export function onOriginEnded(state: TrackerState, swarm: Swarm, failure: Origin
   // The fetch was already cancelled.
   if (swarm.lease === undefined) return;
   endLease(state, swarm);
-  const untilMs = Math.max(swarm.notBeforeMs, state.nowMs + swarm.rejoinMs + trackerBounds.failureMs);
+  const untilMs = Math.max(swarm.notBeforeMs, state.nowMs + swarm.rejoinMs + trackerLimits.failureMs);
   swarm.failure = failure === undefined ? undefined : { failure, untilMs };
 }
 
 /** Handles a digest mismatch in upstream data. All pieces become invalid, and every participant gets the failure. */
-export function onOriginFalse(state: TrackerState, swarm: Swarm, failure: OriginFailure): void {
+export function onOriginMismatch(state: TrackerState, swarm: Swarm, failure: OriginFailure): void {
   if (swarm.lease !== undefined) endLease(state, swarm);
   for (const participant of swarm.participants.values()) participant.have = new PieceSet(pieceCountOf(swarm.sizeBytes));
-  swarm.failure = { failure, untilMs: state.nowMs + trackerBounds.falseMs };
+  swarm.failure = { failure, untilMs: state.nowMs + trackerLimits.mismatchMs };
 }
 
 /** Returns why the missing pieces cannot be obtained, or undefined if they still can. */
@@ -117,6 +117,6 @@ export function failureOf(state: TrackerState, swarm: Swarm): OriginFailure | un
     return undefined;
   if (swarm.failure !== undefined && nowMs < swarm.failure.untilMs) return swarm.failure.failure;
   const hasOrigin = [...swarm.participants.values()].some(({ origin }) => origin !== undefined);
-  if (hasOrigin || nowMs - (swarm.missingSinceMs ?? nowMs) < trackerBounds.notFoundMs) return undefined;
+  if (hasOrigin || nowMs - (swarm.missingSinceMs ?? nowMs) < trackerLimits.notFoundMs) return undefined;
   return { code: 'not-found', detail: `No member has ${swarm.digest}, and it is not known where else to get it.` };
 }

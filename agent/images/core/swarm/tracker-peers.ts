@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { compareText, pickSome } from '../../../lib/core/order.ts';
-import { trackerBounds } from './bounds.ts';
+import { trackerLimits } from './limits.ts';
 import { holdersOf, type Participant, type Swarm, type TrackerState } from './tracker-state.ts';
 
 /**
@@ -11,21 +11,26 @@ import { holdersOf, type Participant, type Swarm, type TrackerState } from './tr
  * 3. Other participants, least often returned first, so that all get a similar number of neighbours. The participant's zone is
  *    preferred, but some peers always come from other zones so that pieces can cross between zones.
  */
-export function peersFor(state: TrackerState, swarm: Swarm, asker: Participant, rng: () => number): readonly HostId[] {
-  const { peers, holdersNamed } = trackerBounds;
-  const { hostId } = asker;
+export function peersFor(
+  state: TrackerState,
+  swarm: Swarm,
+  requester: Participant,
+  rng: () => number,
+): readonly HostId[] {
+  const { peers, holdersPerResponse } = trackerLimits;
+  const { hostId } = requester;
   const holders = holdersOf(state, swarm).filter((holder) => holder !== hostId && !swarm.participants.has(holder));
-  const isFar = (holder: HostId) => state.holders.get(swarm.digest)?.get(holder)?.zone !== asker.zone;
+  const isFar = (holder: HostId) => state.holders.get(swarm.digest)?.get(holder)?.zone !== requester.zone;
   const named = pickSome([...holders].sort(compareText), holders.length, rng)
     .sort((a, b) => Number(isFar(a)) - Number(isFar(b)))
-    .slice(0, holdersNamed);
+    .slice(0, holdersPerResponse);
   if (isNeighbourOfSeed(state, swarm, hostId)) named.push(state.self);
   const { inCharge } = swarm;
   if (inCharge !== undefined && inCharge !== hostId && !named.includes(inCharge)) named.push(inCharge);
   const others = [...swarm.participants.values()].filter((one) => one.hostId !== hostId && !named.includes(one.hostId));
   const isSeedFull = swarm.lease !== undefined;
   const wanted = others.filter((one) => one.hostId !== state.self || !isSeedFull);
-  const chosen = leastNamed(wanted, asker.zone, peers - named.length, rng);
+  const chosen = leastReturned(wanted, requester.zone, peers - named.length, rng);
   for (const participant of chosen) participant.named += 1;
   return [...named, ...chosen.map((participant) => participant.hostId)];
 }
@@ -34,18 +39,18 @@ export function peersFor(state: TrackerState, swarm: Swarm, asker: Participant, 
 function isNeighbourOfSeed(state: TrackerState, swarm: Swarm, hostId: HostId): boolean {
   if (swarm.lease === undefined || hostId === state.self) return false;
   if (swarm.seedNeighbours.has(hostId)) return true;
-  if (swarm.seedNeighbours.size >= trackerBounds.seedNeighbours) return false;
+  if (swarm.seedNeighbours.size >= trackerLimits.seedNeighbours) return false;
   swarm.seedNeighbours.add(hostId);
   return true;
 }
 
-function leastNamed(all: readonly Participant[], zone: string, count: number, rng: () => number): Participant[] {
+function leastReturned(all: readonly Participant[], zone: string, count: number, rng: () => number): Participant[] {
   const order = all
     .map((participant) => ({ participant, chance: rng() }))
     .sort((a, b) => a.participant.named - b.participant.named || a.chance - b.chance)
     .map(({ participant }) => participant);
   const near = order.filter((participant) => participant.zone === zone);
   const far = order.filter((participant) => participant.zone !== zone);
-  const farCount = Math.max(count - near.length, Math.min(far.length, trackerBounds.otherZonesNamed));
+  const farCount = Math.max(count - near.length, Math.min(far.length, trackerLimits.otherZonePeers));
   return [...near.slice(0, Math.max(0, count - farCount)), ...far.slice(0, farCount)];
 }

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
-import { REJOIN_MS } from './bounds.ts';
 import type { OriginFailure } from './events.ts';
+import { REJOIN_MS } from './limits.ts';
 
 /** A host that wants a blob. Times are in tick time. */
 export interface Participant {
@@ -20,7 +20,7 @@ export interface Participant {
 interface Lease {
   readonly origin: string;
   /** The fetch started because the swarm was stuck, so the pieces that members report are not trusted. */
-  readonly isDistrustful: boolean;
+  readonly isStuckRetry: boolean;
   /** The pieces that have not arrived yet. */
   readonly open: Set<number>;
 }
@@ -69,7 +69,7 @@ export interface TrackerState {
 }
 
 /** Returns whether ticks can be paused until the next event. */
-export const isResting = ({ swarms, nowMs, settledAtMs }: TrackerState): boolean =>
+export const isTrackerIdle = ({ swarms, nowMs, settledAtMs }: TrackerState): boolean =>
   swarms.size === 0 && nowMs >= settledAtMs;
 
 export function newSwarm(digest: Digest, sizeBytes: number, nowMs: number): Swarm {

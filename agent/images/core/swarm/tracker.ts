@@ -2,19 +2,19 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { assertNever, type Context } from '../../../lib/core/context.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
-import { EXCHANGE_TICK_MS, trackerBounds } from './bounds.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from './events.ts';
-import { failureOf, onOriginEnded, onOriginFalse, reviewOrigin } from './tracker-origin.ts';
+import { SWARM_TICK_MS, trackerLimits } from './limits.ts';
+import { failureOf, onOriginEnded, onOriginMismatch, reviewOrigin } from './tracker-origin.ts';
 import { peersFor } from './tracker-peers.ts';
 import { newSwarm, type Participant, type Swarm, setHeld, type TrackerState } from './tracker-state.ts';
 
-export { isResting, type TrackerState } from './tracker-state.ts';
+export { isTrackerIdle, type TrackerState } from './tracker-state.ts';
 
 /** Creates a tracker that knows no blobs. It starts unsettled, because holders have not announced their blobs yet. */
 export const createTracker = ({ self }: { readonly self: HostId }): TrackerState => ({
   self,
   nowMs: 0,
-  settledAtMs: trackerBounds.unsettledMs,
+  settledAtMs: trackerLimits.unsettledMs,
   swarms: new Map(),
   holders: new Map(),
   heldBy: new Map(),
@@ -43,8 +43,8 @@ export function stepTracker(state: TrackerState, event: TrackerEvent, { rng }: C
       });
     case 'origin-ended':
       return onSwarm(state, event.digest, (swarm) => onOriginEnded(state, swarm, event.failure));
-    case 'origin-false':
-      return onSwarm(state, event.digest, (swarm) => onOriginFalse(state, swarm, event.failure));
+    case 'origin-mismatch':
+      return onSwarm(state, event.digest, (swarm) => onOriginMismatch(state, swarm, event.failure));
     case 'gone':
       return onGone(state, event.peer);
     case 'members-changed':
@@ -97,7 +97,7 @@ function onAnnounced(state: TrackerState, event: Extract<TrackerEvent, { type: '
   const gone = isAll ? [...(state.heldBy.get(from) ?? [])].filter((digest) => !named.has(digest)) : dropped;
   for (const digest of gone) setHeld(state, from, digest, undefined);
   for (const { digest, sizeBytes, isPinned } of held) {
-    if ((state.heldBy.get(from)?.size ?? 0) >= trackerBounds.heldPerHost) break;
+    if ((state.heldBy.get(from)?.size ?? 0) >= trackerLimits.heldPerHost) break;
     setHeld(state, from, digest, { zone, sizeBytes, isPinned });
   }
   const known = [...named].flatMap((digest) => onSwarm(state, digest, (swarm) => remove(swarm, from)));
@@ -111,7 +111,8 @@ function onJoin(
 ): TrackerEffect[] {
   const { digest, sizeBytes } = event;
   const known = state.swarms.get(digest);
-  const swarm = known !== undefined && !isMistaken(known, sizeBytes) ? known : newSwarm(digest, sizeBytes, state.nowMs);
+  const swarm =
+    known !== undefined && !hasWrongSize(known, sizeBytes) ? known : newSwarm(digest, sizeBytes, state.nowMs);
   const refusal = refusalOf(state, swarm, event);
   if (refusal !== undefined) return [joined(event, swarm, [], { code: 'not-ready', detail: refusal })];
   state.swarms.set(digest, swarm);
@@ -131,7 +132,7 @@ const joined = (
 ): TrackerEffect => ({ type: 'joined', to: from, digest, peers, rejoinMs, failure });
 
 /** A manifest can state a wrong layer size. If a fetch with that size produced nothing, a join with another size replaces the swarm. */
-const isMistaken = (swarm: Swarm, sizeBytes: number): boolean =>
+const hasWrongSize = (swarm: Swarm, sizeBytes: number): boolean =>
   swarm.sizeBytes !== sizeBytes &&
   swarm.lease === undefined &&
   swarm.attempts > 0 &&
@@ -139,9 +140,9 @@ const isMistaken = (swarm: Swarm, sizeBytes: number): boolean =>
 
 function refusalOf(state: TrackerState, swarm: Swarm, { from, sizeBytes }: { from: HostId; sizeBytes: number }) {
   if (swarm.sizeBytes !== sizeBytes) return `Others say that it has ${swarm.sizeBytes} bytes, not ${sizeBytes}.`;
-  if (!state.swarms.has(swarm.digest) && state.swarms.size >= trackerBounds.swarms)
+  if (!state.swarms.has(swarm.digest) && state.swarms.size >= trackerLimits.swarms)
     return 'Too many blobs are being exchanged.';
-  const isFull = !swarm.participants.has(from) && swarm.participants.size >= trackerBounds.participants;
+  const isFull = !swarm.participants.has(from) && swarm.participants.size >= trackerLimits.participants;
   return isFull ? 'Too many members are exchanging this blob.' : undefined;
 }
 
@@ -152,14 +153,14 @@ function enter(state: TrackerState, swarm: Swarm, event: Extract<TrackerEvent, {
   if (known === undefined || have.size > known.have.size) swarm.progressAtMs = state.nowMs;
   const participant = { hostId: from, zone, origin, have, seenAtMs: state.nowMs, named: known?.named ?? 0 };
   swarm.participants.set(from, participant);
-  const { joinGapMs, rejoinMsMax } = trackerBounds;
+  const { joinGapMs, rejoinMsMax } = trackerLimits;
   swarm.rejoinMs = Math.max(swarm.rejoinMs, Math.min(rejoinMsMax, swarm.participants.size * joinGapMs));
   return participant;
 }
 
 /** Starts a period in which this host may be the tracker of blobs that have not been announced to it yet. */
 function unsettle(state: TrackerState): void {
-  state.settledAtMs = state.nowMs + trackerBounds.unsettledMs;
+  state.settledAtMs = state.nowMs + trackerLimits.unsettledMs;
 }
 
 function onGone(state: TrackerState, peer: HostId): TrackerEffect[] {
@@ -173,11 +174,11 @@ function onGone(state: TrackerState, peer: HostId): TrackerEffect[] {
 }
 
 function onTick(state: TrackerState): TrackerEffect[] {
-  state.nowMs += EXCHANGE_TICK_MS;
+  state.nowMs += SWARM_TICK_MS;
   return [...state.swarms.values()].flatMap((swarm) => {
     for (const { hostId, seenAtMs } of swarm.participants.values()) {
       const isFetching = hostId === state.self && swarm.lease !== undefined;
-      if (!isFetching && state.nowMs - seenAtMs >= trackerBounds.joinsMissed * swarm.rejoinMs) remove(swarm, hostId);
+      if (!isFetching && state.nowMs - seenAtMs >= trackerLimits.joinsMissed * swarm.rejoinMs) remove(swarm, hostId);
     }
     return review(state, swarm);
   });

@@ -1,15 +1,15 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { bounds, slowestSharedMs } from './bounds.ts';
 import { type Candidate, type Choice, chooseCandidate, choosePiece, isOverdue } from './choose.ts';
-import { type Blob, type ExchangeState, isAmongFew, type Neighbour, type Turn } from './exchange-state.ts';
-import { isIgnored, strike } from './faults.ts';
+import { peerLimits, slowestSharedMs } from './limits.ts';
 import { removeNeighbour } from './neighbours.ts';
+import { type Blob, isSmallSwarm, type Neighbour, type PeerState, type Step } from './peer-state.ts';
+import { isIgnored, strike } from './penalties.ts';
 
 /** Offers pieces while slots are free. */
-export function fillSlots(turn: Turn): void {
-  const { state, effects } = turn;
-  while (state.uploads.length < bounds.uploadsMax && slotsHeld(state) < state.uploadSlots) {
-    const next = nextOffer(turn);
+export function fillSlots(step: Step): void {
+  const { state, effects } = step;
+  while (state.uploads.length < peerLimits.uploadsMax && slotsHeld(state) < state.uploadSlots) {
+    const next = nextOffer(step);
     if (next === undefined) return;
     const { blob, neighbour, choice } = next;
     const { digest, sizeBytes } = blob;
@@ -17,9 +17,9 @@ export function fillSlots(turn: Turn): void {
     const proof = blob.isComplete ? undefined : blob.proofs.get(piece);
     state.uploads.push({ digest, to: neighbour.hostId, piece, startedAtMs: state.nowMs });
     blob.sent[piece] = (blob.sent[piece] ?? 0) + 1;
-    state.turns += 1;
-    blob.servedAt = state.turns;
-    if (choice.sent === 0) neighbour.fedAt = state.turns;
+    state.offerCount += 1;
+    blob.servedAt = state.offerCount;
+    if (choice.sent === 0) neighbour.firstCopyAt = state.offerCount;
     blob.neededAtMs = state.nowMs;
     effects.push({
       type: 'offer',
@@ -34,13 +34,13 @@ export function fillSlots(turn: Turn): void {
 }
 
 /** Counts the uploads that hold a slot. Overdue uploads continue without one. */
-function slotsHeld(state: ExchangeState): number {
+function slotsHeld(state: PeerState): number {
   const { nowMs, blobs, uploads } = state;
   return uploads.filter(({ digest, startedAtMs }) => {
     const blob = blobs.get(digest);
     if (blob === undefined) return false;
     // Until the first upload finishes, the link may be slow rather than the peer. More uploads would make that worse.
-    return !isOverdue(nowMs - startedAtMs, blob.uploadTimes.usualMs, bounds.slotPatience, Number.POSITIVE_INFINITY);
+    return !isOverdue(nowMs - startedAtMs, blob.uploadTimes.medianMs, peerLimits.slotTimeout, Number.POSITIVE_INFINITY);
   }).length;
 }
 
@@ -51,11 +51,11 @@ interface Next {
 }
 
 /** Serves blobs round-robin, so that a popular blob does not starve the others. */
-function nextOffer(turn: Turn): Next | undefined {
-  const blobs = [...turn.state.blobs.values()].filter(({ neighbours, have }) => neighbours.size > 0 && have.size > 0);
+function nextOffer(step: Step): Next | undefined {
+  const blobs = [...step.state.blobs.values()].filter(({ neighbours, have }) => neighbours.size > 0 && have.size > 0);
   for (const blob of blobs.sort((a, b) => a.servedAt - b.servedAt)) {
-    const candidate = chooseCandidate(nextInLine(turn.state, blob, candidatesOf(turn, blob)), turn.rng);
-    if (candidate === undefined || !isWorthIt(turn.state, blob, candidate)) continue;
+    const candidate = chooseCandidate(nextInLine(step.state, blob, candidatesOf(step, blob)), step.rng);
+    if (candidate === undefined || !shouldSend(step.state, blob, candidate)) continue;
     return { blob, neighbour: candidate.peer, choice: candidate.choice };
   }
   return undefined;
@@ -65,55 +65,55 @@ function nextOffer(turn: Turn): Next | undefined {
  * A seed hands out first copies round-robin. Each receiver forwards its piece to the others, so two in a row would compete
  * for one uplink (Li, Chou, Zhang 2005, Mutualcast). Returns all candidates if there is no first copy to send.
  */
-function nextInLine(state: ExchangeState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
-  const takers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
-  if (takers.length === 0) return candidates;
-  const spared = sparedOf(state, blob);
-  const free = takers.filter(({ peer }) => !spared.has(peer.hostId));
-  const line = free.length > 0 ? free : takers;
-  const longestAgo = Math.min(...line.map(({ peer }) => peer.fedAt));
-  return line.filter(({ peer }) => peer.fedAt === longestAgo);
+function nextInLine(state: PeerState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
+  const receivers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
+  if (receivers.length === 0) return candidates;
+  const busySeeds = busySeedsOf(state, blob);
+  const free = receivers.filter(({ peer }) => !busySeeds.has(peer.hostId));
+  const line = free.length > 0 ? free : receivers;
+  const longestAgo = Math.min(...line.map(({ peer }) => peer.firstCopyAt));
+  return line.filter(({ peer }) => peer.firstCopyAt === longestAgo);
 }
 
 /** Returns the neighbours to skip because their uplinks are busy seeding other blobs. Returns none if too few others would remain. */
-function sparedOf({ blobs }: ExchangeState, blob: Blob): ReadonlySet<HostId> {
+function busySeedsOf({ blobs }: PeerState, blob: Blob): ReadonlySet<HostId> {
   const fetches = [...blobs.values()].flatMap((other) => (other === blob ? [] : other.fetches));
-  const makers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
-  return 2 * makers.size < blob.neighbours.size ? makers : new Set();
+  const signers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
+  return 2 * signers.size < blob.neighbours.size ? signers : new Set();
 }
 
 /** While a seed downloads from the upstream, it sends repeats only if its uplink is idle, so that they do not delay first copies. */
-function isWorthIt(state: ExchangeState, blob: Blob, { choice }: Candidate<Neighbour>): boolean {
-  const isFeeding = blob.isSeed && !blob.have.isFull;
-  return !isFeeding || choice.sent === 0 || state.uploads.length === 0;
+function shouldSend(state: PeerState, blob: Blob, { choice }: Candidate<Neighbour>): boolean {
+  const isSeeding = blob.isSeed && !blob.have.isFull;
+  return !isSeeding || choice.sent === 0 || state.uploads.length === 0;
 }
 
-function candidatesOf({ state, rng }: Turn, blob: Blob): Candidate<Neighbour>[] {
+function candidatesOf({ state, rng }: Step, blob: Blob): Candidate<Neighbour>[] {
   const candidates: Candidate<Neighbour>[] = [];
   for (const neighbour of blob.neighbours.values()) {
     if (state.nowMs < neighbour.fullUntilMs || isIgnored(state, blob, neighbour.hostId)) continue;
-    const toIt = state.uploads.filter(({ to }) => to === neighbour.hostId);
-    if (toIt.length >= bounds.uploadsPerPeer) continue;
+    const toPeer = state.uploads.filter(({ to }) => to === neighbour.hostId);
+    if (toPeer.length >= peerLimits.uploadsPerPeer) continue;
     const { have, getting, declined } = neighbour;
-    const offered = toIt.filter(({ digest }) => digest === blob.digest).map(({ piece }) => piece);
+    const offered = toPeer.filter(({ digest }) => digest === blob.digest).map(({ piece }) => piece);
     // Temporarily count the offered pieces as downloading, so that they are not selected again.
     const fresh = offered.filter((piece) => getting.add(piece));
     const choice = choosePiece(blob, [have, getting, declined], rng);
     for (const piece of fresh) getting.delete(piece);
     if (choice !== undefined)
-      candidates.push({ peer: neighbour, choice, uploads: toIt.length, pieces: have.size + getting.size });
+      candidates.push({ peer: neighbour, choice, uploads: toPeer.length, pieces: have.size + getting.size });
   }
   return candidates;
 }
 
 function slotsAfter(slots: number, blob: Blob, tookMs: number): number {
-  const { least, most, mostAmongFew, fastMs, slowMs } = bounds.uploadSlots;
-  if (tookMs < fastMs) return Math.min(isAmongFew(blob) ? mostAmongFew : most, slots + 1);
-  return tookMs > slowMs ? Math.max(least, slots - 1) : slots;
+  const { min, max, maxInSmallSwarm, fastMs, slowMs } = peerLimits.uploadSlots;
+  if (tookMs < fastMs) return Math.min(isSmallSwarm(blob) ? maxInSmallSwarm : max, slots + 1);
+  return tookMs > slowMs ? Math.max(min, slots - 1) : slots;
 }
 
 /** Frees an upload's slot. A successful upload also adjusts the number of slots. */
-export function endUpload(state: ExchangeState, blob: Blob, to: string, piece: number, isSent: boolean): void {
+export function endUpload(state: PeerState, blob: Blob, to: string, piece: number, isSent: boolean): void {
   const upload = state.uploads.find((one) => one.digest === blob.digest && one.to === to && one.piece === piece);
   if (upload === undefined) return;
   state.uploads = state.uploads.filter((one) => one !== upload);
@@ -127,12 +127,13 @@ export function endUpload(state: ExchangeState, blob: Blob, to: string, piece: n
 }
 
 /** Drops the uploads that got no reply in time. */
-export function expireUploads(turn: Turn): void {
-  const { state } = turn;
+export function expireUploads(step: Step): void {
+  const { state } = step;
   for (const { digest, to, piece, startedAtMs } of [...state.uploads]) {
     const blob = state.blobs.get(digest);
-    if (blob === undefined || state.nowMs - startedAtMs < bounds.uploadMs + slowestSharedMs(blob.sizeBytes)) continue;
+    if (blob === undefined || state.nowMs - startedAtMs < peerLimits.uploadMs + slowestSharedMs(blob.sizeBytes))
+      continue;
     endUpload(state, blob, to, piece, false);
-    if (strike(turn, blob, to)) removeNeighbour(turn, blob, to);
+    if (strike(step, blob, to)) removeNeighbour(step, blob, to);
   }
 }

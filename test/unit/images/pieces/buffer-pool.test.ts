@@ -9,7 +9,7 @@ describe('a pool of buffers', () => {
     const pool = new BufferPool(new VirtualClock());
     const first = pool.take(MiB - 1);
     expect(first.bytes).toHaveLength(MiB - 1);
-    first.giveBack();
+    first.release();
     const again = pool.take(MiB);
     expect(again.bytes).toHaveLength(MiB);
     expect(again.bytes.buffer).toBe(first.bytes.buffer);
@@ -19,8 +19,8 @@ describe('a pool of buffers', () => {
     const pool = new BufferPool(new VirtualClock());
     const first = pool.take(MiB);
     expect(pool.take(MiB).bytes.buffer).not.toBe(first.bytes.buffer);
-    first.giveBack();
-    first.giveBack();
+    first.release();
+    first.release();
     const [second, third] = [pool.take(MiB), pool.take(MiB)];
     expect(second.bytes.buffer).not.toBe(third.bytes.buffer);
   });
@@ -28,10 +28,10 @@ describe('a pool of buffers', () => {
   it('keeps 16 MiB at most, and nothing once nobody took any for a while', async () => {
     const clock = new VirtualClock();
     const pool = new BufferPool(clock);
-    for (const loan of Array.from({ length: 20 }, () => pool.take(MiB))) loan.giveBack();
+    for (const loan of Array.from({ length: 20 }, () => pool.take(MiB))) loan.release();
     expect(pool.freeBytes).toBe(16 * MiB);
     await clock.advance(15_000);
-    pool.take(MiB).giveBack();
+    pool.take(MiB).release();
     await clock.advance(10_000);
     expect(pool.freeBytes).toBe(16 * MiB);
     await clock.advance(20_000);

@@ -1,19 +1,19 @@
 import { median } from '../../../lib/core/order.ts';
-import { bounds } from './bounds.ts';
+import { peerLimits } from './limits.ts';
 
 /** Keeps the durations of recent transfers. The median is cached because every step reads it. */
-export class LastTimes {
+export class TransferTimes {
   readonly #lastMs: number[] = [];
-  #usualMs: number | undefined;
+  #medianMs: number | undefined;
 
   /** Undefined until the first transfer finishes. */
-  get usualMs(): number | undefined {
-    return this.#usualMs;
+  get medianMs(): number | undefined {
+    return this.#medianMs;
   }
 
   add(tookMs: number): void {
     this.#lastMs.push(tookMs);
-    if (this.#lastMs.length > bounds.timesKept) this.#lastMs.shift();
-    this.#usualMs = median(this.#lastMs);
+    if (this.#lastMs.length > peerLimits.timesKept) this.#lastMs.shift();
+    this.#medianMs = median(this.#lastMs);
   }
 }

@@ -5,7 +5,7 @@ import type { SentBlobs } from './sent-blobs.ts';
 import type { UploadSessions } from './upload-sessions.ts';
 
 /** Dependencies shared by the registry's request handlers. */
-export interface Parts {
+export interface HandlerDeps {
   readonly backend: RegistryBackend;
   readonly store: BlobStore;
   readonly uploads: UploadSessions;

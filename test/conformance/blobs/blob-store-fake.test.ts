@@ -1,13 +1,13 @@
 import { describe } from 'vitest';
-import { MemoryBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
 import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { MiB } from './content.ts';
-import { roomSuite } from './room.suite.ts';
+import { diskSpaceSuite } from './disk-space.suite.ts';
 
 async function openStore(): Promise<OpenedStore> {
   const clock = new VirtualClock();
-  const store = new MemoryBlobStore({ clock, quotaBytes: 10 * MiB });
+  const store = new FakeBlobStore({ clock, quotaBytes: 10 * MiB });
   return { store, clock, damage: async (digest, position) => store.damage(digest, position), dispose: async () => {} };
 }
 
@@ -16,5 +16,5 @@ describe('MemoryBlobStore', () => {
 });
 
 describe('MemoryBlobStore that fills up', () => {
-  roomSuite('MemoryBlobStore', openStore);
+  diskSpaceSuite('MemoryBlobStore', openStore);
 });

@@ -2,23 +2,23 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type PieceSet, pieceRange } from '../core/pieces.ts';
+import type { BlobManager } from './blob-manager.ts';
 import type { DiskBlob } from './disk-blob.ts';
 import { isDamage, systemCodeOf } from './disk-errors.ts';
 import { CHUNK_BYTES, hashFile, hashPiece, readFully } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
-import type { Shelf } from './shelf.ts';
 
 /**
  * Reads blobs from disk. For a partial blob it borrows the already open file. Opening the file again would block during
  * the final fsync, which is exactly when Docker and other hosts need the last pieces.
  */
-export class Reading {
+export class BlobReader {
   readonly #layout: Layout;
-  readonly #shelf: Shelf;
+  readonly #manager: BlobManager;
 
-  constructor(layout: Layout, shelf: Shelf) {
+  constructor(layout: Layout, manager: BlobManager) {
     this.#layout = layout;
-    this.#shelf = shelf;
+    this.#manager = manager;
   }
 
   async *read(
@@ -26,13 +26,13 @@ export class Reading {
     range: { readonly start: number; readonly end: number },
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const blob = this.#shelf.index.get(digest);
-    if (blob === undefined) throw this.#shelf.absence(digest);
+    const blob = this.#manager.index.get(digest);
+    if (blob === undefined) throw this.#manager.notFoundError(digest);
     const isWhole = Number.isInteger(range.start) && Number.isInteger(range.end);
     if (!(isWhole && range.start >= 0 && range.start <= range.end && range.end <= blob.sizeBytes)) {
       throw new ShoalError('invalid-request', `A blob of ${blob.sizeBytes} bytes has no such range`);
     }
-    this.#shelf.used(blob);
+    this.#manager.used(blob);
     let file: FileHandle | undefined;
     let fileNumber = blob.fileNumber;
     // Reuse one buffer: allocating one per chunk would trigger a full V8 garbage collection every second.
@@ -43,9 +43,9 @@ export class Reading {
         if (fileNumber !== blob.fileNumber) file = undefined;
         fileNumber = blob.fileNumber;
         const fill = (from: FileHandle) => this.#fill(blob, from, start, buffer.subarray(0, end - start));
-        const lent = blob.partial?.lend(fill);
-        if (lent !== undefined) {
-          yield await lent;
+        const borrowed = blob.partial?.withOpenFile(fill);
+        if (borrowed !== undefined) {
+          yield await borrowed;
           continue;
         }
         file ??= await this.#open(blob);
@@ -57,29 +57,29 @@ export class Reading {
   }
 
   async readPiece(digest: Digest, piece: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
-    const blob = this.#shelf.index.get(digest);
+    const blob = this.#manager.index.get(digest);
     if (blob === undefined || !hasPiece(blob.progress.have, piece)) return undefined;
     const { start, end } = pieceRange(blob.sizeBytes, piece);
     if (into !== undefined && into.length !== end - start) return undefined;
-    this.#shelf.used(blob);
+    this.#manager.used(blob);
     const fill = (file: FileHandle) => this.#fill(blob, file, start, into ?? Buffer.allocUnsafe(end - start));
-    return blob.progress.whileRead(() => blob.partial?.lend(fill) ?? this.#withFile(blob, fill));
+    return blob.progress.whileRead(() => blob.partial?.withOpenFile(fill) ?? this.#withFile(blob, fill));
   }
 
-  async verify(digest: Digest, signal: AbortSignal): Promise<'sound' | 'damaged' | 'absent'> {
-    const blob = this.#shelf.index.get(digest);
+  async verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'> {
+    const blob = this.#manager.index.get(digest);
     if (blob === undefined) return 'absent';
-    const isSound = await blob.progress.whileRead(() => this.#isSound(blob, signal));
-    if (isSound) return 'sound';
-    await this.#shelf.damaged(blob);
+    const isIntact = await blob.progress.whileRead(() => this.#isIntact(blob, signal));
+    if (isIntact) return 'intact';
+    await this.#manager.removeDamaged(blob);
     return 'damaged';
   }
 
-  async #isSound(blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
+  async #isIntact(blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
     let file: FileHandle | undefined;
     try {
       file = await this.#openUnderLock(blob);
-      return blob.isComplete ? await isWholeSound(file, blob, signal) : await arePiecesSound(file, blob, signal);
+      return blob.isComplete ? await isWholeIntact(file, blob, signal) : await arePiecesIntact(file, blob, signal);
     } catch (error) {
       if (isDamage(error)) return false;
       throw error;
@@ -98,12 +98,12 @@ export class Reading {
   }
 
   #open(blob: DiskBlob): Promise<FileHandle> {
-    return this.#translated(blob, () => this.#openUnderLock(blob));
+    return this.#withReadErrors(blob, () => this.#openUnderLock(blob));
   }
 
   /** The file is renamed when the blob completes. The lock keeps that from happening during the open. */
   #openUnderLock(blob: DiskBlob): Promise<FileHandle> {
-    const { lock, index } = this.#shelf;
+    const { lock, index } = this.#manager;
     return lock.run(blob.digest, async () => {
       if (index.get(blob.digest) !== blob) throw new ShoalError('not-found', 'The blob was removed meanwhile');
       return open(blob.isComplete ? this.#layout.blob(blob.digest) : this.#layout.partialBlob(blob.digest), 'r');
@@ -111,18 +111,18 @@ export class Reading {
   }
 
   #fill(blob: DiskBlob, file: FileHandle, start: number, bytes: Uint8Array): Promise<Uint8Array> {
-    return this.#translated(blob, async () => {
-      if ((await readFully(file, bytes, start)) < bytes.length) throw new Damaged();
+    return this.#withReadErrors(blob, async () => {
+      if ((await readFully(file, bytes, start)) < bytes.length) throw new TruncatedFile();
       return bytes;
     });
   }
 
-  async #translated<T>(blob: DiskBlob, action: () => Promise<T>): Promise<T> {
+  async #withReadErrors<T>(blob: DiskBlob, action: () => Promise<T>): Promise<T> {
     try {
       return await action();
     } catch (error) {
-      if (error instanceof Damaged || isDamage(error)) {
-        await this.#shelf.damaged(blob);
+      if (error instanceof TruncatedFile || isDamage(error)) {
+        await this.#manager.removeDamaged(blob);
         throw new ShoalError('not-found', 'The blob was damaged on the disk and is removed', { cause: error });
       }
       if (systemCodeOf(error) === undefined) throw error;
@@ -136,16 +136,16 @@ const hasPiece = (have: PieceSet, piece: number): boolean =>
   Number.isInteger(piece) && piece >= 0 && piece < have.count && have.has(piece);
 
 /** The file is shorter than the blob. */
-class Damaged extends Error {}
+class TruncatedFile extends Error {}
 
-async function isWholeSound(file: FileHandle, blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
+async function isWholeIntact(file: FileHandle, blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
   const { algorithm, hex } = digestParts(blob.digest);
   if ((await file.stat()).size !== blob.sizeBytes) return false;
   const hashes = await hashFile(file, blob.sizeBytes, algorithm, signal);
   return hashes?.whole === hex && hashes.pieces.equals(blob.metadata.pieces);
 }
 
-async function arePiecesSound(file: FileHandle, blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
+async function arePiecesIntact(file: FileHandle, blob: DiskBlob, signal: AbortSignal): Promise<boolean> {
   for (const piece of blob.progress.have) {
     signal.throwIfAborted();
     const hash = await hashPiece(file, blob.sizeBytes, piece);

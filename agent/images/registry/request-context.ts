@@ -11,13 +11,13 @@ const STALL_MS = 60_000;
  * share slow links. If no host has the blob, the request fails sooner.
  */
 const ARRIVAL_MS = 300_000;
-const LOOK_MS = 5_000;
+const CHECK_INTERVAL_MS = 5_000;
 /**
  * Matches the User-Agent of containerd after 2.1, standalone or inside Docker. It times out if the response headers take
  * 30 s (containerd pull request 13164), but it waits indefinitely for the body.
  */
-const IMPATIENT = /containerd(-client)?\/v?(?!1\.|2\.[01]\.)\d/;
-const IMPATIENT_HEAD_MS = 20_000;
+const HAS_HEADER_TIMEOUT = /containerd(-client)?\/v?(?!1\.|2\.[01]\.)\d/;
+const EARLY_HEADERS_MS = 20_000;
 /** A request body is aborted after this long without data. */
 const BODY_IDLE_MS = 60_000;
 /** How long to discard the rest of an unread request body before closing the connection. */
@@ -28,15 +28,15 @@ const WRITE_BYTES = 128 * 1024;
 export type Headers = Readonly<Record<string, string | number>>;
 
 /** One HTTP request and its response. `signal` is aborted when the response is finished or the client disconnects. */
-export class Exchange {
+export class RequestContext {
   readonly request: IncomingMessage;
   readonly signal: AbortSignal;
   readonly #response: ServerResponse;
   readonly #clock: Clock;
   readonly #end = new AbortController();
-  readonly #askedAtMs: number;
+  readonly #startedAtMs: number;
   #progressMs: number;
-  #patienceMs = STALL_MS;
+  #stallTimeoutMs = STALL_MS;
   #hasStalled = false;
   #arrivedBytes = (): number | undefined => undefined;
   #lastArrivedBytes: number | undefined;
@@ -46,11 +46,11 @@ export class Exchange {
     this.#response = response;
     this.#clock = clock;
     this.signal = this.#end.signal;
-    this.#askedAtMs = clock.monotonicMs();
-    this.#progressMs = this.#askedAtMs;
-    const stopLooking = this.isRead ? clock.every(LOOK_MS, () => this.#endIfStalled()) : () => {};
+    this.#startedAtMs = clock.monotonicMs();
+    this.#progressMs = this.#startedAtMs;
+    const stopChecking = this.isRead ? clock.every(CHECK_INTERVAL_MS, () => this.#endIfStalled()) : () => {};
     response.once('close', () => {
-      stopLooking();
+      stopChecking();
       this.#end.abort();
     });
     response.setHeader('Docker-Distribution-API-Version', 'registry/2.0');
@@ -120,7 +120,7 @@ export class Exchange {
   /** Counts data that arrives on this host as progress, because the client may be waiting for a piece in the middle of the blob. */
   waitWhileArriving(arrivedBytes: () => number | undefined): void {
     this.#arrivedBytes = arrivedBytes;
-    this.#patienceMs = ARRIVAL_MS;
+    this.#stallTimeoutMs = ARRIVAL_MS;
   }
 
   /**
@@ -191,8 +191,8 @@ export class Exchange {
 
   /** Runs `act` shortly before the client's header timeout, if it has one. Returns a function that cancels the timer. */
   #beforeClientGivesUp(act: () => void): () => void {
-    if (!IMPATIENT.test(this.request.headers['user-agent'] ?? '')) return () => {};
-    return this.#clock.after(Math.max(0, this.#askedAtMs + IMPATIENT_HEAD_MS - this.#clock.monotonicMs()), act);
+    if (!HAS_HEADER_TIMEOUT.test(this.request.headers['user-agent'] ?? '')) return () => {};
+    return this.#clock.after(Math.max(0, this.#startedAtMs + EARLY_HEADERS_MS - this.#clock.monotonicMs()), act);
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
@@ -205,11 +205,14 @@ export class Exchange {
     if (arrivedBytes !== this.#lastArrivedBytes) this.#progressMs = this.#clock.monotonicMs();
     this.#lastArrivedBytes = arrivedBytes;
     // The longer timeout does not apply to a client that has stopped reading.
-    const patienceMs = this.#response.writableNeedDrain ? STALL_MS : this.#patienceMs;
-    if (this.#clock.monotonicMs() - this.#progressMs < patienceMs) return;
+    const stallTimeoutMs = this.#response.writableNeedDrain ? STALL_MS : this.#stallTimeoutMs;
+    if (this.#clock.monotonicMs() - this.#progressMs < stallTimeoutMs) return;
     this.#hasStalled = true;
     if (this.#response.headersSent) this.destroy();
-    else this.fail(new RegistryError(503, 'UNKNOWN', `Timed out after ${patienceMs / 1000} s without progress. Try again.`));
+    else
+      this.fail(
+        new RegistryError(503, 'UNKNOWN', `Timed out after ${stallTimeoutMs / 1000} s without progress. Try again.`),
+      );
   }
 
   /**

@@ -1,13 +1,13 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
-import { bounds } from './bounds.ts';
-import type { ExchangeEffect } from './events.ts';
-import { LastTimes } from './last-times.ts';
+import type { PeerEffect } from './events.ts';
+import { peerLimits } from './limits.ts';
 import type { PieceProof } from './messages.ts';
+import { TransferTimes } from './transfer-times.ts';
 
 /** A change in the state of one piece, as sent in a have-announcement. */
-export type News = 'got' | 'getting' | 'dropped';
+export type HaveUpdate = 'got' | 'getting' | 'dropped';
 
 /** A peer that shares a blob with this host, and the pieces that it has announced. Times are in tick time. */
 export interface Neighbour {
@@ -20,17 +20,17 @@ export interface Neighbour {
   /** It declined an offer for lack of capacity. It gets no offers until this time, or until it announces the end of any fetch. */
   fullUntilMs: number;
   /** The value of `offerCount` when it was last offered the first copy of a piece. */
-  fedAt: number;
+  firstCopyAt: number;
   /** It was declared dead while it was sending a piece. */
-  isDoubted: boolean;
-  readonly news: Map<number, News>;
+  isPresumedDead: boolean;
+  readonly pendingUpdates: Map<number, HaveUpdate>;
   /** The pieces that this host has announced to it as stored or downloading. */
-  informed: PieceSet;
+  announced: PieceSet;
   /** How many announcements were sent to it in this tick. */
-  told: number;
+  sentThisTick: number;
   /** When the last announcement was sent to it. */
-  toldAtMs: number;
-  saidAllAtMs: number;
+  announcedAtMs: number;
+  helloAtMs: number;
 }
 
 /** A piece download in progress. */
@@ -53,13 +53,13 @@ interface Upload {
 }
 
 /** A peer's strikes and bans for one blob. */
-export interface Fault {
+export interface Penalty {
   strikes: number;
   bans: number;
   /** The peer is ignored until this time. */
   untilMs: number;
   /** Hashes signed by the peer are rejected until this time. */
-  makerUntilMs: number;
+  signerBannedUntilMs: number;
 }
 
 /** The swarm state of one open blob. */
@@ -78,17 +78,17 @@ export interface Blob {
   isSeed: boolean;
   readonly neighbours: Map<HostId, Neighbour>;
   /** For each piece, how many neighbours have it or are downloading it. */
-  readonly spread: Uint16Array;
+  readonly availability: Uint16Array;
   /** For each piece, how many uploads from this host have finished or are in progress. */
   readonly sent: Uint16Array;
   /** The send times of hellos that have no reply yet. */
-  readonly asked: Map<HostId, number>;
+  readonly pendingHellos: Map<HostId, number>;
   fetches: Fetch[];
-  readonly fetchTimes: LastTimes;
-  readonly uploadTimes: LastTimes;
-  readonly faults: Map<HostId, Fault>;
+  readonly fetchTimes: TransferTimes;
+  readonly uploadTimes: TransferTimes;
+  readonly penalties: Map<HostId, Penalty>;
   /** The only signer to trust after a digest mismatch. If `maker` is undefined, the next accepted offer selects it. */
-  oneMaker: { readonly maker: HostId | undefined } | undefined;
+  trustedSigner: { readonly maker: HostId | undefined } | undefined;
   progressAtMs: number;
   neededAtMs: number;
   askedForPeersAtMs: number;
@@ -98,40 +98,40 @@ export interface Blob {
 }
 
 /** The state of one host across all its swarms. Only `stepPeer` changes it. */
-export interface ExchangeState {
+export interface PeerState {
   readonly self: HostId;
   /** Tick time: the number of ticks so far times the tick interval. */
   nowMs: number;
   /** The number of offers so far. It serves as a logical clock for the round-robin order of blobs and neighbours. */
-  turns: number;
+  offerCount: number;
   readonly blobs: Map<Digest, Blob>;
   uploads: Upload[];
   /** The current number of upload slots, which adapts to recent transfer times. */
   uploadSlots: number;
   /** Fetch times across all blobs, used for a blob that has no samples yet. */
-  readonly fetchTimes: LastTimes;
+  readonly fetchTimes: TransferTimes;
 }
 
 /** The context of one step: the state, a random source, and the effects collected so far. */
-export interface Turn {
-  readonly state: ExchangeState;
+export interface Step {
+  readonly state: PeerState;
   readonly rng: () => number;
-  readonly effects: ExchangeEffect[];
+  readonly effects: PeerEffect[];
 }
 
 /** Creates the state of a host that is not in any swarm. */
-export const createExchange = ({ self }: { readonly self: HostId }): ExchangeState => ({
+export const createPeer = ({ self }: { readonly self: HostId }): PeerState => ({
   self,
   nowMs: 0,
-  turns: 0,
+  offerCount: 0,
   blobs: new Map(),
   uploads: [],
-  uploadSlots: bounds.uploadSlots.least,
-  fetchTimes: new LastTimes(),
+  uploadSlots: peerLimits.uploadSlots.min,
+  fetchTimes: new TransferTimes(),
 });
 
 /** Returns whether ticks can be paused until the next event. */
-export const isIdle = ({ blobs, uploads }: ExchangeState): boolean => blobs.size === 0 && uploads.length === 0;
+export const isIdle = ({ blobs, uploads }: PeerState): boolean => blobs.size === 0 && uploads.length === 0;
 
 export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob {
   const count = pieceCountOf(sizeBytes);
@@ -145,14 +145,14 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
     isChecking: false,
     isSeed: false,
     neighbours: new Map(),
-    spread: new Uint16Array(count),
+    availability: new Uint16Array(count),
     sent: new Uint16Array(count),
-    asked: new Map(),
+    pendingHellos: new Map(),
     fetches: [],
-    fetchTimes: new LastTimes(),
-    uploadTimes: new LastTimes(),
-    faults: new Map(),
-    oneMaker: undefined,
+    fetchTimes: new TransferTimes(),
+    uploadTimes: new TransferTimes(),
+    penalties: new Map(),
+    trustedSigner: undefined,
     progressAtMs: nowMs,
     neededAtMs: nowMs,
     askedForPeersAtMs: nowMs,
@@ -162,14 +162,14 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
 }
 
 /** Returns whether the swarm seems small enough to be fully connected. In a large swarm this host would have more neighbours. */
-export const isAmongFew = ({ neighbours }: Blob): boolean => neighbours.size < bounds.neighboursWanted;
+export const isSmallSwarm = ({ neighbours }: Blob): boolean => neighbours.size < peerLimits.neighboursWanted;
 
 export const isGetting = (blob: Blob, piece: number): boolean => blob.fetches.some((fetch) => fetch.piece === piece);
 
 /** Returns the pieces being downloaded, without duplicates. */
 export const gettingOf = (blob: Blob): readonly number[] => [...new Set(blob.fetches.map(({ piece }) => piece))];
 
-export const downloadsOf = (state: ExchangeState): number => {
+export const downloadsOf = (state: PeerState): number => {
   let sum = 0;
   for (const { fetches } of state.blobs.values()) sum += fetches.length;
   return sum;

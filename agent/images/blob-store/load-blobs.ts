@@ -58,14 +58,14 @@ async function loadComplete(layout: Layout, digest: Digest, nowMs: number, log: 
     blob.usedAtMs = Math.round((await stat(layout.metadata(digest))).mtimeMs);
     return blob;
   }
-  const blob = bytes && (await hashAgain(layout, digest, bytes.size, nowMs).catch(() => undefined));
+  const blob = bytes && (await rebuildMetadata(layout, digest, bytes.size, nowMs).catch(() => undefined));
   if (blob === undefined) await new BlobFiles(layout).remove(digest);
   if (bytes !== undefined) log.warn({ digest, isIntact: blob !== undefined }, 'A blob had missing or invalid metadata');
   return blob;
 }
 
 /** Rebuilds a blob's metadata. Returns undefined if the data does not match the digest. */
-async function hashAgain(
+async function rebuildMetadata(
   layout: Layout,
   digest: Digest,
   sizeBytes: number,
@@ -115,13 +115,13 @@ async function loadPartial(layout: Layout, digest: Digest): Promise<DiskBlob | u
     blob.isPinned = record.isPinned;
     blob.usedAtMs = Math.round((await stat(layout.journal(digest))).mtimeMs);
     for (const [piece, sha256] of record.pieces) {
-      const isSound =
-        record.vouched.has(piece) || (await hashPiece(file, record.sizeBytes, piece))?.toString('hex') === sha256;
-      if (!isSound) continue;
+      const isIntact =
+        record.syncedPieces.has(piece) || (await hashPiece(file, record.sizeBytes, piece))?.toString('hex') === sha256;
+      if (!isIntact) continue;
       blob.setPieceHash(piece, sha256);
       blob.progress.add(piece);
     }
-    const settled = record.vouched.size === record.pieceLines ? record : await settle(layout, blob, file);
+    const settled = record.syncedPieces.size === record.pieceLines ? record : await compactJournal(layout, blob, file);
     blob.partial = PartialFile.resume(digest, layout, blob.progress, settled);
     return blob;
   } finally {
@@ -130,7 +130,7 @@ async function loadPartial(layout: Layout, digest: Digest): Promise<DiskBlob | u
 }
 
 /** Rewrites the journal so that it lists only the pieces that are intact on disk. */
-async function settle(layout: Layout, blob: DiskBlob, file: FileHandle): Promise<JournalRecord> {
+async function compactJournal(layout: Layout, blob: DiskBlob, file: FileHandle): Promise<JournalRecord> {
   await file.datasync();
   const { sizeBytes, addedAtMs, isPinned } = blob;
   const pieces = new Map([...blob.progress.have].map((piece) => [piece, blob.pieceHash(piece)]));

@@ -28,7 +28,7 @@ interface Repository {
 type Method = keyof RegistryBackend;
 
 /** A mesh of one host: the backend's twin, with faults to order. */
-export class MemoryRegistryBackend implements RegistryBackend {
+export class FakeRegistryBackend implements RegistryBackend {
   readonly #store: BlobStore;
   readonly #repositories = new Map<string, Repository>();
   readonly #faults = new Map<Method, unknown>();

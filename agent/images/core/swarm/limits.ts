@@ -1,7 +1,7 @@
 import { pieceBytesOf } from '../pieces.ts';
 
 /** The tick interval of the peer and tracker state machines. They measure time by counting ticks. */
-export const EXCHANGE_TICK_MS = 100;
+export const SWARM_TICK_MS = 100;
 /** How often a host that lacks pieces rejoins at the tracker, unless the tracker asks for a longer interval. */
 export const REJOIN_MS = 2_000;
 
@@ -12,20 +12,20 @@ const SLOWEST_RATE = 125;
 export const slowestPieceMs = (sizeBytes: number): number => Math.ceil(pieceBytesOf(sizeBytes) / SLOWEST_RATE);
 
 /** Returns the longest expected time for one piece when all upload slots share the link. */
-export const slowestSharedMs = (sizeBytes: number): number => bounds.uploadSlots.most * slowestPieceMs(sizeBytes);
+export const slowestSharedMs = (sizeBytes: number): number => peerLimits.uploadSlots.max * slowestPieceMs(sizeBytes);
 
 /**
  * Returns how long a host waits for its first piece before it looks for other peers. On slow links the first piece takes
  * long for every host, and looking sooner would only open connections to peers that have nothing to send either.
  */
 export const firstPieceMs = (sizeBytes: number): number =>
-  Math.min(bounds.firstPieceMsMax, bounds.uploadSlots.least * slowestPieceMs(sizeBytes));
+  Math.min(peerLimits.firstPieceMsMax, peerLimits.uploadSlots.min * slowestPieceMs(sizeBytes));
 
 /**
  * Limits and timeouts of a peer. Times are in tick time. The values were tuned with `scripts/bench/swarm-sim.ts`, and the
  * comments describe the trade-offs.
  */
-export const bounds = {
+export const peerLimits = {
   // Uploads
   /**
    * Concurrent uploads from this host, across all blobs. More slots keep the link busy while offers and requests are in
@@ -34,7 +34,7 @@ export const bounds = {
    * than `slowMs`. The higher limit `maxInSmallSwarm` applies only where a piece needs about two hops. With 500 hosts it
    * would make a pull about 14 % slower.
    */
-  uploadSlots: { least: 5, most: 8, mostAmongFew: 12, fastMs: 1_000, slowMs: 2_500 },
+  uploadSlots: { min: 5, max: 8, maxInSmallSwarm: 12, fastMs: 1_000, slowMs: 2_500 },
   /** Concurrent uploads to one peer. */
   uploadsPerPeer: 4,
   /**
@@ -42,7 +42,7 @@ export const bounds = {
    * without holding a slot, so that a slow peer does not block the others. A shorter timeout makes a busy host send too much
    * at once. Until there is a median, downloads are overdue after `slowestSharedMs` and uploads are never overdue.
    */
-  slotPatience: { factor: 4, leastMs: 3_000 },
+  slotTimeout: { factor: 4, minMs: 3_000 },
   /**
    * All uploads, including overdue ones. An upload whose messages were lost counts until `uploadMs` has passed, so a lower
    * limit would block a host on a lossy link. The piece server separately limits the bytes in flight.
@@ -63,7 +63,7 @@ export const bounds = {
   /** All downloads of one blob, including overdue ones. */
   downloadsMax: 14,
   /** Endgame mode: when all missing pieces are in flight, a piece that is this overdue may also be fetched from a second peer. */
-  endgamePatience: { factor: 2, leastMs: 500 },
+  endgameTimeout: { factor: 2, minMs: 500 },
   /** How many recent transfers the median transfer time is based on. */
   timesKept: 16,
 
@@ -80,22 +80,22 @@ export const bounds = {
    * How many have-announcements are sent immediately to one neighbour per tick. The rest wait for the next tick. A lower
    * limit slows down fast networks, because hosts then make offers based on outdated information.
    */
-  newsPerTick: 10,
+  announcementsPerTick: 10,
   /**
    * How long an announcement waits to be piggybacked on another message: `share` times the median transfer time, up to
    * `maxMs`. A longer delay saves frames, but causes more offers of pieces that are already being downloaded.
    */
-  newsWait: { share: 1, mostMs: 300 },
+  announceDelay: { share: 1, maxMs: 300 },
   /** The same delay for announcements that do not affect what the neighbour offers. */
-  idleNewsWait: { share: 4, mostMs: 6_000 },
+  idleAnnounceDelay: { share: 4, maxMs: 6_000 },
   /** If fewer neighbours than this have pieces that this host lacks, it asks the tracker for more peers. */
   usefulNeighbours: 3,
   /** A download is stuck if no piece arrives within this timeout. The host then asks the tracker again and resends its hellos. */
-  stuckPatience: { factor: 2, leastMs: 3_000 },
+  stuckTimeout: { factor: 2, minMs: 3_000 },
   /** The upper limit of that timeout for the first piece (see `firstPieceMs`). */
   firstPieceMsMax: 60_000,
   needPeersMs: 2_000,
-  helloAgainMs: 6_000,
+  resendHelloMs: 6_000,
 
   // Penalties
   /** A peer is ignored for this long per strike. A failed fetch, a bye and a missing reply each count as a strike. */
@@ -106,9 +106,9 @@ export const bounds = {
   banMs: 30_000,
   banMsMax: 30 * 60_000,
   /** How many penalised peers are remembered per blob. The oldest is forgotten first. */
-  faultsKept: 256,
+  penaltiesKept: 256,
   /** After a digest mismatch with several signers, only one signer is trusted. That ends if no piece arrives for this long. */
-  oneMakerMs: 10_000,
+  singleSignerMs: 10_000,
   /** How long this host declines offers after its disk was full, and the longest pause in offers to a peer that is at capacity. */
   fullMs: 5_000,
 
@@ -120,7 +120,7 @@ export const bounds = {
 } as const;
 
 /** Limits and timeouts of the tracker. Times are in tick time. */
-export const trackerBounds = {
+export const trackerLimits = {
   /**
    * The target interval between joins for one blob. The rejoin interval grows with the swarm, up to `rejoinMsMax`. The first
    * copy of every piece leaves through the tracker's link, so on a slow link too many joins delay all hosts.
@@ -144,19 +144,19 @@ export const trackerBounds = {
    */
   stuckMs: 8_000,
   /** The backoff between upstream fetches of one blob. It doubles each time, up to `originBackoffMsMax`. */
-  originAgainMs: 500,
-  originAgainMsMax: 15_000,
+  originBackoffMs: 500,
+  originBackoffMsMax: 15_000,
   /** An upstream failure is reported for one rejoin interval plus this time, and at least until the backoff ends. */
   failureMs: 1_000,
   /** How long a digest mismatch in upstream data is reported. It covers Docker's retries after 5 and 10 s. */
-  falseMs: 60_000,
+  mismatchMs: 60_000,
   /** If no host has the blob and there is no upstream for this long, the blob is reported as not found. */
   notFoundMs: 5_000,
   /** Peers per response. Each one costs a hello. */
   peers: 10,
   /** A response lists at most this many complete holders, and at least this many peers from other zones if there are any. */
-  holdersNamed: 3,
-  otherZonesNamed: 3,
+  holdersPerResponse: 3,
+  otherZonePeers: 3,
   /** How many hosts get the seed as a peer. This is enough to fill its uplink without overloading it. */
   seedNeighbours: 10,
   /** Limits on concurrent swarms, on participants per swarm, and on the blobs that one host may announce. */

@@ -9,38 +9,38 @@ import type { BlobStoreEvent } from './blob-store.ts';
 import { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
 import { KeyedLock } from './keyed-lock.ts';
+import { LastUseTimes } from './last-use-times.ts';
 import type { Layout } from './layout.ts';
 import { OpenPartials } from './open-partials.ts';
 import { PartialFile, removePartial } from './partial-file.ts';
 import type { UploadedFile } from './uploads.ts';
-import { UseMarks } from './use-marks.ts';
 
 /** How many digest mismatches to remember. The oldest is forgotten first. */
-const FALSE_MAX = 64;
+const MISMATCHES_MAX = 64;
 
 /**
  * Keeps the in-memory index and the files on disk consistent. Creating, completing, pinning and removing a blob all run
  * under a per-digest lock, so two operations never change the same files at once.
  */
-export class Shelf {
+export class BlobManager {
   readonly index = new BlobIndex();
   readonly lock = new KeyedLock();
   readonly #layout: Layout;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #files: BlobFiles;
-  readonly #marks: UseMarks;
+  readonly #lastUse: LastUseTimes;
   readonly #openPartials = new OpenPartials();
   readonly #handlers = new Set<(event: BlobStoreEvent) => void>();
   /** Errors of blobs that recently failed digest verification, for readers that start just after the blob was deleted. */
-  readonly #false = new Map<Digest, Error>();
+  readonly #mismatches = new Map<Digest, Error>();
 
   constructor(layout: Layout, clock: Clock, log: Log) {
     this.#layout = layout;
     this.#clock = clock;
     this.#log = log;
     this.#files = new BlobFiles(layout);
-    this.#marks = new UseMarks(layout, clock);
+    this.#lastUse = new LastUseTimes(layout, clock);
   }
 
   onEvent(handler: (event: BlobStoreEvent) => void): () => void {
@@ -49,7 +49,7 @@ export class Shelf {
   }
 
   used(blob: DiskBlob): void {
-    this.#marks.used(blob);
+    this.#lastUse.used(blob);
   }
 
   evictables(): readonly Evictable[] {
@@ -61,19 +61,19 @@ export class Shelf {
   }
 
   /** Returns the error for a blob that is not in the index. */
-  absence(digest: Digest): Error {
-    return this.#false.get(digest) ?? new ShoalError('not-found', 'There is no such blob on this host');
+  notFoundError(digest: Digest): Error {
+    return this.#mismatches.get(digest) ?? new ShoalError('not-found', 'There is no such blob on this host');
   }
 
   /** Returns the blob, creating it as an empty partial blob if it does not exist. */
-  make(digest: Digest, sizeBytes: number): Promise<DiskBlob> {
+  getOrCreate(digest: Digest, sizeBytes: number): Promise<DiskBlob> {
     return this.lock.run(digest, async () => {
       const known = this.index.get(digest);
       if (known !== undefined) return known;
       const blob = DiskBlob.missing(digest, sizeBytes, this.#clock.nowMs());
       blob.partial = await writing(() => PartialFile.create(digest, this.#layout, blob.progress, blob));
       this.index.add(blob);
-      this.#false.delete(digest);
+      this.#mismatches.delete(digest);
       return blob;
     });
   }
@@ -89,8 +89,8 @@ export class Shelf {
     );
   }
 
-  complete(blob: DiskBlob, ifFalse?: Error): Promise<{ readonly ok: boolean }> {
-    blob.completing ??= this.#complete(blob, ifFalse).finally(() => {
+  complete(blob: DiskBlob, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
+    blob.completing ??= this.#complete(blob, mismatchError).finally(() => {
       blob.completing = undefined;
     });
     return blob.completing;
@@ -125,7 +125,7 @@ export class Shelf {
         partial === undefined ? this.#files.writeMetadata(digest, { ...metadata, isPinned }) : partial.pin(isPinned),
       );
       blob.isPinned = isPinned;
-      this.#marks.rewritten(blob);
+      this.#lastUse.rewritten(blob);
     });
   }
 
@@ -140,7 +140,7 @@ export class Shelf {
   }
 
   /** Removes a blob whose data is damaged. */
-  async damaged(blob: DiskBlob): Promise<void> {
+  async removeDamaged(blob: DiskBlob): Promise<void> {
     const { digest } = blob;
     await this.lock.run(digest, async () => {
       if (this.index.get(digest) !== blob) return;
@@ -155,20 +155,20 @@ export class Shelf {
       await partial?.sync().catch((error: unknown) => this.#log.warn({ error }, 'A partial blob could not be synced'));
       await partial?.dispose();
     }
-    await this.#marks.close();
+    await this.#lastUse.close();
   }
 
-  async #complete(blob: DiskBlob, ifFalse?: Error): Promise<{ readonly ok: boolean }> {
+  async #complete(blob: DiskBlob, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
     const { digest, partial } = blob;
     if (partial === undefined) return { ok: true };
     if (!blob.progress.have.isFull) throw new ShoalError('conflict', 'Pieces of the blob are missing');
     this.#openPartials.used(partial);
     const whole = await this.#unlessBroken(blob, partial, () => partial.whole());
     if (whole !== undefined && whole !== digestParts(digest).hex) {
-      const error = ifFalse ?? new ShoalError('not-found', 'The pieces do not have the digest together');
-      const [oldest] = this.#false.size >= FALSE_MAX ? this.#false.keys() : [];
-      if (oldest !== undefined) this.#false.delete(oldest);
-      this.#false.set(digest, error);
+      const error = mismatchError ?? new ShoalError('not-found', 'The pieces do not have the digest together');
+      const [oldest] = this.#mismatches.size >= MISMATCHES_MAX ? this.#mismatches.keys() : [];
+      if (oldest !== undefined) this.#mismatches.delete(oldest);
+      this.#mismatches.set(digest, error);
       await this.lock.run(digest, () => this.#drop(blob, error));
       return { ok: false };
     }
@@ -176,7 +176,7 @@ export class Shelf {
     await this.#unlessBroken(blob, partial, () =>
       this.lock.run(digest, async () => {
         if (blob.isComplete) return;
-        if (this.index.get(digest) !== blob) throw this.absence(digest);
+        if (this.index.get(digest) !== blob) throw this.notFoundError(digest);
         await partial.sync();
         await this.#files.commit(digest, blob.metadata, this.#layout.partialBlob(digest));
         await this.#becomeComplete(blob);
@@ -207,7 +207,7 @@ export class Shelf {
     if (blob === undefined || this.index.get(blob.digest) !== blob) return;
     const { digest, partial } = blob;
     this.index.delete(digest);
-    this.#marks.forget(blob);
+    this.#lastUse.forget(blob);
     blob.progress.end(error);
     await writing(() => (partial === undefined ? this.#files.remove(digest) : this.#removePartial(digest, partial)));
   }
@@ -224,7 +224,7 @@ export class Shelf {
       return await writing(action);
     } catch (error) {
       if (blob.isComplete) return undefined;
-      if (partial.isBroken) await this.damaged(blob);
+      if (partial.isBroken) await this.removeDamaged(blob);
       throw error;
     }
   }

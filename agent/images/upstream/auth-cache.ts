@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../lib/clock.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
-import { type Exchange, readBody } from './exchange.ts';
-import { garbage, statusFailure, tokenFailure } from './failures.ts';
+import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
+import { type HttpClient, readBody } from './http-client.ts';
 import type { UpstreamAccess } from './upstream.ts';
 
 const CACHE_MAX = 1_000;
@@ -16,29 +16,29 @@ const MARGIN_MS = 5_000;
 /** The characters allowed in a bearer token (RFC 6750, 2.1). */
 const TOKEN = /^[A-Za-z0-9\-._~+/]{1,16384}=*$/;
 
-interface Known {
+interface CachedHeader {
   readonly header: string;
   readonly untilMs: number;
 }
 
 /** Obtains and caches the `Authorization` headers for upstream registries. */
-export class Authority {
-  readonly #exchange: Exchange;
+export class AuthCache {
+  readonly #http: HttpClient;
   readonly #clock: Clock;
   /** Keyed by registry, credentials and scope. The oldest entry is evicted first. */
-  readonly #known = new Map<string, Known>();
+  readonly #cached = new Map<string, CachedHeader>();
 
-  constructor(exchange: Exchange, clock: Clock) {
-    this.#exchange = exchange;
+  constructor(http: HttpClient, clock: Clock) {
+    this.#http = http;
     this.#clock = clock;
   }
 
   /** Returns the cached header, if it has not expired. */
-  known(access: UpstreamAccess, scope: string): string | undefined {
+  cached(access: UpstreamAccess, scope: string): string | undefined {
     const key = keyOf(access, scope);
-    const known = this.#known.get(key);
-    if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) return known.header;
-    this.#known.delete(key);
+    const cached = this.#cached.get(key);
+    if (cached !== undefined && cached.untilMs > this.#clock.monotonicMs()) return cached.header;
+    this.#cached.delete(key);
     return undefined;
   }
 
@@ -52,48 +52,48 @@ export class Authority {
     access: UpstreamAccess,
     scope: string,
     header: string | undefined,
-    place: string,
+    resource: string,
     signal: AbortSignal,
   ): Promise<string> {
     const key = keyOf(access, scope);
-    this.#known.delete(key);
+    this.#cached.delete(key);
     const challenge = parseChallenge(header);
-    if (challenge === undefined) throw statusFailure(401, place);
-    const known =
+    if (challenge === undefined) throw statusFailure(401, resource);
+    const cached =
       challenge.scheme === 'basic'
-        ? { header: basicOf(access, place), untilMs: this.#clock.monotonicMs() + EXPIRES_IN_S_MAX * 1_000 }
-        : await this.#token(access, scope, challenge, place, signal);
-    this.#known.set(key, known);
-    for (const oldest of this.#known.keys()) {
-      if (this.#known.size <= CACHE_MAX) break;
-      this.#known.delete(oldest);
+        ? { header: basicOf(access, resource), untilMs: this.#clock.monotonicMs() + EXPIRES_IN_S_MAX * 1_000 }
+        : await this.#token(access, scope, challenge, resource, signal);
+    this.#cached.set(key, cached);
+    for (const oldest of this.#cached.keys()) {
+      if (this.#cached.size <= CACHE_MAX) break;
+      this.#cached.delete(oldest);
     }
-    return known.header;
+    return cached.header;
   }
 
   async #token(
     access: UpstreamAccess,
     scope: string,
     { realm, service, scope: wanted }: Extract<Challenge, { scheme: 'bearer' }>,
-    place: string,
+    resource: string,
     signal: AbortSignal,
-  ): Promise<Known> {
+  ): Promise<CachedHeader> {
     const url = new URL(realm);
     if (service !== undefined) url.searchParams.set('service', service);
     url.searchParams.set('scope', wanted ?? scope);
-    if (access.login !== undefined && !mayCarryLogin(access.url, url))
-      throw garbage(place, 'the registry wants the login sent without encryption');
-    const authorization = access.login && basicOf(access, place);
-    const question = { method: 'GET', url, headers: {}, authorization, place, timeoutMs: TOKEN_MS } as const;
+    if (access.login !== undefined && !canSendCredentials(access.url, url))
+      throw invalidResponse(resource, 'the registry wants the login sent without encryption');
+    const authorization = access.login && basicOf(access, resource);
+    const spec = { method: 'GET', url, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
     const askedAtMs = this.#clock.monotonicMs();
-    const answer = await this.#exchange.ask(question, signal);
-    if (answer.statusCode !== 200) {
-      answer.destroy();
-      throw tokenFailure(answer.statusCode ?? 0, place);
+    const response = await this.#http.send(spec, signal);
+    if (response.statusCode !== 200) {
+      response.destroy();
+      throw tokenFailure(response.statusCode ?? 0, resource);
     }
-    const bounds = { maxBytes: TOKEN_BODY_BYTES, timeoutMs: TOKEN_MS, place };
-    const token = tokenIn(await readBody(answer, bounds, this.#clock, signal));
-    if (token === undefined) throw garbage(place, 'the registry gives no token that can be read');
+    const readLimits = { maxBytes: TOKEN_BODY_BYTES, timeoutMs: TOKEN_MS, resource };
+    const token = tokenIn(await readBody(response, readLimits, this.#clock, signal));
+    if (token === undefined) throw invalidResponse(resource, 'the registry gives no token that can be read');
     return { header: `Bearer ${token.text}`, untilMs: askedAtMs + token.expiresInS * 1_000 - MARGIN_MS };
   }
 }
@@ -102,7 +102,7 @@ export class Authority {
  * Returns whether credentials may be sent to a URL. Plain HTTP is allowed only for a loopback address, or if the registry
  * itself is configured with plain HTTP.
  */
-export function mayCarryLogin(accessUrl: string, target: URL): boolean {
+export function canSendCredentials(accessUrl: string, target: URL): boolean {
   if (target.protocol === 'https:') return true;
   return new URL(accessUrl).protocol === 'http:' || isLoopback(target.hostname);
 }
@@ -110,8 +110,8 @@ export function mayCarryLogin(accessUrl: string, target: URL): boolean {
 const isLoopback = (hostname: string): boolean =>
   hostname === 'localhost' || hostname === '[::1]' || /^127(?:\.\d{1,3}){3}$/.test(hostname);
 
-function basicOf({ login }: UpstreamAccess, place: string): string {
-  if (login === undefined) throw statusFailure(401, place);
+function basicOf({ login }: UpstreamAccess, resource: string): string {
+  if (login === undefined) throw statusFailure(401, resource);
   return `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}`;
 }
 
@@ -122,8 +122,8 @@ function tokenIn(body: Buffer): { readonly text: string; readonly expiresInS: nu
     const names = ['token' in json && json.token, 'access_token' in json && json.access_token];
     const text = names.find((value) => typeof value === 'string');
     if (text === undefined || !TOKEN.test(text)) return undefined;
-    const said = 'expires_in' in json && typeof json.expires_in === 'number' ? json.expires_in : EXPIRES_IN_S;
-    return { text, expiresInS: Math.min(EXPIRES_IN_S_MAX, Math.max(EXPIRES_IN_S, said)) };
+    const declared = 'expires_in' in json && typeof json.expires_in === 'number' ? json.expires_in : EXPIRES_IN_S;
+    return { text, expiresInS: Math.min(EXPIRES_IN_S_MAX, Math.max(EXPIRES_IN_S, declared)) };
   } catch {
     return undefined;
   }
@@ -131,6 +131,6 @@ function tokenIn(body: Buffer): { readonly text: string; readonly expiresInS: nu
 
 /** The cache key contains only a hash of the credentials. */
 function keyOf({ url, login }: UpstreamAccess, scope: string): string {
-  const who = login === undefined ? '' : JSON.stringify([login.username, login.password]);
-  return `${url}\n${scope}\n${createHash('sha256').update(who).digest('hex')}`;
+  const credentials = login === undefined ? '' : JSON.stringify([login.username, login.password]);
+  return `${url}\n${scope}\n${createHash('sha256').update(credentials).digest('hex')}`;
 }

@@ -7,7 +7,7 @@ import type { Layout } from './layout.ts';
 const FLUSH_MS = 5 * 60_000;
 
 /** Persists each blob's last-use time as the mtime of its metadata or journal file. Writes are periodic and not synced. */
-export class UseMarks {
+export class LastUseTimes {
   readonly #layout: Layout;
   readonly #clock: Clock;
   readonly #stale = new Set<DiskBlob>();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { bounds, EXCHANGE_TICK_MS, firstPieceMs } from '../../../agent/images/core/swarm/bounds.ts';
-import type { ExchangeEffect, ExchangeEvent } from '../../../agent/images/core/swarm/events.ts';
-import { createExchange, isWelcome, stepExchange } from '../../../agent/images/core/swarm/exchange.ts';
+import type { PeerEffect, PeerEvent } from '../../../agent/images/core/swarm/events.ts';
+import { firstPieceMs, peerLimits, SWARM_TICK_MS } from '../../../agent/images/core/swarm/limits.ts';
+import { createPeer, stepPeer, wouldAccept } from '../../../agent/images/core/swarm/peer.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
@@ -13,15 +13,15 @@ const context = { nowMs: 0, rng: () => 0.5 };
 
 /** A host that wants a blob of four pieces, and that met eight others which have nothing yet. */
 function newcomer() {
-  const state = createExchange({ self: hostId(0) });
-  const step = (event: ExchangeEvent): ExchangeEffect[] => stepExchange(state, event, context);
+  const state = createPeer({ self: hostId(0) });
+  const step = (event: PeerEvent): PeerEffect[] => stepPeer(state, event, context);
   step({ type: 'opened', digest, sizeBytes, have: empty, sha256: [], isComplete: false });
   const others = Array.from({ length: 8 }, (_, index) => hostId(index + 1));
   step({ type: 'peers', digest, peers: others });
   const hello = { type: 'swarm-hello', digest, sizeBytes, have: empty, getting: [], isReply: true } as const;
   for (const from of others) step({ type: 'message', from, message: hello });
   const pass = (ms: number) =>
-    Array.from({ length: Math.ceil(ms / EXCHANGE_TICK_MS) }, () => step({ type: 'tick' })).flat();
+    Array.from({ length: Math.ceil(ms / SWARM_TICK_MS) }, () => step({ type: 'tick' })).flat();
   return { state, step, pass };
 }
 
@@ -46,16 +46,16 @@ describe('a host without any piece', () => {
 describe('an offer', () => {
   it('is welcome from a neighbour, once', () => {
     const { state, step } = newcomer();
-    expect(isWelcome(state, hostId(1), offer(2))).toBe(true);
+    expect(wouldAccept(state, hostId(1), offer(2))).toBe(true);
     step({ type: 'message', from: hostId(1), message: offer(2) });
-    expect(isWelcome(state, hostId(2), offer(2))).toBe(false);
+    expect(wouldAccept(state, hostId(2), offer(2))).toBe(false);
   });
 
   it('is not welcome from a stranger, of a piece that there is not, or of a blob that nobody wants', () => {
     const { state } = newcomer();
-    expect(isWelcome(state, hostId(9), offer(2))).toBe(false);
-    expect(isWelcome(state, hostId(1), offer(4))).toBe(false);
-    expect(isWelcome(createExchange({ self: hostId(0) }), hostId(1), offer(2))).toBe(false);
+    expect(wouldAccept(state, hostId(9), offer(2))).toBe(false);
+    expect(wouldAccept(state, hostId(1), offer(4))).toBe(false);
+    expect(wouldAccept(createPeer({ self: hostId(0) }), hostId(1), offer(2))).toBe(false);
   });
 });
 
@@ -66,9 +66,9 @@ describe('a piece that two neighbours send at once at the end', () => {
     pass(10_000);
     expect(step({ type: 'message', from: hostId(2), message: offer(0) })).toMatchObject([{ type: 'fetch' }]);
     const effects = step({ type: 'fetched', digest, piece: 0, from: hostId(2), end: 'ok' });
-    const told = { type: 'send', message: expect.objectContaining({ type: 'swarm-have', got: [0] }) };
-    expect(effects).toContainEqual({ ...told, to: hostId(1) });
-    expect(effects).toContainEqual({ ...told, to: hostId(2) });
+    const sentThisTick = { type: 'send', message: expect.objectContaining({ type: 'swarm-have', got: [0] }) };
+    expect(effects).toContainEqual({ ...sentThisTick, to: hostId(1) });
+    expect(effects).toContainEqual({ ...sentThisTick, to: hostId(2) });
   });
 });
 
@@ -77,7 +77,7 @@ describe('a neighbour that wants another blob from this host', () => {
   const from = hostId(2);
   const offered = expect.objectContaining({ type: 'offer', to: from, digest: other });
 
-  function askForOther({ step }: ReturnType<typeof newcomer>): ExchangeEffect[] {
+  function askForOther({ step }: ReturnType<typeof newcomer>): PeerEffect[] {
     const blob = { digest: other, sizeBytes: 1, have: empty };
     step({ type: 'opened', ...blob, sha256: [], isComplete: true });
     return step({ type: 'message', from, message: { type: 'swarm-hello', ...blob, getting: [], isReply: false } });
@@ -104,7 +104,7 @@ describe('a neighbour that wants another blob from this host', () => {
   });
 
   it('and had no room is offered it again after a while, also when it says nothing', () => {
-    expect(withoutRoom().pass(bounds.fullMs)).toContainEqual(offered);
+    expect(withoutRoom().pass(peerLimits.fullMs)).toContainEqual(offered);
   });
 });
 

@@ -8,7 +8,7 @@ import { bodyOf, cut, digestOf, MiB, randomBytes, readAll } from './content.ts';
 const forever = new AbortController().signal;
 
 /** What every BlobStore keeps when images are pushed to it and when it fills up, with a quota of 10 MiB. */
-export function roomSuite(name: string, openStore: () => Promise<OpenedStore>): void {
+export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStore>): void {
   let opened: OpenedStore;
   let store: BlobStore;
   let events: BlobStoreEvent[];

@@ -1,7 +1,7 @@
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Clock } from '../../lib/clock.ts';
-import { brokenFailure, cancelled, garbage, late, statusFailure } from './failures.ts';
+import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
 
 const HEADER_BYTES = 32 * 1_024;
 /** More than the 24 blobs that a tracker downloads at once, so that tag lookups never wait behind blob downloads. */
@@ -14,20 +14,20 @@ const REDIRECT_STATUS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const URL_LENGTH_MAX = 8_192;
 
 /** A request to a registry, its token service or a redirect target. */
-export interface Question {
+export interface HttpRequest {
   readonly method: 'GET' | 'HEAD';
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   /** Sent only to the URL's own origin, because a redirect may lead to a third party. */
   readonly authorization: string | undefined;
   /** The registry and the requested resource, for error messages. */
-  readonly place: string;
+  readonly resource: string;
   /** The time limit for receiving the response headers, including redirects. */
   readonly timeoutMs: number;
 }
 
 /** Settings for connecting to registries. */
-interface Way {
+interface ConnectOptions {
   /** Certificate authorities (PEM) that replace those of Node.js and the system. */
   readonly ca?: string;
   /** HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
@@ -35,16 +35,16 @@ interface Way {
 }
 
 /** An HTTP client with keep-alive, redirects and timeouts. It throws the errors that `Upstream` documents. */
-export class Exchange {
+export class HttpClient {
   readonly #clock: Clock;
   readonly #http: HttpAgent;
   readonly #https: HttpsAgent;
   #isClosed = false;
 
-  constructor(clock: Clock, { ca, proxies = {} }: Way = {}) {
+  constructor(clock: Clock, { ca, proxies = {} }: ConnectOptions = {}) {
     this.#clock = clock;
-    const bounds = { maxSockets: SOCKETS_PER_ORIGIN, maxTotalSockets: SOCKETS, timeout: IDLE_MS };
-    const options = { keepAlive: true, proxyEnv: { ...proxies }, ...bounds };
+    const socketLimits = { maxSockets: SOCKETS_PER_ORIGIN, maxTotalSockets: SOCKETS, timeout: IDLE_MS };
+    const options = { keepAlive: true, proxyEnv: { ...proxies }, ...socketLimits };
     this.#http = new HttpAgent(options);
     this.#https = new HttpsAgent(ca === undefined ? options : { ...options, ca });
   }
@@ -54,11 +54,11 @@ export class Exchange {
    *
    * @throws ShoalError upstream-unavailable, timeout, cancelled, or upstream-denied if another origin asks for credentials
    */
-  async ask(question: Question, signal: AbortSignal): Promise<IncomingMessage> {
+  async send(spec: HttpRequest, signal: AbortSignal): Promise<IncomingMessage> {
     const overdue = new AbortController();
-    const cancel = this.#clock.after(question.timeoutMs, () => overdue.abort());
+    const cancel = this.#clock.after(spec.timeoutMs, () => overdue.abort());
     try {
-      return await this.#follow(question, signal, overdue.signal);
+      return await this.#follow(spec, signal, overdue.signal);
     } finally {
       cancel();
     }
@@ -70,37 +70,37 @@ export class Exchange {
     this.#https.destroy();
   }
 
-  async #follow(question: Question, signal: AbortSignal, overdue: AbortSignal): Promise<IncomingMessage> {
-    let { url } = question;
-    let isHome = true;
+  async #follow(spec: HttpRequest, signal: AbortSignal, overdue: AbortSignal): Promise<IncomingMessage> {
+    let { url } = spec;
+    let isSameOrigin = true;
     for (let hops = 0; hops <= REDIRECTS_MAX; hops++) {
-      const answer = await this.#onKeptOrFresh({ ...question, url }, isHome, signal, overdue);
+      const response = await this.#sendWithRetry({ ...spec, url }, isSameOrigin, signal, overdue);
       // Following another origin's challenge would send our credentials to any URL that it names.
-      const isStrangersChallenge = answer.statusCode === 401 && !isHome;
-      if (!REDIRECT_STATUS.has(answer.statusCode ?? 0) && !isStrangersChallenge) return answer;
-      answer.destroy();
-      if (isStrangersChallenge) throw statusFailure(401, question.place);
-      url = redirectOf(answer, url, question.place);
+      const isForeignChallenge = response.statusCode === 401 && !isSameOrigin;
+      if (!REDIRECT_STATUS.has(response.statusCode ?? 0) && !isForeignChallenge) return response;
+      response.destroy();
+      if (isForeignChallenge) throw statusFailure(401, spec.resource);
+      url = redirectOf(response, url, spec.resource);
       // After leaving the origin, never send credentials again. Otherwise a third party could choose a path to use them on.
-      isHome &&= url.origin === question.url.origin;
+      isSameOrigin &&= url.origin === spec.url.origin;
     }
-    throw garbage(question.place, 'the registry redirects too often');
+    throw invalidResponse(spec.resource, 'the registry redirects too often');
   }
 
   /**
    * Retries if a keep-alive connection turns out to be dead, for example after the registry restarted. The registry never
    * received that request. Each attempt uses up one dead connection.
    */
-  async #onKeptOrFresh(
-    question: Question,
-    isHome: boolean,
+  async #sendWithRetry(
+    spec: HttpRequest,
+    isSameOrigin: boolean,
     signal: AbortSignal,
     overdue: AbortSignal,
   ): Promise<IncomingMessage> {
     for (let tries = 1; ; tries++) {
-      const request = this.#request(question, isHome);
+      const request = this.#request(spec, isSameOrigin);
       try {
-        return await answerOf(request, question, signal, overdue);
+        return await responseOf(request, spec, signal, overdue);
       } catch (error) {
         const isStale = request.reusedSocket && !signal.aborted && !overdue.aborted && !this.#isClosed;
         if (!isStale || tries > SOCKETS_PER_ORIGIN) throw error;
@@ -108,7 +108,7 @@ export class Exchange {
     }
   }
 
-  #request({ method, url, headers, authorization }: Question, isHome: boolean): ClientRequest {
+  #request({ method, url, headers, authorization }: HttpRequest, isSameOrigin: boolean): ClientRequest {
     const options = {
       method,
       maxHeaderSize: HEADER_BYTES,
@@ -117,7 +117,7 @@ export class Exchange {
         // The digest covers the bytes as stored, so they must not be re-encoded.
         'accept-encoding': 'identity',
         ...headers,
-        ...(authorization !== undefined && isHome ? { authorization } : {}),
+        ...(authorization !== undefined && isSameOrigin ? { authorization } : {}),
       },
     };
     return url.protocol === 'https:'
@@ -127,34 +127,34 @@ export class Exchange {
 }
 
 /** Sends a request and resolves with the response. */
-function answerOf(
+function responseOf(
   request: ClientRequest,
-  { place, timeoutMs }: Question,
+  { resource, timeoutMs }: HttpRequest,
   signal: AbortSignal,
   overdue: AbortSignal,
 ): Promise<IncomingMessage> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const onAbort = () => {
-    reject(cancelled(place));
+    reject(cancelled(resource));
     request.destroy();
   };
   const onLate = () => {
-    reject(late(place, timeoutMs));
+    reject(timedOut(resource, timeoutMs));
     request.destroy();
   };
   signal.addEventListener('abort', onAbort, { once: true });
   overdue.addEventListener('abort', onLate, { once: true });
-  request.once('response', (answer) => {
+  request.once('response', (response) => {
     overdue.removeEventListener('abort', onLate);
     // The reader of the body receives these errors too.
-    answer.on('error', () => {});
-    resolve(answer);
+    response.on('error', () => {});
+    resolve(response);
   });
-  request.on('error', (error) => reject(brokenFailure(error, place)));
+  request.on('error', (error) => reject(connectionFailure(error, resource)));
   request.once('close', () => {
     signal.removeEventListener('abort', onAbort);
     overdue.removeEventListener('abort', onLate);
-    reject(brokenFailure(undefined, place));
+    reject(connectionFailure(undefined, resource));
   });
   if (signal.aborted) onAbort();
   else if (overdue.aborted) onLate();
@@ -162,12 +162,13 @@ function answerOf(
   return promise;
 }
 
-function redirectOf(answer: IncomingMessage, from: URL, place: string): URL {
-  const { location } = answer.headers;
+function redirectOf(response: IncomingMessage, from: URL, resource: string): URL {
+  const { location } = response.headers;
   const url = location !== undefined && location.length <= URL_LENGTH_MAX ? URL.parse(location, from.href) : null;
   // Never downgrade from HTTPS to HTTP.
-  const isFit = url !== null && (url.protocol === 'https:' || (url.protocol === 'http:' && from.protocol === 'http:'));
-  if (!isFit) throw garbage(place, 'the registry redirects to a place that is not fit');
+  const isAllowed =
+    url !== null && (url.protocol === 'https:' || (url.protocol === 'http:' && from.protocol === 'http:'));
+  if (!isAllowed) throw invalidResponse(resource, 'the registry redirects to a place that is not fit');
   url.username = url.password = '';
   return url;
 }
@@ -178,8 +179,12 @@ function redirectOf(answer: IncomingMessage, from: URL, place: string): URL {
  * @throws ShoalError upstream-unavailable if the body is too large or interrupted; timeout; cancelled
  */
 export async function readBody(
-  answer: IncomingMessage,
-  { maxBytes, timeoutMs, place }: { readonly maxBytes: number; readonly timeoutMs: number; readonly place: string },
+  response: IncomingMessage,
+  {
+    maxBytes,
+    timeoutMs,
+    resource,
+  }: { readonly maxBytes: number; readonly timeoutMs: number; readonly resource: string },
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Buffer> {
@@ -188,18 +193,18 @@ export async function readBody(
   let isLate = false;
   const cancel = clock.after(timeoutMs, () => {
     isLate = true;
-    answer.destroy();
+    response.destroy();
   });
   try {
-    for await (const chunk of answer as AsyncIterable<Buffer>) {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
       bytes += chunk.length;
-      if (bytes > maxBytes) throw garbage(place, `the answer has more than ${maxBytes} bytes`);
+      if (bytes > maxBytes) throw invalidResponse(resource, `the answer has more than ${maxBytes} bytes`);
       chunks.push(chunk);
     }
     return Buffer.concat(chunks);
   } catch (error) {
-    if (signal.aborted) throw cancelled(place);
-    throw isLate ? late(place, timeoutMs) : brokenFailure(error, place);
+    if (signal.aborted) throw cancelled(resource);
+    throw isLate ? timedOut(resource, timeoutMs) : connectionFailure(error, resource);
   } finally {
     cancel();
   }

@@ -18,8 +18,8 @@ interface Line {
  *
  * @param minLevel the lowest level to forward; an unknown level forwards nothing
  */
-export function sendLog(port: MessagePort, least: string): Log {
-  const first = least === 'trace' ? 0 : levels.indexOf(least as Level);
+export function sendLog(port: MessagePort, minLevel: string): Log {
+  const first = minLevel === 'trace' ? 0 : levels.indexOf(minLevel as Level);
   const sent = new Set<Level>(first < 0 ? [] : levels.slice(first));
   let windowMs = 0;
   let lines = 0;

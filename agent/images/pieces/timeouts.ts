@@ -8,4 +8,4 @@ export const CONNECTION_IDLE_MS = 120_000;
 const SLOWEST_RATE = 5;
 
 /** Returns the time limit for sending or receiving one piece. */
-export const longestPieceMs = (bytes: number): number => 60_000 + Math.ceil(bytes / SLOWEST_RATE);
+export const pieceTimeoutMs = (bytes: number): number => 60_000 + Math.ceil(bytes / SLOWEST_RATE);

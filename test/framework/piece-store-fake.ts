@@ -5,7 +5,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
 /** As much of a blob store as the exchange of pieces needs, in memory, with faults on demand. */
-export class PieceShelf implements Pick<BlobStore, 'stat' | 'readPiece' | 'putPiece'> {
+export class FakePieceStore implements Pick<BlobStore, 'stat' | 'readPiece' | 'putPiece'> {
   readonly #blobs = new Map<Digest, { readonly sizeBytes: number; readonly pieces: Map<number, Uint8Array> }>();
   /** Nothing more can be written. */
   isFull = false;
