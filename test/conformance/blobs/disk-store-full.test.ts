@@ -31,7 +31,7 @@ describe('DiskStore on a full disk', () => {
       'the rest of the push: ok',
       'a blob that is larger than the disk: not-stored',
       'a blob for which others must go: ok',
-      'the pinned blob afterwards: sound',
+      'the pinned blob afterwards: intact',
     ]);
   });
 });

@@ -128,7 +128,7 @@ describe('a blob that is still arriving', () => {
     expect(resumed.response.statusCode).toBe(206);
     expect(Buffer.concat([got.bytes, resumed.bytes]).equals(bytes)).toBe(true);
     expect(world.errors).toEqual([]);
-    expect(world.warnings).toEqual(['a registry request was ended, since nothing came for it']);
+    expect(world.warnings).toEqual(['Aborted a stalled registry request']);
   });
 
   it('cuts the connection when it cannot be brought', async () => {

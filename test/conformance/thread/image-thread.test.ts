@@ -174,7 +174,7 @@ describe('the image thread', () => {
     const lines: [string, object][] = [];
     const log = { ...silentLog, error: (fields: object, message: string) => lines.push([message, fields]) };
     await started({ privateKey: new Uint8Array(3), log }).catch(() => undefined);
-    expect(lines).toMatchObject([['a call from the other thread failed', { error: { type: 'Error' } }]]);
+    expect(lines).toMatchObject([['A call from the other thread failed', { error: { type: 'Error' } }]]);
   });
 
   it('reports its own crash', async () => {
@@ -190,6 +190,6 @@ describe('the image thread', () => {
 
   it('reports a crash at once while it starts', async () => {
     const entry = new URL('no-such-thread.ts', import.meta.url);
-    await expect(started({ entry })).rejects.toThrow('the image thread ended');
+    await expect(started({ entry })).rejects.toThrow('the image thread exited');
   });
 });
