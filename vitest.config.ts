@@ -4,7 +4,11 @@ import { defineConfig } from 'vitest/config';
 /** Long enough that only a hanging test times out, even on a busy machine. */
 const TIMEOUTS = { testTimeout: 60_000, hookTimeout: 60_000 };
 /** Tests on real hosts or in a real browser also get more time for `expect.poll`. */
-const REAL_HOST_TIMEOUTS = { testTimeout: 180_000, hookTimeout: 180_000, expect: { poll: { timeout: 30_000, interval: 100 } } };
+const REAL_HOST_TIMEOUTS = {
+  testTimeout: 180_000,
+  hookTimeout: 180_000,
+  expect: { poll: { timeout: 30_000, interval: 100 } },
+};
 /** Test files share worker processes. Our modules hold no state, and reloading them for each file doubled the run time. */
 const SHARED_WORKERS = { isolate: false };
 

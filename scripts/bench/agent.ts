@@ -9,8 +9,8 @@ import { isQuick, median, quiet, round, runs, table, writeResults } from './lib/
 import { Shoal } from './lib/shoal.ts';
 
 /**
- * One agent at rest, in a mesh of 5 hosts that run 10 containers: memory, CPU, event-loop lag, and how long it takes to be
- * there after a restart.
+ * Measures an idle agent in a mesh of 5 hosts with 10 containers: memory, CPU, event-loop lag, and the time to restart.
+ * `pssMiB` is the memory that stopping the process would free.
  */
 const HOSTS = 5;
 const CONTAINERS = 10;
@@ -19,7 +19,7 @@ const IDLE_SECONDS = isQuick ? 15 : 60;
 const LAG_MS = isQuick ? 5_000 : 30_000;
 const POLL_MS = 10;
 
-/** From the start of the process, bin/shoal included, until it answers 200. Milliseconds. */
+/** Restarts an agent and measures the time from process start, including bin/shoal, until `/livez` and `/readyz` return 200. */
 async function measureStart(cluster: RealCluster, host: RealHost): Promise<{ livezMs: number; readyzMs: number }> {
   const stopped = agentPid(host);
   process.kill(stopped, 'SIGTERM');
@@ -55,7 +55,7 @@ try {
   await shoal.settled('resting');
   await whole(cluster.hosts);
   const idle = await measureIdle(cluster.hosts, IDLE_SECONDS);
-  // Measured after the rest: it takes a timer of its own, which the first question starts.
+  // Measured after the idle period, because the first request for metrics starts an extra timer.
   await lagOf(cluster.host(2));
   await delay(LAG_MS);
   const eventLoopLagMs = await lagOf(cluster.host(2));

@@ -10,12 +10,12 @@ import { lagOf } from './lib/event-loop.ts';
 import { isQuick, spread, table, writeResults } from './lib/results.ts';
 
 /**
- * False alarms: hosts whose processors have nothing left, with apps that come and go, for an hour. Nobody is hurt, so every
- * host that is taken for dead and every container that is replaced is an alarm too many.
+ * Counts false failure detections during an hour at full CPU load, while apps are deployed and deleted. No fault is injected,
+ * so every host that is declared dead and every container that is replaced is a false alarm.
  */
 const HOSTS = 5;
 const MINUTES = Number(process.env.BENCH_MINUTES ?? (isQuick ? 2 : 60));
-/** Of this machine's processors, by containers that do nothing but turn. Agents compete for them as everything else does. */
+/** Share of this machine's CPU that busy-looping containers use. The agents compete with them for it. */
 const LOAD = Number(process.env.BENCH_LOAD ?? 1);
 const WAVE_REPLICAS = 10;
 const BETWEEN_WAVES_MS = 30_000;

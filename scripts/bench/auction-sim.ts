@@ -8,8 +8,8 @@ import { factsOf, type HostPlan, viewOf } from '../../test/sim/placement/marketp
 import { percentile, round, writeResults } from './lib/results.ts';
 
 /**
- * Auctions of the pure core on simulated hosts with a network of 1 ms one way: what one core of CPU can decide, and how long a
- * decision takes from its first ask to its last claim. CPU is that of all members together, asking and answering.
+ * Runs the pure auction core on simulated hosts with 1 ms of one-way latency. Measures auctions per second on one CPU core, and the
+ * time from the first bid request to the last claim. The CPU time covers all members, both auctioneers and bidders.
  */
 const HOSTS = 100;
 const AUCTIONS = 2_000;
@@ -23,11 +23,11 @@ export interface AuctionSimResults {
   readonly placed: number;
   readonly auctionsPerSecond: number;
   readonly cpuPerAuctionMs: number;
-  /** Virtual time, of which 4 ms are the network's. */
+  /** Virtual time, of which 4 ms is network latency. */
   readonly decisionMs: { readonly p50: number; readonly p99: number; readonly max: number };
 }
 
-/** Starts one auction per virtual millisecond at random members; each frees its containers when it has ended. */
+/** Starts one auction per virtual millisecond on random members. Each auction frees its containers when it ends. */
 export function run(): AuctionSimResults {
   const network = { delayMinMs: 1, delayMeanMs: 0, lossProbability: 0, duplicateProbability: 0 };
   const world = new World<Message>({ seed: 1, network, tickMs: 100, clockSkewMsMax: 0 });

@@ -7,8 +7,8 @@ import { COMMAND, IMAGE } from './lib/contender.ts';
 import { isQuick, quiet, round, spread, table, writeResults } from './lib/results.ts';
 
 /**
- * Placement by bids: 5 real agents, asked for one replica at a time and for many apps at once through all nodes; and the
- * same cores on 100 simulated hosts. A decision is taken when its last award was answered.
+ * Measures placement on 5 real agents, first one deploy at a time and then many at once, and on 100 simulated hosts.
+ * A decision is complete when its last award has been acknowledged.
  */
 const HOSTS = 5;
 const DEPLOYS = isQuick ? 10 : 60;
@@ -33,12 +33,12 @@ const decidedAtMs = (operation: AppOperation): number => {
   return Date.parse(operation.decisions.at(-1)?.at ?? '');
 };
 
-/** From the operation's creation to its decision. */
+/** Returns the time from the operation's creation to its placement decision. */
 const decisionMs = (operation: AppOperation): number => decidedAtMs(operation) - Date.parse(operation.createdAt);
 
 const nodeOf = (cluster: RealCluster, index: number): RealHost => cluster.host((index % HOSTS) + 1);
 
-/** One after the other, each at rest: the bare time to a decision. */
+/** Deploys one app at a time, which gives the latency of a decision without contention. */
 async function oneByOne(cluster: RealCluster): Promise<AppOperation[]> {
   const operations: AppOperation[] = [];
   for (let index = 0; index < DEPLOYS; index++) {
@@ -48,7 +48,7 @@ async function oneByOne(cluster: RealCluster): Promise<AppOperation[]> {
   return operations;
 }
 
-/** All at once through all nodes, while the engines start what was decided. */
+/** Deploys all apps at once through all hosts. The engines start containers on the same cores during the later auctions. */
 async function together(cluster: RealCluster): Promise<AppOperation[]> {
   await quiet();
   const ids = await Promise.all(

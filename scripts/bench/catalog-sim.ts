@@ -5,7 +5,7 @@ import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { pastEvents, pastTombstones } from './lib/past-records.ts';
 import { round, table, writeResults } from './lib/results.ts';
 
-/** What the past costs a member whose catalog remembers all it can of deleted images and of events: where the growth in a soak ends. */
+/** Measures the memory and time that a catalog needs for its maximum number of tombstones and events. Growth in a soak test ends there. */
 const NOW_MS = Date.now();
 
 function heapBytes(): number {
@@ -20,7 +20,7 @@ function timeMs(work: () => unknown): number {
   return round(performance.now() - startMs);
 }
 
-/** Made in a call of their own, so that none of the records is on the stack when the heap is weighed. */
+/** Encodes the records in a separate call, so that none of them is still on the stack when the heap is measured. */
 const onDisk = (make: (nowMs: number) => readonly CatalogRecord[]) =>
   make(NOW_MS).map((record, index) => [`${index}`, encodeRecord(record)] as const);
 

@@ -11,14 +11,14 @@ import { cpuMs, memoryOf } from './lib/agent-process.ts';
 import { isQuick, median, quiet, round, runs, spread, table, writeResults } from './lib/results.ts';
 
 /**
- * The console in Chromium before a synthetic mesh of 300 hosts and 3,000 containers: how soon it is there, what a change costs
- * the page, whether an hour of changes leaves anything behind, and what tabs cost the member that serves them.
+ * Measures the console in Chromium against a synthetic mesh of 300 hosts and 3,000 containers: load time, rendering cost per
+ * change, memory leaks over an hour's worth of changes, and the load that open tabs put on the agent.
  */
 const PAINTS = runs(7);
 const EVENTS = isQuick ? 20 : 100;
-/** The page reads again within 200 ms of a change, and has drawn it then. Milliseconds. */
+/** Time allowed for one change. The page refetches within 200 ms and then renders. */
 const EVENT_MS = 500;
-/** As many as an hour has seconds. */
+/** One change per second for an hour, replayed faster. */
 const HOUR_EVENTS = isQuick ? 200 : 3_600;
 const EVENTS_PER_S = 40;
 const TABS = 10;
@@ -56,7 +56,7 @@ class Member {
   }
 }
 
-/** Files by the chunk's name, compressed as a server would. Bytes. */
+/** Returns the raw and gzipped size of each chunk of the bundle. */
 function bundle(): Record<string, { readonly bytes: number; readonly gzipBytes: number }> {
   const folder = join(root, 'console/dist/assets');
   return Object.fromEntries(
@@ -69,7 +69,7 @@ function bundle(): Record<string, { readonly bytes: number; readonly gzipBytes: 
   );
 }
 
-/** A tab with an empty cache, signed in before its first script. */
+/** Opens a tab with an empty cache, signs in, and navigates to `place`. */
 async function tab(browser: Browser, member: Member, place: string): Promise<Page> {
   const { page } = await openPage(browser, { width: 1_920, height: 1_080 });
   await signIn(page, member.url, ADMIN_TOKEN);
@@ -94,7 +94,7 @@ const metric = async (devtools: CDPSession, name: string): Promise<number> => {
   return metrics.find((one) => one.name === name)?.value ?? Number.NaN;
 };
 
-/** Milliseconds of the main thread from one change of one container until the page rests again. */
+/** Measures the main-thread time from a change to one container until the page is idle again, in milliseconds. */
 async function costOfEvents(browser: Browser, member: Member, place: string): Promise<readonly number[]> {
   const page = await tab(browser, member, place);
   const devtools = await page.context().newCDPSession(page);
@@ -111,7 +111,7 @@ async function costOfEvents(browser: Browser, member: Member, place: string): Pr
   return costs;
 }
 
-/** What a tab holds after garbage collection, while an hour's changes go by. */
+/** Measures a tab's memory after garbage collection: before, during and after an hour's worth of changes. */
 async function memory(browser: Browser, member: Member) {
   const page = await tab(browser, member, views.map);
   const devtools = await page.context().newCDPSession(page);
@@ -138,7 +138,7 @@ async function memory(browser: Browser, member: Member) {
   return { events: HOUR_EVENTS, start, middle, end };
 }
 
-/** What tabs that look at everything cost the member: memory, and CPU while a container changes every second. */
+/** Measures the server's memory and CPU with and without open tabs, while one container changes every second. */
 async function costOfTabs(browser: Browser, member: Member) {
   const rss = () => round(memoryOf(member.pid).rssBytes / MiB, 1);
   const cpu = async () => {
@@ -160,7 +160,7 @@ async function costOfTabs(browser: Browser, member: Member) {
 
 const authorization = { authorization: `Bearer ${ADMIN_TOKEN}` };
 
-/** What it costs to have all containers after one has changed: all of them read again, and what changed asked for. */
+/** Compares two ways to refresh the container list after one change: fetching all pages again, and fetching only the changes. */
 async function refreshOfContainers(member: Member) {
   const rounds = isQuick ? 5 : 40;
   const read = async (query: string) => {

@@ -7,22 +7,22 @@ import { EngineWatch } from './lib/started.ts';
 import { Swarm } from './lib/swarm.ts';
 
 /**
- * The same 10-replica deploy on the same 5 engines, contenders taking turns: Shoal, Docker Swarm, and the floor (create
- * and start through the engines' own API, all at once). Times are taken from the engines' events.
+ * Runs the same 10-replica deploy on the same 5 engines with Shoal, Docker Swarm and the Docker API alone (`floor`), taking turns.
+ * Times come from Docker events. Shoal's `deploySucceededMs` also includes the second that a new container must stay up.
  */
 const RUNS = runs(5);
 const HOSTS = 5;
 const REPLICAS = 10;
 
-/** Takes down a value, in milliseconds. */
+/** Records a measured value, in milliseconds. */
 type Note = (what: string, value: number) => void;
 
-/** One turn: deploy, scale to twice as many, kill one, remove. */
+/** Runs one turn: deploy, scale to twice the replicas, kill one container, remove the app. */
 async function turn(contender: Contender, watch: EngineWatch, name: string, note: Note): Promise<void> {
   const step = async (what: string, act: () => Promise<void>, count: number) => {
     await quiet();
     const startMs = performance.now();
-    // A container counts from the moment its engine says so, also while the contender's answer is on its way.
+    // A container counts as soon as its engine reports it, even if the contender's API has not responded yet.
     const [doneMs] = await Promise.all([watch.until(name, count), act()]);
     note(`${what}Ms`, doneMs - startMs);
     if (count === 0) return contender.gone(name);
@@ -40,7 +40,7 @@ async function turn(contender: Contender, watch: EngineWatch, name: string, note
   await step('remove', () => contender.remove(name), 0);
 }
 
-/** What was measured of each contender, as plain objects. */
+/** Applies `change` to the values of each contender's measurements, and returns plain objects. */
 function mapped<T>(all: ReadonlyMap<string, ReadonlyMap<string, number[]>>, change: (values: number[]) => T) {
   const entries = [...all].map(([name, times]) => {
     return [name, Object.fromEntries([...times].map(([what, values]) => [what, change(values)]))] as const;

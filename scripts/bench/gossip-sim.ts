@@ -6,14 +6,13 @@ import { MeshWorld } from '../../test/sim/mesh/mesh-world.ts';
 import { percentile, round, writeResults } from './lib/results.ts';
 
 /**
- * The real mesh cores on simulated hosts (1 ms and 4 ms more on average one way): how long a change takes to be visible
- * everywhere, how often members receive it, what an idle member sends, and how long it takes until everybody knows that a
- * host was killed (its sockets break) or cut off (silence).
+ * Runs the real mesh cores on simulated hosts with a mean one-way latency of 5 ms. Measures propagation delay, duplicate
+ * deliveries, idle traffic, and the time until all members detect a host that was killed (its sockets close) or cut off (silence).
  */
 const SIZES = [30, 100, 1_000] as const;
 const CHANGES = 100;
 const CHANGE_EVERY_MS = 100;
-/** The tree forms in the first changes, which are not counted. */
+/** The broadcast tree forms during the first changes, so they are not counted. */
 const WARM_UP_MS = 3_000;
 const IDLE_MS = 10_000;
 const SETTLE_MS = 5_000;
@@ -24,7 +23,7 @@ interface Spread {
   readonly visibleMs: { readonly p50: number; readonly p99: number; readonly max: number };
   /** Mean over changes and members. */
   readonly copiesReceived: number;
-  /** Share of changes that everybody had within a second. */
+  /** Share of changes that reached all members within a second. */
   readonly withinSecond: number;
 }
 
@@ -35,12 +34,12 @@ export interface GossipSimResults {
   readonly lossy: Spread;
   readonly idleBytesPerMemberPerSecond: number;
   readonly idleMessagesPerMemberPerSecond: number;
-  /** Of a core, per member: what the mesh cores compute; no encoding, encryption or sockets. */
+  /** Percentage of one core per member, for the mesh cores only: no encryption or sockets. */
   readonly idleCpuPercentPerMember: number;
-  /** Until every other member holds it dead, one entry per run. */
+  /** Time until every other member considers the host dead, one entry per run. */
   readonly killedMs: readonly number[];
   readonly cutMs: readonly number[];
-  /** Until the cut one knows that it is the one. */
+  /** Time until the host that was cut off detects its own isolation. */
   readonly cutOffKnownMs: readonly number[];
 }
 
@@ -53,7 +52,7 @@ function memberAt(mesh: MeshWorld, index: number): HostId {
   return hostId;
 }
 
-/** One published record, and who has it or a later one of the same host. */
+/** One published host record, and the members that have received it or a later one. */
 interface Change {
   readonly hostId: HostId;
   readonly sequence: number;
@@ -63,7 +62,7 @@ interface Change {
   copies: number;
 }
 
-/** Random hosts publish new records, and everybody has to see each. */
+/** Publishes records from random hosts and measures how each one reaches all members. */
 function measureSpread(members: number, network: NetworkOptions): Spread {
   const mesh = meshOf(members, 1, network);
   const { world } = mesh;
@@ -113,7 +112,7 @@ function summarize(changes: readonly Change[], others: number): Spread {
   };
 }
 
-/** What members say when nothing happens, as it is encoded; without the frame, the encryption and TCP around it. */
+/** Measures idle traffic as encoded message sizes, excluding framing, encryption and TCP. */
 function measureIdle(members: number) {
   const mesh = meshOf(members, 2);
   mesh.world.run(SETTLE_MS);
@@ -134,7 +133,7 @@ function measureIdle(members: number) {
   };
 }
 
-/** A host goes; how long until everybody else knows. */
+/** Fails one host and measures the time until all other members detect it. */
 function measureDeath(members: number, seed: number, how: 'killed' | 'cut') {
   const mesh = meshOf(members, seed);
   const { world } = mesh;
@@ -155,7 +154,7 @@ function measureDeath(members: number, seed: number, how: 'killed' | 'cut') {
   return { knownMs: round(knownMs), cutOffMs: round(cutOffMs) };
 }
 
-/** All measurements for one size. */
+/** Runs all measurements for one mesh size. */
 export function measure(members: number): GossipSimResults {
   const runs = members > 100 ? 1 : 10;
   const seeds = Array.from({ length: runs }, (_, index) => 10 + index);
@@ -174,7 +173,7 @@ export function measure(members: number): GossipSimResults {
   };
 }
 
-/** One JSON line per size. */
+/** Measures each mesh size and prints one JSON line for it. */
 export function run(sizes: readonly number[] = [5, ...SIZES]): readonly GossipSimResults[] {
   return sizes.map((members) => {
     const results = measure(members);

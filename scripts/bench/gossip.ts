@@ -7,8 +7,8 @@ import { measureSerf } from './lib/serf.ts';
 import { measureVisibility } from './lib/visibility.ts';
 
 /**
- * Membership and gossip: 5 real agents, Serf on 5 hosts of the same kind, and the same cores on simulated hosts. How long news
- * take to be seen everywhere, how long a lost host takes to be known, what it costs while nothing happens.
+ * Measures propagation delay, failure detection time and idle cost on 5 real agents, on 5 Serf agents, and on simulated hosts.
+ * The hosts' APIs are polled, so `pollEveryMs` is the resolution. Detection times include the command that injects the fault.
  */
 const HOSTS = 5;
 const CHANGES = isQuick ? 10 : 60;

@@ -18,8 +18,8 @@ import { isQuick, median, quiet, round, runs, spread, table, writeResults } from
 import { writeSeenMs } from './lib/visibility.ts';
 
 /**
- * What moving layers costs when no cable is limited: speed and CPU between two hosts, what it does to the gossip of the
- * mesh meanwhile, and memory while many images are pulled at once.
+ * Measures layer transfers without a bandwidth limit: throughput and CPU between two hosts, the effect on gossip latency,
+ * and memory during many concurrent pulls.
  */
 const RUNS = runs(5);
 const MiB = 1024 ** 2;
@@ -32,7 +32,7 @@ const WRITE_EVERY_MS = 50;
 const REST_MS = 10_000;
 const TARGETS = { rssMiBMax: 300 };
 
-/** Writes through the third host, which has no part in the transfer, seen by all while `work` is done. */
+/** Measures how long writes take to reach all hosts while `work` runs. They go through h3, which is not part of the transfer. */
 async function seenDuring(
   cluster: RealCluster,
   observers: readonly Observer[],
@@ -53,7 +53,7 @@ async function seenDuring(
   return times;
 }
 
-/** The same while programs that have nothing to do with Shoal keep all cores busy: what the machine does to whatever runs on it. */
+/** Measures the same while unrelated programs keep all cores busy, as a baseline for CPU contention. */
 async function seenOnBusyCores(cluster: RealCluster, observers: readonly Observer[]): Promise<number[]> {
   const programs = cpus().map(() => spawn('openssl', ['dgst', '-sha256', '/dev/zero'], { stdio: 'ignore' }));
   try {
@@ -63,7 +63,7 @@ async function seenOnBusyCores(cluster: RealCluster, observers: readonly Observe
   }
 }
 
-/** A layer whose tracker is this host: it gets every layer from the upstream, so with another the taker might be that. */
+/** Finds a layer whose tracker is this host. The tracker downloads from the upstream, so it must not be the receiving host. */
 async function layerOf(tracker: RealHost, run: number): Promise<Blob> {
   const { body } = await tracker.api<{ items: { id: HostId; name: string }[] }>('GET', '/v1/hosts');
   const ids = body.items.map(({ id }) => id);
@@ -74,7 +74,7 @@ async function layerOf(tracker: RealHost, run: number): Promise<Blob> {
   }
 }
 
-/** The first host has the image; the second reads it, and is done when it has verified it and has it on its disk. */
+/** Measures a transfer from h1, which has the image, to h2. It ends when h2 has verified the image and stored it on disk. */
 async function transfer(cluster: RealCluster, upstream: Upstream, observers: readonly Observer[], run: number) {
   const [sender, taker] = [agentPid(cluster.host(1)), agentPid(cluster.host(2))];
   const repository = `cost/r${run}`;
@@ -98,7 +98,7 @@ async function transfer(cluster: RealCluster, upstream: Upstream, observers: rea
   };
 }
 
-/** One host takes many images at once. */
+/** Measures memory while one host pulls many images at once. */
 async function manyPulls(cluster: RealCluster, upstream: Upstream) {
   const names = Array.from({ length: PULLS }, (_, index) => `many/r${index}`);
   for (const name of names) await upstream.client.push(name, '1', imageOf([randomLayer(name, PULL_BYTES)]));

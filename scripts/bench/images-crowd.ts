@@ -8,8 +8,8 @@ import { readImage } from './lib/images/reader.ts';
 import { idleShare, isQuick, median, percentile, quiet, round, runs, table, writeResults } from './lib/results.ts';
 
 /**
- * One layer onto many hosts at once: agents without engines, read by a client that hashes; every cable limited. All agents share the
- * processors here, so the cables are slow: faster ones measure the processors. A small layer measures how the first pieces get round.
+ * Distributes one layer to many agents without Docker engines. A client on each host reads the layer and verifies its digest.
+ * All agents share this machine's CPU, so the links must be slow or the CPU becomes the limit. A small layer measures mostly start-up.
  */
 const RUNS = runs(3);
 const USUAL_HOSTS = isQuick ? 10 : 30;

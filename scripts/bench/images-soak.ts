@@ -14,9 +14,9 @@ import { bytesIn, wrongBlobs } from './lib/images/stored-blobs.ts';
 import { isQuick, median, round, spread, table, writeResults } from './lib/results.ts';
 
 /**
- * Pushes, pulls, deletes and garbage collection for a long time: memory and disk have to stay where they were after the
- * beginning, and every blob on the disks has to be what its name says. The heaps of the last host are compared between half time, when
- * what remembers the last minutes is full, and the end. A snapshot takes far more memory than an agent does, so that host's is not sampled.
+ * Runs pushes, pulls, deletes and garbage collection for a long time. Memory and disk use should be level after the first quarter,
+ * and every stored blob should match its digest. `grown` compares heap snapshots of the last host at half time and at the end:
+ * growth outside the catalog and compiled code suggests a leak. A snapshot inflates memory use, so that host's memory is not sampled.
  */
 const HOSTS = 3;
 const MINUTES = Number(process.env.BENCH_MINUTES ?? (isQuick ? 2 : 30));
@@ -24,7 +24,7 @@ const SAMPLE_EVERY_MS = isQuick ? 5_000 : 20_000;
 const COLLECT_EVERY_MS = 20_000;
 const GRACE_MS = 10_000;
 const FAILED_MAX = 100;
-/** What is deleted stays up to a minute and a half; at this pace that is half of the quota. The cache fills the rest. */
+/** Deleted blobs stay for up to 90 seconds. At this pace they take half of the quota, and the cache fills the rest. */
 const TURN_MS = 2_000;
 const QUOTA = '512m';
 const MiB = 1024 ** 2;
@@ -32,21 +32,21 @@ const MiB = 1024 ** 2;
 interface Sample {
   readonly atS: number;
   readonly rssMiB: readonly number[];
-  /** Of that, what is in no file. */
+  /** The part of RSS that is anonymous memory. */
   readonly ownMiB: readonly number[];
   readonly heapMiB: readonly number[];
-  /** Of the catalog. */
+  /** Number of catalog records. */
   readonly records: readonly number[];
   readonly diskMiB: readonly number[];
 }
 
-/** A round that did not do what it should. */
+/** A round that failed. */
 interface Failed {
   readonly atS: number;
   readonly message: string;
 }
 
-/** Waits for the end of an operation on images that all hosts take part in. */
+/** Starts a mesh-wide image operation and waits for it to succeed. */
 async function operate(host: RealHost, path: string, body: object): Promise<Record<string, unknown>> {
   const begun = await host.api<{ id: string }>('POST', path, { body });
   if (begun.status !== 202) throw new Error(`${path} is answered ${begun.status} ${JSON.stringify(begun.body)}`);
@@ -66,7 +66,7 @@ const collect = (host: RealHost, graceMs: number) => operate(host, '/v1/images/c
 
 const storeOf = (cluster: RealCluster, host: RealHost): string => dataFiles.images(cluster.dataDirOf(host));
 
-/** @returns the folder that has them */
+/** Takes heap snapshots of the last host and returns their folder. */
 async function takeHeaps(cluster: RealCluster, when: 'half' | 'end'): Promise<string> {
   const host = cluster.host(HOSTS);
   const folder = join(cluster.diskOf(host), `heaps-${when}`);
@@ -89,7 +89,7 @@ async function takeSample(cluster: RealCluster, atS: number): Promise<Sample> {
   };
 }
 
-/** The middle of each quarter of the samples, the very first left out: it is before the load. */
+/** Returns the median of each quarter of the samples. The first sample is skipped, because it was taken before the load. */
 function drift(samples: readonly Sample[], valuesOf: (sample: Sample) => readonly number[]) {
   const values = samples.slice(1).map((sample) => Math.max(...valuesOf(sample)));
   const count = values.length / 4;

@@ -6,8 +6,9 @@ import { type Scenario, scenarios } from './lib/images/scenarios.ts';
 import { isQuick, median, round, runs, table, writeResults } from './lib/results.ts';
 
 /**
- * One image onto every host at once, engines pulling it through Shoal or straight from a registry, contestants taking turns
- * on the same hosts over the same limited cables. The engines alone, without limits, say what part of it is theirs.
+ * Pulls one image on all hosts at once, through Shoal and directly from a registry, over the same bandwidth-limited links.
+ * A third contestant pulls without limits, to show how much time Docker itself needs. `overBound` is the time until the last
+ * engine has all bytes, divided by the theoretical minimum (see `lib/images/bounds.ts`).
  */
 const RUNS = runs(3);
 const { BENCH_MBIT } = process.env;
@@ -20,7 +21,7 @@ const TARGETS = { overBound: 1.25, originCopies: 1.02, originGetsOfOne: 1 };
 
 let seeds = 0;
 
-/** Each contestant once, on an image that is new to all. */
+/** Runs each contestant once on a new image. The order is reversed on every other run. */
 async function turn(arena: Arena, scenario: Scenario, mbit: number, run: number): Promise<Map<string, Round>> {
   const repository = `bench/r${seeds++}`;
   const links = scenario.links(arena.cluster.hosts.length, mbit);
@@ -51,7 +52,7 @@ async function turn(arena: Arena, scenario: Scenario, mbit: number, run: number)
   return rounds;
 }
 
-/** The middle of what was measured. */
+/** Returns the median of each numeric field. */
 function medians(rounds: readonly Round[]): Record<string, number> {
   const [first] = rounds;
   const names = Object.entries(first ?? {}).flatMap(([name, value]) => (typeof value === 'number' ? [name] : []));
@@ -60,7 +61,7 @@ function medians(rounds: readonly Round[]): Record<string, number> {
   return Object.fromEntries(names.map((name) => [name, round(median(valuesOf(name)), 3)]));
 }
 
-/** What a terminal has room for. */
+/** The columns that are printed. The result file has all of them. */
 const SHOWN = ['lastBytesMs', 'lastPulledMs', 'extractPercent', 'overBound', 'originCopies', 'originGetsOfOne'];
 const SHOWN_TOO = ['receivedCopies', 'uploadMaxOverMean', 'agentsOverBound', 'stolenPercent'];
 const shown = (rows: Readonly<Record<string, Readonly<Record<string, number>>>>) =>
@@ -83,7 +84,7 @@ async function measure({ hosts, mbit }: { hosts: number; mbit: number }) {
       );
       const middle = Object.fromEntries(Object.entries(all).map(([name, rounds]) => [name, medians(rounds)]));
       const shoalMs = middle.shoal?.lastBytesMs ?? Number.NaN;
-      // Neither the cables nor the engines let anybody be quicker.
+      // The links and the engines each set a lower bound.
       const floorMs = Math.max(middle.engines?.lastBytesMs ?? Number.NaN, middle.shoal?.boundMs ?? Number.NaN);
       const title = `${hosts} hosts, ${mbit} Mbit/s, ${scenario.name}`;
       table(title, shown(middle));

@@ -2,8 +2,8 @@ import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 import { round, table, writeResults } from './lib/results.ts';
 
 /**
- * Whole agents on simulated engines, disks and wires: how long a large mesh takes to make up for a tenth of its hosts, lost at
- * once and then drained at once, and what that costs in containers made and messages sent. Virtual time.
+ * Simulates whole agents in a large mesh. A tenth of the hosts fail at once, then another tenth are drained at once. Measures the
+ * recovery in virtual time, containers created and messages sent. More `containersMade` than `missing` or `toMove` is wasted work.
  */
 const [hosts = 300, apps = 100, replicas = 30] = process.argv.slice(2).map(Number);
 const TENTH = Math.ceil(hosts / 10);
@@ -14,7 +14,7 @@ const mesh = await MemoryMesh.start({ hosts, latencyMs: 1, memoryBytes: 2_048 * 
 const since = performance.now();
 const observer = mesh.host(1);
 
-/** Replicas that work on these hosts, each counted once, past every agent. */
+/** Counts the distinct replicas that are running on these hosts, according to their engines. */
 function working(numbers: readonly number[]): number {
   const found = new Set<string>();
   for (const number of numbers) {
@@ -29,7 +29,7 @@ const created = (): number => mesh.hosts.reduce((sum, { engine }) => sum + (engi
 const sent = (): number =>
   mesh.hosts.reduce((sum, { traffic }) => sum + [...traffic.values()].reduce((all, count) => all + count, 0), 0);
 
-/** How long until the condition holds after the act, and what was made and sent until then. */
+/** Runs `act`, then measures the time, containers created and messages sent until the condition holds. */
 async function measured(what: string, act: () => Promise<void>, condition: () => boolean) {
   const before = { created: created(), sent: sent(), atMs: mesh.clock.monotonicMs() };
   await act();

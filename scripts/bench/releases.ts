@@ -7,20 +7,20 @@ import { SwarmRival } from './lib/releases/swarm-rival.ts';
 import { median, quiet, round, runs, table, writeResults } from './lib/results.ts';
 
 /**
- * What running apps notice of new versions, drains and lost hosts: Shoal and Docker Swarm with their defaults on the same
- * 5 engines, taking turns, asked by the same clients all the time.
+ * Measures how updates, drains and host failures affect running apps. Shoal and Docker Swarm take turns on the same 5 engines with
+ * their default settings. The `...Failed` values count failed client requests (see `lib/releases/poller.ts`).
  */
 const RUNS = runs(3);
 const HOSTS = 5;
 const REPLICAS = 10;
-/** A host that decides nothing: it is no manager of Swarm. */
+/** A host that is not a Swarm manager. */
 const VICTIM = 'h5';
 
 interface Fault {
   readonly what: string;
   readonly fault: string;
   readonly cure: string;
-  /** Undefined: whoever decides about the app at that moment. */
+  /** Default: the host that currently manages the app, which is Shoal's steward or Swarm's leader. */
   readonly victim?: string;
 }
 
@@ -32,7 +32,7 @@ const FAULTS: readonly Fault[] = [
 
 type Note = (what: string, value: number) => void;
 
-/** Names of the hosts whose engines run containers of an app, one for each. */
+/** Returns the host name of each running container of an app. */
 async function hostsOf(app: string): Promise<string[]> {
   const found = await Promise.all(
     cluster.hosts.map(async (host) => {
@@ -43,7 +43,7 @@ async function hostsOf(app: string): Promise<string[]> {
   return found.flat();
 }
 
-/** Time from the fault until as many replicas as before run on the other hosts. The app is new, so that each host has its share. */
+/** Measures the time from a fault until all replicas run on the other hosts. Uses a new app, so that replicas are spread evenly. */
 async function hurt(rival: Rival, app: string, { what, fault, cure, victim }: Fault, note: Note): Promise<void> {
   await rival.deploy(app, REPLICAS);
   const host = victim ?? (await rival.deciderOf(app));
@@ -65,7 +65,7 @@ async function hurt(rival: Rival, app: string, { what, fault, cure, victim }: Fa
 
 async function turn(rival: Rival, app: string, note: Note): Promise<void> {
   const [many, single] = [`${app}many`, `${app}single`];
-  /** Time until the rival says that it is done, and what clients noticed meanwhile. */
+  /** Measures the duration of `act` and the number of client requests that fail during it. */
   const step = async (what: string, act: () => Promise<void>) => {
     await quiet();
     const clients = await Clients.start(cluster, [many, single]);
@@ -82,7 +82,7 @@ async function turn(rival: Rival, app: string, note: Note): Promise<void> {
   const [host = 'h1'] = await hostsOf(single);
   await step('drain', async () => {
     await rival.drain(host);
-    // By the engines' word: nothing is left there, and everything runs elsewhere.
+    // Check the engines directly: the drained host is empty and all replicas run elsewhere.
     await waitFor(
       'the drained host to be empty',
       async () => {
@@ -113,7 +113,7 @@ try {
       await turn(rival, `l${rival.name.slice(0, 2)}${run}x`, (what, value) => {
         values?.set(what, [...(values.get(what) ?? []), round(value)]);
       });
-      // A host that was off has a new agent.
+      // A host that was powered off has a new agent process, which must be paused too.
       for (const other of rivals) await other.rest();
       console.error(`run ${run} of ${RUNS}: ${rival.name}`, Object.fromEntries(values ?? []));
     }

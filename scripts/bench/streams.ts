@@ -13,8 +13,8 @@ import { measureIdle } from './lib/idle.ts';
 import { isQuick, median, quiet, round, runs, spread, table, writeResults } from './lib/results.ts';
 
 /**
- * Streams of containers of another host: the echo of a shell, what memory many open ones take, how fast a log is read, what memory
- * it takes when many look, and what looking at usage costs. Clients are connected to h1, containers are on h2.
+ * Measures streams between hosts: shell echo latency, log throughput, memory with many open shells and log readers, and the CPU
+ * cost of usage sampling. Clients connect to h1 (`serving`) through a tunnel, which adds a hop. Containers run on h2 (`owning`).
  */
 const MiB = 1024 ** 2;
 const API_PORT = 7420;
@@ -26,7 +26,7 @@ const LOOK_SECONDS = isQuick ? 10 : 30;
 const SAMPLED = 30;
 const IDLE_SECONDS = isQuick ? 15 : 60;
 const LINE = 'x'.repeat(99);
-/** All of them fit what an engine keeps of one container (10 MiB with its JSON around them). */
+/** Few enough to fit in the 10 MiB of JSON logs that Docker keeps per container. */
 const LINES = 50_000;
 
 const sh = (script: string, memoryBytes = 32 * MiB) => ({ entrypoint: ['sh', '-c'], command: [script], memoryBytes });
@@ -39,7 +39,7 @@ async function onH2(cluster: RealCluster, app: string, script: string): Promise<
   return container;
 }
 
-/** From a byte typed at h1 until it comes back from a terminal on h2, one at a time. Milliseconds. */
+/** Measures the round trip of single bytes typed at h1 into a terminal on h2, in milliseconds. */
 async function measureEcho(cluster: RealCluster, container: Container): Promise<number[]> {
   const body = { command: ['cat'], tty: true };
   const { body: ticket } = await cluster
@@ -71,7 +71,7 @@ async function measureEcho(cluster: RealCluster, container: Container): Promise<
   return times;
 }
 
-/** Opens a log of h2 at h1. */
+/** Opens the log of a container on h2 through h1. */
 async function openLog(
   cluster: RealCluster,
   container: Container,
@@ -108,7 +108,7 @@ const rss = (cluster: RealCluster) => ({
   owningMiB: round(memoryOf(agentPid(cluster.host(2))).rssBytes / MiB, 1),
 });
 
-/** The most that both agents took while somebody looked. */
+/** Samples both agents once per second and returns their peak RSS. */
 async function mostRss(cluster: RealCluster) {
   const looks: ReturnType<typeof rss>[] = [];
   for (let second = 0; second < LOOK_SECONDS; second++) {
@@ -121,7 +121,7 @@ async function mostRss(cluster: RealCluster) {
   };
 }
 
-/** Memory of both agents while many shells are open, each of which has echoed something. */
+/** Measures the memory of both agents while many shells are open. Each shell has run one command. */
 async function measureShells(cluster: RealCluster, container: Container) {
   const { url, close } = await openDoor(cluster.host(1));
   const path = `/v1/containers/${container.id}/shells`;
@@ -141,7 +141,7 @@ async function measureShells(cluster: RealCluster, container: Container) {
   return memory;
 }
 
-/** Memory of both agents while many follow a log, and read it or don't. */
+/** Measures the memory of both agents while many clients follow a log, either reading it or stalled. */
 async function measureMemory(cluster: RealCluster, container: Container, isReading: boolean) {
   const open = await Promise.all(
     Array.from({ length: STREAMS }, () => openLog(cluster, container, '?follow=true&tail=100')),

@@ -4,14 +4,13 @@ import { type HostPlan, SwarmWorld } from '../../test/sim/images/swarm-world.ts'
 import { isQuick, median, round, runs, writeResults } from './lib/results.ts';
 
 /**
- * The real cores of the swarm on simulated links of 100 Mbit/s: how long it takes until N hosts that want a blob at the same
- * moment have it, compared with the fluid bound, what leaves the upstream, and what it costs in messages. The time is virtual.
- * Once for blobs of several sizes, and once for one blob in pieces of several sizes.
+ * Runs the real swarm cores on simulated 100 Mbit/s links, in virtual time. N hosts request a blob at once. Measures the time
+ * compared with the fluid bound, the upstream traffic and the message count, for several blob sizes and several piece sizes.
  */
 const HOSTS = [1, 2, 4, 8, 16, 32, 64, 128, 256, 500] as const;
 const MiB = 1024 * 1024;
 const SIZES_MIB = [4, 16, 64, 200, 1_024] as const;
-/** What one blob is cut into for comparison. */
+/** Parameters of the comparison between piece sizes. */
 const CUTS = { mebibytes: 200, piecesKiB: [256, 512, 1_024, 2_048, 4_096], hosts: [8, 64, 500] } as const;
 /** 100 Mbit/s in bytes per millisecond. */
 const RATE = 12_500;
@@ -22,14 +21,14 @@ export interface SwarmSimResults {
   readonly mebibytes: number;
   readonly pieceKiB: number;
   readonly pieces: number;
-  /** Until the last host has it, median of the runs. Milliseconds of virtual time. */
+  /** Virtual time until the last host has the blob, as the median of the runs. */
   readonly lastMs: number;
   readonly medianHostMs: number;
-  /** Parts of the fluid bound, and of the same with whole pieces. */
+  /** The time divided by the fluid bound, and by the bound for transfers of whole pieces. */
   readonly ofFluidBound: number;
   readonly ofBound: number;
   readonly originCopies: number;
-  /** Bytes from peers that were for nothing, as a share. */
+  /** Share of the bytes received from peers that was not needed. */
   readonly wasted: number;
   readonly messagesPerHost: number;
 }
@@ -49,9 +48,9 @@ function measureOnce(hosts: readonly HostPlan[], sizeBytes: number, originRate: 
 }
 
 /**
- * All measurements for one number of hosts and one size.
+ * Runs all measurements for one host count and one blob size.
  *
- * @param scale what the bytes and the rates are multiplied by
+ * @param scale factor applied to both the blob size and the link rates
  */
 export function measure(count: number, mebibytes: number, scale = 1): SwarmSimResults {
   const rate = RATE * scale;
@@ -76,7 +75,7 @@ export function measure(count: number, mebibytes: number, scale = 1): SwarmSimRe
   };
 }
 
-/** One JSON line per number of hosts and size. */
+/** Measures each combination of host count and blob size, and prints one JSON line for it. */
 export function run(hosts: readonly number[] = HOSTS): readonly SwarmSimResults[] {
   const sizes = isQuick ? SIZES_MIB.slice(1, 3) : SIZES_MIB;
   return sizes.flatMap((mebibytes) =>
@@ -89,8 +88,8 @@ export function run(hosts: readonly number[] = HOSTS): readonly SwarmSimResults[
 }
 
 /**
- * One blob in pieces of several sizes. Hosts cut a blob by its size alone (`core/images/pieces.ts`); in other pieces it takes as long as
- * one that is so many times as large, over cables so many times as fast.
+ * Compares piece sizes for one blob. The piece size depends only on the blob size, so this scales the blob and the link rates
+ * by the same factor, which changes the relative piece size and leaves the ideal transfer time the same.
  */
 function runCuts(): readonly SwarmSimResults[] {
   const { mebibytes, piecesKiB, hosts } = CUTS;

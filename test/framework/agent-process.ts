@@ -4,12 +4,12 @@ import type { GossipMessage } from '../../agent/mesh/core/messages.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
-/** What an agent said and asked since the mesh started, by message type or `call METHOD`. */
+/** Counts of the messages and calls that an agent has sent, keyed by message type or `call METHOD`. */
 export type Traffic = Map<string, number>;
 
 /**
- * One run of an agent. Everything it reaches the world with goes through here, so that it can die like a process does:
- * from one moment to the next, with calls under way that nobody waits for any more.
+ * Simulates the process of an agent. All of the agent's timers and I/O go through it, so that it can be killed like a real
+ * process: instantly, and with calls still in flight.
  */
 export class AgentProcess {
   readonly #clock: VirtualClock;
@@ -27,9 +27,9 @@ export class AgentProcess {
   }
 
   /**
-   * The host's clock.
+   * Returns the host's clock.
    *
-   * @param skewMs how far it is ahead of the others at the moment
+   * @param skewMs returns how far this clock is currently ahead of the others
    */
   clock(skewMs: () => number): Clock {
     return {
@@ -41,7 +41,7 @@ export class AgentProcess {
     };
   }
 
-  /** The same object while the process lives; a call that a dead process waits for never comes back. */
+  /** Proxies `target`, with overrides from `instead`. Once the process is killed, calls never resolve, except the methods in `facts`. */
   wrap<T extends object>(target: T, instead: Partial<T> = {}, facts: readonly (keyof T)[] = []): T {
     const never = new Promise<never>(() => {});
     return new Proxy(target, {
@@ -50,7 +50,7 @@ export class AgentProcess {
         const member: unknown = Reflect.get(owner, name, owner);
         if (typeof member !== 'function') return member;
         return (...args: unknown[]) => {
-          // A microtask that outlives its process still reads facts, and nothing comes of it.
+          // A microtask can outlive its process. It may still call these read-only methods, which has no effect.
           if (this.#isDead && !facts.some((fact) => fact === name)) return never;
           const result: unknown = member.apply(owner, args);
           return result instanceof Promise ? result.finally(() => (this.#isDead ? never : undefined)) : result;
@@ -59,7 +59,7 @@ export class AgentProcess {
     });
   }
 
-  /** The wires of the host: each way takes `latencyMs`, and everything is counted. */
+  /** Wraps the host's transport. It adds `latencyMs` in each direction and counts the traffic. */
   transport(inner: Transport, latencyMs: number, traffic: Traffic): Transport {
     const count = (what: string) => traffic.set(what, (traffic.get(what) ?? 0) + 1);
     const trip = async (): Promise<void> => {

@@ -1,9 +1,9 @@
 import { type Browser, chromium, type Page } from 'playwright-core';
 
-/** Debian's. */
+/** The path of Debian's Chromium. */
 const CHROMIUM = '/usr/bin/chromium';
 
-/** A browser without a window. Root has no sandbox to start it in; it sees nothing but this repository's own pages. */
+/** Starts a headless browser. The sandbox is off because it does not work for root; only this repository's pages are loaded. */
 export const openBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', '--disable-dev-shm-usage'] });
 
@@ -16,7 +16,7 @@ export interface PageOptions {
   readonly locale?: string;
 }
 
-/** A page that fails the test, in the end, when a script of it failed or something broke the Content-Security-Policy. */
+/** Opens a page, and collects its script errors and Content-Security-Policy violations for the test to check. */
 export async function openPage(
   browser: Browser,
   { width = 1_280, height = 900, theme = 'light', locale = 'en' }: PageOptions = {},
@@ -30,7 +30,7 @@ export async function openPage(
   return { page, faults };
 }
 
-/** Types the token, as a person does. */
+/** Signs in through the login form. */
 export async function signIn(page: Page, url: string, token: string): Promise<void> {
   await page.goto(url);
   await page.getByLabel('API token').fill(token);

@@ -7,7 +7,7 @@ import { waitFor } from './wait.ts';
 
 const MiB = 1024 ** 2;
 
-/** What a deploy asks for; the rest of the spec is the test image with 32 MiB, unless it is undefined here. */
+/** Options for a deploy. The spec defaults to the test image with 32 MiB; set a field to undefined to omit it. */
 export interface Wish {
   readonly spec?: { readonly [Field in keyof VersionSpec]?: VersionSpec[Field] | undefined };
   readonly replicas?: number;
@@ -15,13 +15,13 @@ export interface Wish {
   readonly cluster?: string;
 }
 
-/** `team/web` as the path of the app. */
+/** Returns the API path of an app named like `team/web`. */
 export function pathOf(name: string): string {
   const [group, app] = name.split('/');
   return `/v1/groups/${group}/apps/${app}`;
 }
 
-/** Sends the deploy; the answer is whatever the agent says. */
+/** Sends a deploy request and returns the response without checking it. */
 export function askDeploy(host: RealHost, name: string, wish: Wish, key?: string): Promise<ApiAnswer<AppOperation>> {
   const { spec, version, ...others } = wish;
   const whole = { image: 'shoal-test:1', memoryBytes: 32 * MiB, ...spec };
@@ -30,29 +30,29 @@ export function askDeploy(host: RealHost, name: string, wish: Wish, key?: string
   return host.api<AppOperation>('POST', `${pathOf(name)}/deployments`, { body, headers });
 }
 
-/** Deploys and waits for the end, whatever it is. */
+/** Deploys and waits for the operation to end, whether it succeeds or fails. */
 export async function deploy(host: RealHost, name: string, wish: Wish = {}): Promise<AppOperation> {
   return ended(host, accepted(await askDeploy(host, name, wish)));
 }
 
-/** Deploys what must work. */
+/** Deploys and waits for the operation to succeed. @throws Error if it fails */
 export async function deployed(host: RealHost, name: string, wish: Wish = {}): Promise<AppOperation> {
   return succeeded(await deploy(host, name, wish));
 }
 
-/** The operation of an answer that accepted one. @throws Error with the problem */
+/** Returns the operation from a 202 response. @throws Error with the problem for any other status */
 export function accepted(answer: ApiAnswer<AppOperation>): AppOperation {
   if (answer.status === 202) return answer.body;
   throw new Error(`not accepted: ${JSON.stringify(answer.body)}`);
 }
 
-/** The operation again if it ended well. @throws Error with its problem */
+/** Returns the operation if it succeeded. @throws Error with its problem otherwise */
 export function succeeded(operation: AppOperation): AppOperation {
   if (operation.state === 'succeeded') return operation;
   throw new Error(`operation ${operation.id} ${operation.state}: ${operation.problem?.detail}`);
 }
 
-/** The operation once it has ended, as this host sees it. */
+/** Waits until this host sees the operation as ended, and returns it. */
 export function ended(host: RealHost, { id }: Pick<AppOperation, 'id'>, deadlineMs = 60_000): Promise<AppOperation> {
   const look = async () => {
     const { body } = await host.api<AppOperation>('GET', `/v1/operations/${id}`);
@@ -61,7 +61,7 @@ export function ended(host: RealHost, { id }: Pick<AppOperation, 'id'>, deadline
   return waitFor(`operation ${id} to end`, look, deadlineMs);
 }
 
-/** The app's containers, as this host sees them. */
+/** Lists the app's containers, as this host sees them. */
 export async function containersOf(host: RealHost, name: string): Promise<readonly Container[]> {
   const [group, app] = name.split('/');
   return itemsOf(host, `/v1/containers?group=${group}&app=${app}`);
@@ -72,7 +72,7 @@ export async function deleteApp(host: RealHost, name: string): Promise<void> {
   succeeded(await ended(host, accepted(await host.api<AppOperation>('DELETE', pathOf(name)))));
 }
 
-/** Waits until every host answers a path like this: what was written through one reaches the others a moment later. */
+/** Waits until every host's response for a path matches. A write takes a moment to reach the other hosts. */
 export async function shownByAll<T = Record<string, unknown>>(
   hosts: readonly RealHost[],
   path: string,
@@ -82,14 +82,14 @@ export async function shownByAll<T = Record<string, unknown>>(
     await waitFor(`${host.name} to know of ${path}`, async () => isSo(await host.api<T>('GET', path)));
 }
 
-/** First page of a list. */
+/** Returns the first page of a list. */
 export async function itemsOf<T>(host: RealHost, path: string): Promise<readonly T[]> {
   const { body, status } = await host.api<{ items: readonly T[] }>('GET', path);
   if (status !== 200) throw new Error(`${path} is answered with ${status}: ${JSON.stringify(body)}`);
   return body.items;
 }
 
-/** What a mesh in which nothing is deployed has: the containers of its engines, their promises, and its records. */
+/** Everything that deploys leave on one host: Docker containers, catalog records and reserved capacity. */
 export interface Traces {
   readonly engines: readonly string[];
   readonly containers: readonly string[];
@@ -100,7 +100,7 @@ export interface Traces {
   readonly promisedCpuMilli: number;
 }
 
-/** What is there of apps: straight from every engine, from every host's ledger, and as every host sees it. */
+/** Collects each host's traces from its Docker engine, its ledger and its API. */
 export async function tracesOf(cluster: RealCluster): Promise<readonly Traces[]> {
   return Promise.all(
     cluster.hosts.map(async (host) => {

@@ -4,7 +4,7 @@ import type { RealHost } from './real-host.ts';
 
 const API_PORT = 7420;
 
-/** A port of this machine that leads to a host's API: a browser can't open the socket that tests use. */
+/** Forwards a local TCP port to a host's API, for clients such as browsers that cannot use a Unix socket. */
 export async function openDoor(host: RealHost): Promise<{ readonly url: string; close(): void }> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, async (socket) => {

@@ -1,6 +1,6 @@
 import type { MemoryHost } from './memory-host.ts';
 
-/** What must hold on every engine at every moment, whoever deploys what and whatever fails. Empty when all is well. */
+/** Checks that a host's engine never has more memory reserved than the host offers, or a port published twice. Returns the violations. */
 export function violations({ name, engine, memoryBytes }: MemoryHost): string[] {
   const found: string[] = [];
   const usedBytes = engine.containers.reduce((sum, container) => sum + container.memoryBytes, 0);

@@ -3,14 +3,14 @@ import type { StoreOp } from '../../agent/mesh/store.ts';
 import { MemoryStore } from '../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
-/** A disk that counts, can be full, and can be compared with another. */
+/** An in-memory store that counts writes, can simulate a full disk, and can be compared with another. */
 export class MemoryDisk extends MemoryStore {
   writes = 0;
   isFull = false;
   readonly #hashes = new Map<string, string>();
   readonly #contents: Map<string, Uint8Array>;
 
-  /** @param contents of all disks of a mesh, by hash: they hold mostly the same records, and 300 copies of each take gigabytes */
+  /** @param contents values by hash, shared by all disks of a mesh. They hold mostly the same records, and 300 copies would take gigabytes */
   constructor(contents: Map<string, Uint8Array>) {
     super();
     this.#contents = contents;
@@ -23,7 +23,7 @@ export class MemoryDisk extends MemoryStore {
     for (const op of ops) if (op.type === 'del') this.#hashes.delete(op.key);
   }
 
-  /** The catalog's records, those that were deleted or lost a conflict among them. Equal for equal catalogs. */
+  /** A fingerprint of the catalog's records, including tombstones and conflict losers. Equal catalogs have equal fingerprints. */
   get catalog(): string {
     return [...this.#hashes]
       .filter(([key]) => key.startsWith('catalog/'))

@@ -12,15 +12,15 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 
-/** One host of a mesh in memory: its engine and disk outlive its agent. */
+/** One host of an in-memory mesh. Its engine and disk survive when its agent is killed. */
 export class MemoryHost {
   readonly number: number;
   readonly identity: MemoryIdentity;
   readonly engine: MemoryEngine;
   readonly disk: MemoryDisk;
-  /** The part of its disk that holds layers. */
+  /** The blob store on its disk. */
   readonly layers: FakeBlobStore;
-  /** The part that holds files for containers. */
+  /** The config files that are mounted into containers. */
   readonly files: MemoryMountFiles;
   readonly folders = { recordings: new MemoryFolder(), lastOutput: new MemoryFolder(), forward: new MemoryFolder() };
   readonly memoryBytes: number;
@@ -72,7 +72,7 @@ export class MemoryHost {
     return this.services.platform;
   }
 
-  /** What its agent believes of the mesh: the catalog on its disk, and every host's own word. Equal when two agree. */
+  /** The agent's view of the mesh: its catalog on disk, the hosts and the containers. It is equal on hosts that have converged. */
   get belief(): string {
     const hosts = this.platform.hosts().map(({ isSelf: _, since: __, ...host }) => host);
     return canonicalJson([this.disk.catalog, hosts, this.platform.containers()]);

@@ -32,41 +32,41 @@ import { MemoryHost } from './memory-host.ts';
 
 const MiB = 1024 ** 2;
 const meshId = 'memory' as MeshId;
-/** More than any test has. */
+/** More than any test needs. */
 const LAYERS_QUOTA_BYTES = 1024 ** 3;
 const MESH_KEY = new Uint8Array(32).fill(7);
-/** Invariants are checked this often. Milliseconds. */
+/** Invariants are checked at this interval. */
 const STEP_MS = 50;
-/** Links are up, records are known, everybody has compared catalogs. */
+/** Time for a new mesh to connect, exchange host records and sync catalogs. */
 const SETTLED_MS = 3_000;
 
 export interface MemoryMeshOptions {
   readonly hosts: number;
-  /** Of each host. */
+  /** Memory of each host. */
   readonly memoryBytes?: number;
   readonly seed?: number;
-  /** One way between two hosts. */
+  /** One-way latency between two hosts. */
   readonly latencyMs?: number;
-  /** That registries have; `test:1` and `test:2` are on every engine. */
+  /** Images that the engines can pull. `test:1` and `test:2` are already on every engine. */
   readonly registry?: readonly string[];
-  /** Of each host's line for layers, and of every other registry's; bytes each second. */
+  /** Bandwidth for layer transfers, for each host and each upstream registry. */
   readonly lineBytesPerS?: number;
 }
 
 /**
- * Whole agents in one process, under a virtual clock: every service is real; engine, disk, wire, identity and time are
- * twins. A run is a function of its seed. Invariants are checked whenever time moves on.
+ * Runs whole agents in one process on a virtual clock. All services are real; the engine, disk, network and identity are fakes.
+ * The seed determines the whole run. Invariants are checked whenever time advances.
  */
 export class MemoryMesh {
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
-  /** Where logs are forwarded to. */
+  /** The destinations of forwarded logs. */
   readonly collectors = new MemoryCollectors();
-  /** Wires for pieces of layers. */
+  /** The network for layer transfers. */
   readonly pieces: FakePieceNetwork;
-  /** What health checks of agents find, on all hosts. */
+  /** Controls the results of health checks on all hosts. */
   readonly prober = new MemoryProber();
-  /** Other registries. */
+  /** The upstream registries. */
   readonly upstream: FakeUpstream;
   readonly hosts: readonly MemoryHost[];
   readonly #options: Required<MemoryMeshOptions>;
@@ -105,7 +105,7 @@ export class MemoryMesh {
     });
   }
 
-  /** A mesh whose members know each other and agree. */
+  /** Starts a mesh and advances time until its members have converged. */
   static async start(options: MemoryMeshOptions): Promise<MemoryMesh> {
     const mesh = new MemoryMesh(options);
     const admission = mesh.#admission();
@@ -122,12 +122,12 @@ export class MemoryMesh {
     return host;
   }
 
-  /** Hosts whose agent runs. */
+  /** The hosts whose agent is running. */
   get running(): readonly MemoryHost[] {
     return this.hosts.filter(({ agent }) => agent !== undefined);
   }
 
-  /** The number of the running host that is in charge of a key when all running ones see each other. */
+  /** Returns the number of the host that is the steward of a key, assuming that the hosts in `among` all see each other. */
   stewardOf(key: string, among: readonly MemoryHost[] = this.running): number {
     const steward = stewardOf(
       key,
@@ -136,7 +136,7 @@ export class MemoryMesh {
     return among.find(({ id }) => id === steward)?.number ?? 0;
   }
 
-  /** Cuts every wire between two sets of hosts, by their numbers. */
+  /** Cuts every link between two sets of hosts, given by number. */
   partition(left: readonly number[], right: readonly number[]): void {
     for (const a of left) for (const b of right) this.network.cut(this.host(a).id, this.host(b).id);
   }
@@ -145,7 +145,7 @@ export class MemoryMesh {
     for (const a of this.hosts) for (const b of this.hosts) if (a !== b) this.network.heal(a.id, b.id);
   }
 
-  /** kill -9 of the agent: its engine, disk and containers stay as they are. */
+  /** Kills the agent, like kill -9. The host's engine, disk and containers are not affected. */
   kill(number: number): void {
     const host = this.host(number);
     host.agent?.process.kill();
@@ -154,7 +154,7 @@ export class MemoryMesh {
     host.agent = undefined;
   }
 
-  /** The agent ends as it does for an upgrade. */
+  /** Stops the agent gracefully, as an upgrade does. */
   async stopAgent(number: number): Promise<void> {
     const host = this.host(number);
     await this.settle(host.agent?.services.stop() ?? Promise.resolve());
@@ -202,7 +202,7 @@ export class MemoryMesh {
     await this.settle(services.start());
   }
 
-  /** Moves time on. @throws when an invariant does not hold */
+  /** Advances virtual time. @throws Error if an invariant is violated */
   async advance(ms: number): Promise<void> {
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MS) {
       await this.clock.advance(Math.min(STEP_MS, leftMs));
@@ -211,7 +211,7 @@ export class MemoryMesh {
     }
   }
 
-  /** Moves time on until the condition holds, and says how long that took. @throws when it does not by the deadline */
+  /** Advances time until the condition holds, and returns the elapsed milliseconds. @throws Error at the deadline */
   async until(what: string, condition: () => boolean, deadlineMs = 60_000): Promise<number> {
     const startMs = this.clock.monotonicMs();
     while (!condition()) {
@@ -223,18 +223,18 @@ export class MemoryMesh {
     return this.clock.monotonicMs() - startMs;
   }
 
-  /** Gives a command through a host and moves time on until it is answered. */
+  /** Sends a command through a host and advances time until it returns. */
   run(number: number, command: Command, context: Partial<CommandContext> = {}): Promise<CommandResult> {
     return this.settle(this.begin(number, command, context));
   }
 
-  /** Gives a command through a host; time stands still. */
+  /** Sends a command through a host without advancing time. */
   begin(number: number, command: Command, context: Partial<CommandContext> = {}): Promise<CommandResult> {
     const { signal } = new AbortController();
     return this.host(number).platform.run(command, { actor: { id: 'admin', role: 'admin' }, signal, ...context });
   }
 
-  /** Moves time on until the operation has ended, as seen from a host. */
+  /** Advances time until a host sees the operation as ended. */
   async finished(number: number, operationId: string, deadlineMs = 60_000): Promise<Operation> {
     const current = () => this.host(number).platform.operation(operationId);
     const isOver = () => (current()?.state ?? 'running') !== 'running';
@@ -244,7 +244,7 @@ export class MemoryMesh {
     return operation;
   }
 
-  /** Moves time on in small steps until the promise settles. */
+  /** Advances time in small steps until the promise settles. */
   async settle<T>(promise: Promise<T>): Promise<T> {
     let isDone = false;
     const done = promise.finally(() => {
@@ -258,12 +258,12 @@ export class MemoryMesh {
     return done;
   }
 
-  /** Ends everything at once; nothing of it runs on. */
+  /** Kills all agents. */
   stop(): void {
     for (const { number } of this.running) this.kill(number);
   }
 
-  /** Once for all hosts: in a mesh of 300 each record would be read, and held, 300 times. */
+  /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
   readonly #decode: DecodeHostRecord = (payload) => {
     const decoded = this.#decoded.get(payload) ?? decodeHostRecord(payload);
     this.#decoded.set(payload, decoded);

@@ -14,13 +14,13 @@ const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
 const container = { id: 'ct_1', name: 'team-web-0-abcd', group: 'team', engineId: 'e1', phase: 'running' };
 const seen = { ...container, app: 'web', replica: 0, hostId, hostName: 'h1', hostStatus: 'alive' } as Container;
 
-/** The shells of one host, whose engine and clock are twins; its one container is `ct_1`. */
+/** Creates the shell service of one host, with a fake engine and a virtual clock. The host has one container, `ct_1`. */
 export function shellsOfHost() {
   const revoked = new Set<string>();
-  /** What the timeline says: the kind, and who did it. */
+  /** The recorded events, as "KIND ACTOR". */
   const told: string[] = [];
   const clock = new VirtualClock();
-  /** Processes that the engine is starting, and until when it takes its time. */
+  /** `starting` counts the exec calls in progress. They block until `ready` resolves. */
   const engine = { starting: 0, ready: Promise.resolve() };
   const shells = new Shells({
     engine: {
@@ -53,7 +53,7 @@ export function shellsOfHost() {
     return near.resume().on('error', () => {});
   };
   const calls = new ShellCalls(new MemoryNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
-  /** The same as an API has them. */
+  /** The same shells, through the interface that the API uses. */
   const platform = new MeshShells(calls, () => seen);
   return { shells, engine, open, attach, clock, revoked, told, platform, container: seen };
 }

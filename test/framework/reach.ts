@@ -9,15 +9,15 @@ import type { RealCluster } from './real-cluster.ts';
 import type { RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';
 
-/** A way into a host, or out of it. */
+/** A port forward into or out of a host. */
 export interface Reach {
   /** Such as `http://127.0.0.1:40123`. */
   readonly baseUrl: string;
-  /** Ends its connections too. */
+  /** Stops the forward and closes its connections. */
   close(): Promise<void>;
 }
 
-/** For clients that speak to addresses only: a port here for a TCP port of the host's loopback. */
+/** Forwards a local TCP port to a loopback port of the host, for clients that cannot use a Unix socket. */
 export async function reach(host: RealHost, port: number): Promise<Reach> {
   const { server, close } = relayTo({ path: await host.tunnel(port) });
   server.listen(0, '127.0.0.1');
@@ -25,7 +25,7 @@ export async function reach(host: RealHost, port: number): Promise<Reach> {
   return { baseUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, close };
 }
 
-/** Lets a server of this process, at a port of loopback here, be reached at a port of a host by all hosts. */
+/** Forwards a port of a host to a local loopback port, so that all hosts can reach a server in this process. */
 export async function offer(cluster: RealCluster, host: RealHost, port: number, localPort: number): Promise<Reach> {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-test-'));
   const path = join(folder, 'offer.sock');
@@ -48,7 +48,7 @@ export async function offer(cluster: RealCluster, host: RealHost, port: number, 
   };
 }
 
-/** Everything that connects to the server talks to the target; neither end hides how the other one ended. */
+/** Creates a server that relays each connection to the target. Half-closes and errors are passed on in both directions. */
 function relayTo(target: NetConnectOpts): { readonly server: Server; readonly close: () => Promise<void> } {
   const open = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true }, (near) => {

@@ -8,31 +8,31 @@ const run = promisify(execFile);
 const root = resolve(import.meta.dirname, '../..');
 const script = join(root, 'scripts/cluster');
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
-/** What Node.js says after an error that nobody caught, and what an agent says that gives up. */
+/** Matches the log output of an uncaught error in Node.js, or of an agent that exits after a fatal error. */
 const CRASH = /^Node\.js v|ending the process/m;
 
 const DATA = process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster';
-/** The archive of test images that `scripts/cluster` makes. */
+/** The archive of test images that `scripts/cluster` builds. */
 export const TEST_IMAGES = join(DATA, 'cache/shoal-test.tar');
 
-/** Whether hosts get the Docker of Debian testing, which keeps images in containerd's store (`scripts/cluster --help`). */
+/** Whether hosts use the Docker engine from Debian testing, with the containerd image store (see `scripts/cluster --help`). */
 export const hasNewEngine = process.env.SHOAL_CLUSTER_ENGINE === 'new';
 
 export interface ClusterOptions {
-  /** One letter for what uses it; the process id keeps clusters of parallel runs apart. */
+  /** A one-letter prefix for the cluster's name. The process id is appended, so that parallel runs do not collide. */
   readonly purpose: string;
   readonly hosts: number;
   readonly agents?: boolean;
-  /** Without them agents are live, never ready, and take little: for many hosts. */
+  /** Set to false to run many hosts cheaply. Without Docker engines, agents become live but never ready. */
   readonly engines?: boolean;
-  /** How many hosts are made at a time; absent: all. Two cores start a few agents in the time that is left for each. */
+  /** How many hosts to start at a time. Default: all. On two cores, starting many agents at once makes them time out. */
   readonly atOnce?: number;
-  /** What each agent offers, e.g. `2g`. */
+  /** The memory that each agent offers, such as `2g`. */
   readonly memory?: string;
   readonly cpu?: string;
 }
 
-/** Real hosts of `scripts/cluster`: a Docker engine and an agent in namespaces each. Needs root. */
+/** A cluster of real hosts from `scripts/cluster`, each with its own Docker engine and agent. Requires root. */
 export class RealCluster {
   readonly name: string;
   readonly hosts: readonly RealHost[];
@@ -73,17 +73,17 @@ export class RealCluster {
     return host;
   }
 
-  /** The folder of this machine that is a host's disk. */
+  /** Returns the local folder that serves as a host's disk. */
   diskOf(host: RealHost): string {
     return join(DATA, this.name, host.name);
   }
 
-  /** The data directory of a host's agent. */
+  /** Returns the data directory of a host's agent. */
   dataDirOf(host: RealHost): string {
     return join(this.diskOf(host), 'agent');
   }
 
-  /** Runs `scripts/cluster ARGS` for this cluster; the answer is its standard output. */
+  /** Runs `scripts/cluster ARGS` for this cluster and returns its standard output. */
   script(...args: string[]): Promise<string> {
     return call(this.name, args);
   }
@@ -94,7 +94,7 @@ export class RealCluster {
     await call(this.name, ['down']);
   }
 
-  /** Logs go with the cluster, and a test sees no more of an agent that crashed than a port that does not answer. */
+  /** Prints the log of a crashed agent before it is deleted with the cluster. The test itself only sees a connection error. */
   async #showCrash({ name }: RealHost): Promise<void> {
     // A host without an agent has no log.
     const log = await this.script('logs', name, 'agent').catch(() => '');
@@ -116,14 +116,14 @@ export const spawnInCluster = (cluster: RealCluster, ...args: string[]) => {
   return spawn(script, [...args.slice(0, split), '--name', cluster.name, ...args.slice(split)], { stdio: 'pipe' });
 };
 
-/** How a command ended, and what it said. */
+/** The exit code and output of a command. */
 export interface Ended {
   readonly exitCode: number;
   readonly out: string;
   readonly err: string;
 }
 
-/** Runs a command in a host to its end, whatever that is; `input` is its standard input. */
+/** Runs a command in a host, with `input` as its standard input. Does not throw on a non-zero exit code. */
 export async function runInCluster(
   cluster: RealCluster,
   host: string,

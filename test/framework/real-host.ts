@@ -18,12 +18,12 @@ export interface ApiAnswer<T> {
 export interface ApiOptions {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent instead of the admin's; empty sends none. */
+  /** Default: the admin token. An empty string sends no token. */
   readonly token?: string;
   readonly timeoutMs?: number;
 }
 
-/** A process in the network of a host, whose pid 1 was `init` then. */
+/** A forwarding process in a host's network namespace. `init` is the pid of the host's init process when the tunnel was opened. */
 interface Tunnel {
   readonly process: ChildProcess;
   readonly init: string;
@@ -39,7 +39,7 @@ const MAX_MESSAGE_CHARS = 8 * 1024 * 1024;
 export class RealHost {
   readonly name: string;
   readonly ip: string;
-  /** The host's Docker engine, past the agent. */
+  /** A direct client for the host's Docker engine, bypassing the agent. */
   readonly docker: Docker;
   readonly #script: Script;
   readonly #tokenFile: string;
@@ -60,12 +60,12 @@ export class RealHost {
     return new RealHost(name, ip.trim(), env, script);
   }
 
-  /** Runs a command in the host; the answer is its standard output. */
+  /** Runs a command in the host and returns its standard output. */
   exec(...command: string[]): Promise<string> {
     return this.#script(['exec', this.name, '--', ...command]);
   }
 
-  /** One request to this host's agent, as the admin unless told otherwise. */
+  /** Sends one request to this host's API, as the admin by default. */
   async api<T = Record<string, unknown>>(
     method: string,
     path: string,
@@ -76,7 +76,7 @@ export class RealHost {
     const headers = {
       ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
       ...(options.body === undefined ? {} : { 'content-type': 'application/json' }),
-      // By itself Node frames the body of a POST or PUT only.
+      // Node.js only adds a length or chunked encoding for POST and PUT.
       ...(body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
       ...options.headers,
     };
@@ -84,7 +84,7 @@ export class RealHost {
     return exchange<T>({ socketPath, method, path, headers, timeout: options.timeoutMs ?? 30_000 }, body);
   }
 
-  /** The server-sent events of a path as they come, until the agent ends the stream or the caller stops looking. */
+  /** Yields the server-sent events of a path until the agent ends the stream or the caller stops iterating. */
   async *watch(path: string, token?: string): AsyncGenerator<SseMessage> {
     const socketPath = await this.tunnel(API_PORT);
     const headers = { authorization: `Bearer ${token ?? (await this.token())}` };
@@ -99,12 +99,12 @@ export class RealHost {
     }
   }
 
-  /** The admin's. */
+  /** Returns the admin token. */
   async token(): Promise<string> {
     return (await readFile(this.#tokenFile, 'utf8')).trim();
   }
 
-  /** A Unix socket here that leads to a TCP port of the host's loopback. */
+  /** Returns the path of a local Unix socket that is forwarded to a loopback TCP port of the host. */
   async tunnel(port: number): Promise<string> {
     const known = this.#tunnels.get(port);
     const open = await known?.catch(() => undefined);
@@ -126,7 +126,7 @@ export class RealHost {
     return { process, init, path };
   }
 
-  /** Names and states of this host's containers, straight from its engine. */
+  /** Lists this host's containers directly from its Docker engine. */
   async containers(): Promise<
     readonly { readonly name: string; readonly state: string; readonly labels: Record<string, string> }[]
   > {
@@ -141,7 +141,7 @@ export class RealHost {
   }
 }
 
-/** The file is there a moment before anybody listens at it. */
+/** Checks by connecting, because the socket file exists shortly before socat listens on it. */
 function answers(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
@@ -152,7 +152,7 @@ function answers(path: string): Promise<boolean> {
   });
 }
 
-/** Whether it leads to the host as it is now: a power cut ends the host, but not what looks into its network. */
+/** Checks that a tunnel still leads to the running host. After a power cut, the tunnel process stays in the old network namespace. */
 function isInside({ process, init }: Tunnel): boolean {
   try {
     return (

@@ -1,11 +1,11 @@
 import type { ShellTicket } from '../../protocol/schemas/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 
-/** Somebody who looks at a shell and types into it. */
+/** A client attached to a shell. */
 export interface ShellViewer {
   /** Output so far. */
   text(): string;
-  /** Why the shell was taken away, as a problem document; empty when it was not. */
+  /** The problem document that explains why the shell was closed, or an empty string. */
   problem(): string;
   /** Its exit code, once it has ended. */
   exitCode(): number | undefined;

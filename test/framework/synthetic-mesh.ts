@@ -37,7 +37,7 @@ async function* asChunks(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
-/** A session that has shown something, and takes whatever is typed. */
+/** Returns a shell session that prints fixed output and discards its input. */
 function shellThatIsQuiet(): Duplex {
   const stream = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
   for (const frame of [
@@ -66,7 +66,7 @@ export interface SyntheticOptions {
   readonly apps: number;
 }
 
-/** A mesh of any size behind the API, without agents: for what is drawn and how fast, not for what happens. The same every time. */
+/** A deterministic fake mesh of any size behind the API, without agents. Use it to test rendering and its speed, not behaviour. */
 export class SyntheticMesh extends FakePlatform {
   override readonly hostName = 'h001';
   #seed = 7;
@@ -121,7 +121,7 @@ export class SyntheticMesh extends FakePlatform {
         (host === undefined || one.hostId === host || one.hostName === host),
     );
 
-  /** Room by memory alone, as far as hosts live. */
+  /** Calculates free capacity from the memory of the live hosts only. */
   override capacity = ({ memoryBytes = 256 * MiB, cluster = 'default' }: CapacityRequest = {}): CapacityResponse => {
     const hosts = this.allHosts.map(({ id, name, zone, status, capacity }) => {
       const { allocatableBytes, promisedBytes, heldBytes } = capacity;
@@ -135,7 +135,7 @@ export class SyntheticMesh extends FakePlatform {
     return { memoryBytes, cpuMilli: 0, cluster, total: hosts.reduce((sum, { replicas }) => sum + replicas, 0), hosts };
   };
 
-  /** One container turns unhealthy, or well again, as a burst of events would do. */
+  /** Toggles one container between healthy and unhealthy. */
   flip(index: number): void {
     const at = index % this.allContainers.length;
     const one = this.allContainers[at];
@@ -151,7 +151,7 @@ export class SyntheticMesh extends FakePlatform {
     return host && { ...host, images };
   };
 
-  /** What every log begins with, then a line every 200 ms while it is followed. */
+  /** Returns the same initial lines for every log, then one line every 200 ms while the log is followed. */
   override async *logs(...[of, wish, signal]: Parameters<Platform['logs']>): AsyncIterable<readonly LogEntry[]> {
     const containers = this.allContainers.filter((one) =>
       'container' in of
@@ -190,7 +190,7 @@ export class SyntheticMesh extends FakePlatform {
     missing: [],
   });
 
-  /** As far back as asked, with a gap of a tenth in it. */
+  /** Returns history for the whole requested range, with a gap that covers a tenth of it. */
   override usageHistory: Platform['usageHistory'] = async (_, { sinceMs }) => {
     const nowMs = Date.now();
     const spanMs = nowMs - sinceMs;
@@ -273,7 +273,7 @@ export class SyntheticMesh extends FakePlatform {
     };
   }
 
-  /** All but one deployment are reached, with as many replicas as there are containers. */
+  /** Builds the apps. Replica counts match the containers, and every deployment but one is complete. */
   #settle(
     all: readonly { group: string; app: string }[],
     replicas: ReadonlyMap<string, number>,

@@ -20,7 +20,7 @@ const layer = (number: number, sizeBytes: number): Descriptor => ({
   mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip',
 });
 
-/** One that is well, and one of which a host is behind, one drops and one is silent. */
+/** Returns two log forwards: a healthy one, and one whose hosts are behind, dropping lines or not reporting. */
 function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
   const [silent, ...others] = mesh.allHosts.slice(0, 5);
   const hosts = others.map(({ id: hostId, name: hostName }, index): LogForward['hosts'][number] => ({
@@ -53,7 +53,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
   ];
 }
 
-/** Fills a synthetic mesh with what screens beside hosts and containers show: images, clusters, registries, work that is planned. */
+/** Adds sample data for the other screens to a synthetic mesh: images, clusters, registries and planned work. */
 export function stock(mesh: SyntheticMesh): void {
   for (const [at, { repository, tags }] of images.entries()) {
     for (const [index, tag] of tags.entries()) {
@@ -120,7 +120,7 @@ export function stock(mesh: SyntheticMesh): void {
   }
 }
 
-/** A version of an app that waits after its canaries: two of its replicas run it. */
+/** Starts a rollout that is holding after its canaries: two replicas run the new version. */
 export function rollOut(mesh: SyntheticMesh, group: string, app: string): void {
   const spec = {
     image: `127.0.0.1:5000/${group}/${app}:2`,
@@ -144,5 +144,5 @@ export function rollOut(mesh: SyntheticMesh, group: string, app: string): void {
   }
 }
 
-/** An operation of the mesh, for the page of one. */
+/** Returns the id of any operation, for the operation screen. */
 export const anOperation = (mesh: SyntheticMesh): string => mesh.operations()[0]?.id ?? `op_${ulid(0, () => 0)}`;

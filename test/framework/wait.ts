@@ -1,16 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Looks often at first, so that what is quick stays quick; who waits long leaves the processor to what is waited for. */
+/** Polling starts fast, so that quick tests stay quick, and backs off to leave the CPU to the system under test. */
 const PERIOD_MIN_MS = 20;
 const PERIOD_MAX_MS = 200;
 const PERIOD_GROWTH = 1.25;
 
 /**
- * Waits until `condition` gives something other than undefined or false.
+ * Polls until `condition` returns something other than undefined or false, and returns that value. Errors are retried.
  *
- * @param what completes the sentence "waited in vain for ..."
- * @param deadlineMs generous: it bounds a failing test, it measures nothing
- * @throws Error with the last error or value seen
+ * @param what completes the sentence "timed out waiting for ..."
+ * @param deadlineMs should be generous: it only ends a failing test and is not a speed assertion
+ * @throws Error on timeout, with the last error or value as its cause
  */
 export async function waitFor<T>(
   what: string,
@@ -27,7 +27,8 @@ export async function waitFor<T>(
     } catch (error) {
       last = error;
     }
-    if (performance.now() > endMs) throw new Error(`waited ${deadlineMs} ms in vain for ${what}`, { cause: last });
+    if (performance.now() > endMs)
+      throw new Error(`timed out after ${deadlineMs} ms waiting for ${what}`, { cause: last });
     await delay(periodMs);
   }
 }

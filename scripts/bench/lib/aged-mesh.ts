@@ -8,10 +8,10 @@ import { pastEvents, pastTombstones } from './past-records.ts';
 /** Set by `scripts/bench/run --aged`. */
 export const isAged = process.env.BENCH_AGED === '1';
 
-/** Records. The agent would replay one large batch in memory, and growth could hide in the room that this leaves. */
+/** Records per batch. The agent would replay one large batch in memory, and the memory freed afterwards could hide a leak. */
 const WRITTEN_AT_ONCE = 1_000;
 
-/** Restarts all agents with the catalog of a mesh that has been busy for long: it forgets as much as it learns. */
+/** Restarts all agents with the catalog of a long-running mesh, which holds the maximum number of events and tombstones. */
 export async function age(cluster: RealCluster): Promise<void> {
   const nowMs = Date.now();
   const records = [...pastTombstones(nowMs), ...pastEvents(nowMs)];

@@ -7,32 +7,32 @@ import { waitFor } from '../../../test/framework/wait.ts';
 const MS_PER_TICK = 10;
 const ALIVE_MS = 1_000;
 
-/** What `scripts/cluster` knows about a host: a record is "PID STARTTIME" of its agent, as this machine sees it. */
+/** Returns the state directory of a host in `scripts/cluster`. Its file `agent` contains the agent's "PID STARTTIME". */
 const stateOf = (host: RealHost): string =>
   dirname((host.docker.modem as unknown as { readonly socketPath: string }).socketPath);
 
-/** Process id of a host's agent. */
+/** Returns the pid of a host's agent, as seen from this machine. */
 export const agentPid = (host: RealHost): number =>
   Number.parseInt(readFileSync(join(stateOf(host), 'agent'), 'utf8'), 10);
 
-/** CPU time that a process has used so far, its threads included. Milliseconds, in steps of 10. */
+/** Returns the CPU time that a process and its threads have used, in milliseconds. The resolution is 10 ms. */
 export function cpuMs(pid: number): number {
   const fields = statOf(pid);
   return (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK;
 }
 
-/** Fields of proc_pid_stat(5) from the third on: the second, a name in parentheses, may contain anything. */
+/** Returns the fields of proc_pid_stat(5), starting at the third. The second is a name in parentheses and may contain anything. */
 const statOf = (pid: number): readonly string[] =>
   readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ');
 
-/** What a process has in memory. Bytes. */
+/** The memory use of a process. */
 export interface Memory {
   readonly rssBytes: number;
-  /** The share of it that would come free with the process (proportional set size). */
+  /** Proportional set size: shared pages are divided among the processes that use them. */
   readonly pssBytes: number;
-  /** What is in no file: the kernel can't take it back as it does pages of programs. */
+  /** Anonymous memory. Unlike file-backed pages, the kernel cannot reclaim it. */
   readonly ownBytes: number;
 }
 
@@ -42,11 +42,11 @@ export function memoryOf(pid: number): Memory {
   return { rssBytes: bytes('Rss'), pssBytes: bytes('Pss'), ownBytes: bytes('Anonymous') };
 }
 
-/** What the agent says of itself. */
+/** Values from the agent's own metrics. */
 export interface Contents {
-  /** What the main thread's heap holds, garbage that was not collected yet included. */
+  /** Heap used by the main thread, including uncollected garbage. */
   readonly heapBytes: number;
-  /** Of the catalog: each takes memory, and many are kept for hours or days. */
+  /** Number of catalog records. Each uses memory, and many are kept for hours or days. */
   readonly records: number;
 }
 
@@ -58,11 +58,11 @@ export async function contentsOf(host: RealHost): Promise<Contents> {
 
 const PAGE_BYTES = 4_096;
 
-/** Resident memory, without the walk through all pages that `memoryOf` costs: for looks while something else is timed. Bytes. */
+/** Returns the RSS of a process. It is cheaper than `memoryOf`, which walks all pages, so it is safe to call during a timed step. */
 export const rssBytesOf = (pid: number): number =>
   Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * PAGE_BYTES;
 
-/** Bytes that went through the cable of the host that a process runs on so far, each way. */
+/** Returns the byte counters of the network link of the host that a process runs on. */
 export function cable(pid: number): { readonly receivedBytes: number; readonly sentBytes: number } {
   const text = readFileSync(`/proc/${pid}/net/dev`, 'utf8');
   const [receivedBytes = 0, , , , , , , , sentBytes = 0] = (/eth0:(.*)/.exec(text)?.[1] ?? '')
@@ -72,20 +72,20 @@ export function cable(pid: number): { readonly receivedBytes: number; readonly s
   return { receivedBytes, sentBytes };
 }
 
-/** Both ways together. */
+/** Returns the bytes sent plus the bytes received. */
 export function cableBytes(pid: number): number {
   const { receivedBytes, sentBytes } = cable(pid);
   return receivedBytes + sentBytes;
 }
 
-/** When the kernel started a process. Milliseconds since the epoch, in steps of 10. */
+/** Returns the start time of a process, in milliseconds since the epoch. The resolution is 10 ms. */
 export function startedAtMs(pid: number): number {
   const ticks = Number(statOf(pid)[19]);
   const upMs = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 1_000;
   return Date.now() - upMs + ticks * MS_PER_TICK;
 }
 
-/** Waits until every one of the hosts sees every other one alive, for a second on end. */
+/** Waits until every host has seen all hosts as alive for one continuous second. */
 export async function whole(hosts: readonly RealHost[]): Promise<void> {
   let sinceMs = Number.POSITIVE_INFINITY;
   await waitFor(

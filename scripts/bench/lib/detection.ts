@@ -5,7 +5,7 @@ import { agentPid, whole } from './agent-process.ts';
 import { everywhere, Observer } from './observer.ts';
 import { quiet, round } from './results.ts';
 
-/** A host that goes, and comes back. */
+/** A host failure, and how to recover from it. */
 export interface Loss {
   readonly name: string;
   strike(cluster: RealCluster, host: RealHost): Promise<unknown>;
@@ -32,16 +32,16 @@ export const losses: readonly Loss[] = [
 
 /** Milliseconds, one per run. */
 export interface Detection {
-  /** Until every other node's API says dead, from the command that takes the host away on. */
+  /** Time from the start of the fault command until every other host's API reports the host as dead. */
   readonly lostMs: number[];
-  /** Until every node's API says that all are alive, from the command that brings it back on. */
+  /** Time from the start of the recovery command until every host's API reports all hosts as alive. */
   readonly backMs: number[];
 }
 
 const areAllAlive = ({ status, text }: { readonly status: number; readonly text: string }): boolean =>
   status === 200 && (JSON.parse(text) as { items: Host[] }).items.every((host) => host.status === 'alive');
 
-/** Takes hosts away and brings them back, one after the other. */
+/** Fails and recovers one host at a time. */
 export async function measureDetection(cluster: RealCluster, loss: Loss, runs: number): Promise<Detection> {
   const [lostMs, backMs]: [number[], number[]] = [[], []];
   for (let run = 0; run < runs; run++) {

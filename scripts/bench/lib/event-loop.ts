@@ -1,7 +1,7 @@
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { round } from './results.ts';
 
-/** Event-loop lag of an agent since this was last asked, out of its metrics: how late a timer of 10 ms is. Milliseconds. */
+/** Returns an agent's event-loop lag since the previous call: how late a 10 ms timer fires, in milliseconds. */
 export async function lagOf(host: RealHost): Promise<{ p50: number; p99: number }> {
   const { body } = await host.api<string>('GET', '/metrics');
   const ms = (quantile: string) => {

@@ -2,7 +2,7 @@ import type { Container } from 'dockerode';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
-/** Create and start straight through the engines' API, all at once: what any orchestrator must at least do. */
+/** Creates and starts all containers at once through the Docker API. This is the minimum work for any orchestrator. */
 export class Floor implements Contender {
   readonly name = 'floor';
   readonly heals = false;

@@ -6,8 +6,8 @@ import { median, quiet, round } from './results.ts';
 const MiB = 1024 ** 2;
 
 /**
- * What a process on each host costs while nothing happens, as the median of the hosts. Bytes are all those on the host's
- * cable, both ways together, so with encryption, TCP and its acknowledgements.
+ * Measures the idle cost of one process per host, as the median over the hosts. The byte rate covers all traffic on the host's
+ * link in both directions, including encryption and TCP overhead.
  */
 export async function measureIdle(
   hosts: readonly RealHost[],

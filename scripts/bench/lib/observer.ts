@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 
 const API_PORT = 7420;
-/** Between the answer to one poll and the next: polling without a pause would be most of the load that is measured. */
+/** Pause between polls. Without it, polling would cause most of the load being measured. */
 const PAUSE_MS = 5;
 
 interface Answer {
@@ -11,7 +11,7 @@ interface Answer {
   readonly text: string;
 }
 
-/** Looks at one node's API again and again over one connection that stays open. */
+/** Polls one host's API over a persistent connection. */
 export class Observer {
   readonly host: RealHost;
   readonly #socketPath: string;
@@ -51,7 +51,7 @@ export class Observer {
     });
   }
 
-  /** Polls until an answer is as wanted; resolves with the time (ms, monotonic) at which that answer had come. */
+  /** Polls until a response matches, and returns the monotonic time at which it arrived, in milliseconds. */
   async until(path: string, isIt: (answer: Answer) => boolean, deadlineMs = 60_000): Promise<number> {
     const endMs = performance.now() + deadlineMs;
     for (;;) {
@@ -63,7 +63,7 @@ export class Observer {
     }
   }
 
-  /** What looking costs: a poll and the pause after it, while all nodes are polled. Milliseconds. */
+  /** Measures the polling period (one request plus the pause) in milliseconds. */
   async period(path: string, polls: number): Promise<readonly number[]> {
     const periods: number[] = [];
     for (let poll = 0; poll < polls; poll++) {
@@ -80,7 +80,7 @@ export class Observer {
   }
 }
 
-/** Time (ms, monotonic) at which the last of the nodes showed it. */
+/** Polls all hosts, and returns the monotonic time at which the last one matched, in milliseconds. */
 export async function everywhere(
   observers: readonly Observer[],
   path: string,

@@ -16,14 +16,14 @@ const digestOf = (ms: number) => `sha256:${createHash('sha256').update(`${ms}`).
 const momentsBefore = (nowMs: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => nowMs - index * RECORD_EVERY_MS);
 
-/** As many tombstones of images as a catalog keeps, the newest of `nowMs`. */
+/** Returns the maximum number of image tombstones that a catalog keeps. The newest is dated `nowMs`. */
 export const pastTombstones = (nowMs: number): readonly CatalogRecord[] =>
   momentsBefore(nowMs, limits.tombstones).map((ms) => {
     const key = keys.manifest('team/app', digestOf(ms));
     return { key, hlc: stamp(ms), author, deleted: true, value: '', ancestors: [stamp(ms - 1)] };
   });
 
-/** As many events of pushes as a catalog keeps, the newest of `nowMs`. */
+/** Returns the maximum number of push events that a catalog keeps. The newest is dated `nowMs`. */
 export const pastEvents = (nowMs: number): readonly CatalogRecord[] =>
   momentsBefore(nowMs, limits.events).map((ms) => {
     const id = newId('event', ms, Math.random);

@@ -4,13 +4,13 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const folder = process.env.BENCH_RESULTS ?? resolve(import.meta.dirname, '../../../.cache/bench-results');
-/** Set by `scripts/bench/run --quick`: for a look while developing, not for results to keep. */
+/** Set by `scripts/bench/run --quick`, for fewer and shorter runs during development. */
 export const isQuick = process.env.BENCH_QUICK === '1';
 
-/** How often to measure: what `--runs` says, or `usual`, or 2 with `--quick`. */
+/** Returns the number of runs: the value of `--runs`, else at most 2 with `--quick`, else `usual`. */
 export const runs = (usual: number): number => Number(process.env.BENCH_RUNS ?? (isQuick ? Math.min(2, usual) : usual));
 
-/** Middle value; the mean of the two middle ones of an even count. */
+/** Returns the median. For an even count, that is the mean of the two middle values. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = Math.floor(sorted.length / 2);
@@ -26,7 +26,7 @@ export function percentile(values: readonly number[], share: number): number {
 
 export const round = (value: number, digits = 0): number => Math.round(value * 10 ** digits) / 10 ** digits;
 
-/** What people ask of many measured values. */
+/** Summarizes measurements as count, p50, p99 and maximum. */
 export const spread = (values: readonly number[], digits = 0) => ({
   count: values.length,
   p50: round(percentile(values, 0.5), digits),
@@ -34,7 +34,7 @@ export const spread = (values: readonly number[], digits = 0) => ({
   max: round(percentile(values, 1), digits),
 });
 
-/** What changes a benchmark beside its arguments. */
+/** Environment variables that affect a benchmark. They are recorded as part of its command. */
 const SETTINGS = [
   'BENCH_HOSTS',
   'BENCH_MBIT',
@@ -57,7 +57,7 @@ export function writeResults(name: string, results: object): void {
   console.error(`\nwritten to ${path}`);
 }
 
-/** Prints rows by name on standard error, their numbers under their names. */
+/** Prints a table with named rows on standard error. */
 export function table(title: string, rows: Readonly<Record<string, Readonly<Record<string, number | string>>>>): void {
   const columns = [...new Set(Object.values(rows).flatMap((row) => Object.keys(row)))];
   const widths = columns.map((column) => Math.max(column.length, 8));
@@ -74,10 +74,10 @@ export function table(title: string, rows: Readonly<Record<string, Readonly<Reco
 /** Columns of the first line of /proc/stat (proc_stat(5)). */
 const CPU_COLUMN = { idle: 3, iowait: 4, steal: 7 };
 
-/** Share of CPU time that this machine idled since the last call. */
+/** Creates a function that returns the share of CPU time that was idle since its previous call. */
 export const idleShare = (): (() => number) => cpuShare([CPU_COLUMN.idle, CPU_COLUMN.iowait]);
 
-/** Share of CPU time that this machine, a virtual one, wanted and did not get since the last call. */
+/** Creates a function that returns the share of CPU time that the hypervisor stole since its previous call. */
 export const stolenShare = (): (() => number) => cpuShare([CPU_COLUMN.steal]);
 
 function cpuShare(columns: readonly number[]): () => number {
@@ -95,7 +95,7 @@ function cpuShare(columns: readonly number[]): () => number {
 const QUIET_SHARE = 0.85;
 const QUIET_TRIES = Number(process.env.BENCH_QUIET_TRIES ?? 60);
 
-/** Waits until the machine idles for a second, at most a minute: other work on it would be measured too. */
+/** Waits until the machine has been idle for one second, so that other work does not distort a measurement. Gives up after a minute. */
 export async function quiet(): Promise<void> {
   const share = idleShare();
   for (let tries = 0; tries < QUIET_TRIES; tries++) {

@@ -9,10 +9,10 @@ import { measureIdle } from './idle.ts';
 import { quiet, round, spread } from './results.ts';
 
 const APART_MS = 400;
-/** Between the return of a member and the next loss. Milliseconds. */
+/** Pause between a member's recovery and the next failure. */
 const SETTLE_MS = 3_000;
 
-/** A `serf agent` (Debian's package, its LAN settings) on one host, as it reports on its standard output. */
+/** Runs `serf agent` (Debian's package, default LAN profile) on one host and follows its standard output. */
 class SerfAgent {
   readonly host: RealHost;
   readonly #process: ChildProcess;
@@ -30,7 +30,7 @@ class SerfAgent {
     }
   }
 
-  /** Resolves with the time (ms, monotonic) at which it says so of a member. */
+  /** Resolves when the agent logs this event for a member, with the monotonic time in milliseconds. */
   says(event: 'EventMemberFailed' | 'EventMemberUpdate', member: string): Promise<number> {
     return new Promise((resolve) => {
       const listener = (line: string) => {
@@ -47,7 +47,7 @@ class SerfAgent {
   }
 }
 
-/** The same questions to Serf on 5 hosts of the same kind, without Shoal's agents. */
+/** Runs the equivalent measurements on Serf, on a cluster without Shoal agents. */
 export async function measureSerf(
   cluster: RealCluster,
   options: { changes: number; losses: number; idleSeconds: number },
@@ -87,7 +87,7 @@ export async function measureSerf(
   }
 }
 
-/** From the end of the command that sets a tag until all others have said so. */
+/** Measures the time from the end of a `serf tags` command until all other agents have logged the change. */
 async function tagChanges(agents: readonly SerfAgent[], changes: number): Promise<number[]> {
   const times: number[] = [];
   for (let change = 0; change < changes; change++) {
@@ -114,7 +114,7 @@ async function complete({ hosts }: RealCluster): Promise<void> {
   }
 }
 
-/** The serf agent of a host. */
+/** Returns the pid of a host's Serf agent. */
 function pidOf(host: RealHost): number {
   for (const entry of readdirSync('/proc')) {
     try {
@@ -122,7 +122,7 @@ function pidOf(host: RealHost): number {
       if (!readFileSync(`/proc/${entry}/cmdline`, 'utf8').split('\0').includes(host.name)) continue;
       return Number(entry);
     } catch {
-      // No process, or gone meanwhile.
+      // Not a process, or it has exited.
     }
   }
   throw new Error(`no serf runs on ${host.name}`);

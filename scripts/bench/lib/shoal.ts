@@ -4,7 +4,7 @@ import { waitFor } from '../../../test/framework/wait.ts';
 import { agentPid, cpuMs, whole } from './agent-process.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
-/** Shoal, through the API of one node. */
+/** Drives Shoal through the API of one host. */
 export class Shoal implements Contender {
   readonly name = 'shoal';
   readonly heals = true;
@@ -20,7 +20,7 @@ export class Shoal implements Contender {
     await this.#send('PUT', '/v1/groups/bench', {});
   }
 
-  /** The agents were frozen: they find their links again and read what their engines said meanwhile. */
+  /** Resumes the paused agents, which then reconnect and catch up on Docker events. */
   async wake(): Promise<void> {
     this.#signal('SIGCONT');
     await whole(this.#cluster.hosts);
@@ -43,7 +43,7 @@ export class Shoal implements Contender {
     await this.#begin('DELETE', `/v1/groups/bench/apps/${app}`);
   }
 
-  /** Time until the operation itself said that it succeeded, and what all agents together computed until it was seen. */
+  /** Returns the time until the operation succeeded, and the total CPU time of all agents until then. */
   async settled(app: string): Promise<{ readonly succeededMs: number; readonly agentsCpuMs: number }> {
     const last = await waitFor(`the operation of ${app} to end`, async () => {
       const [newest] = await this.#items<Operation>(`/v1/operations?group=bench&app=${app}`);

@@ -18,19 +18,19 @@ export class EngineWatch {
     return watch;
   }
 
-  /** Containers running now whose name contains `part`. */
+  /** Counts the running containers whose name contains `part`. */
   running(part: string): number {
     return [...this.#running.values()].filter((name) => name.includes(part)).length;
   }
 
-  /** Resolves with the time (ms, monotonic) at which exactly `count` containers named like `part` run. */
+  /** Resolves when exactly `count` running containers have `part` in their name, with the monotonic time in milliseconds. */
   until(part: string, count: number): Promise<number> {
     const isReached = () => this.running(part) === count;
     if (isReached()) return Promise.resolve(performance.now());
     return this.#first(isReached, () => `${this.running(part)} instead of ${count} containers like ${part} run`);
   }
 
-  /** Resolves with the time (ms, monotonic) at which a container named like `part` ends, from now on. */
+  /** Resolves when the next container with `part` in its name exits, with the monotonic time in milliseconds. */
   nextEnd(part: string): Promise<number> {
     return this.#first(
       (action, name) => action === 'die' && name.includes(part),
@@ -67,7 +67,7 @@ export class EngineWatch {
       rest = lines.pop() ?? '';
       for (const line of lines) if (line.trim() !== '') this.#take(JSON.parse(line));
     });
-    // Ends with the engine; what waits for an event then meets its deadline.
+    // The stream fails when the engine stops. Pending waits then time out.
     stream.on('error', () => undefined);
   }
 

@@ -4,7 +4,7 @@ import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
 const MANAGERS = 3;
 
-/** Docker Swarm: three managers, the rest workers. It ends with the cluster's engines. */
+/** Docker Swarm with three managers. The other hosts are workers. */
 export class Swarm implements Contender {
   readonly name = 'swarm';
   readonly heals = true;
@@ -29,7 +29,7 @@ export class Swarm implements Contender {
     }
   }
 
-  /** It is a part of the engine, and costs next to nothing while it has no service. */
+  /** Swarm is part of the engine and uses almost no resources without services, so it is never paused. */
   async wake(): Promise<void> {}
 
   async rest(): Promise<void> {}

@@ -7,13 +7,13 @@ import { everywhere, Observer } from './observer.ts';
 import { quiet, spread } from './results.ts';
 import { EngineWatch } from './started.ts';
 
-/** Changes come apart, as they do when people make them; those of one engine by more than agents wait between two lists. */
+/** Pause between changes. It keeps the changes on one engine further apart than the agent's minimum interval between listings. */
 const APART_MS = 400;
 const PERIODS = 50;
 
 /**
- * How long a change takes until every node's API shows it. `engineMs`: a container that is not ours starts or ends at one
- * host's engine, from the engine's own event on. `catalogMs`: a group is made through one node, from the answer on.
+ * Measures how long a change takes to appear in every host's API. `engineMs` starts at the Docker event for an unmanaged container
+ * that starts or exits. `catalogMs` starts at the response to a request that creates a group.
  */
 export async function measureVisibility(cluster: RealCluster, changes: number) {
   const observers = await Observer.all(cluster.hosts);
@@ -30,7 +30,7 @@ export async function measureVisibility(cluster: RealCluster, changes: number) {
   }
 }
 
-/** Each host in turn: its container is started in one round and killed in the next. */
+/** Goes through the hosts in turn, starting a container in one round and killing it in the next. */
 async function engineChanges(
   { hosts }: RealCluster,
   observers: readonly Observer[],
@@ -78,7 +78,7 @@ async function catalogChanges(
   return times;
 }
 
-/** A group is made through one node; from the answer to that until every node shows it. Milliseconds. */
+/** Creates a group through one host, and returns the milliseconds from the response until every host shows the group. */
 export async function writeSeenMs(
   writer: RealHost | undefined,
   observers: readonly Observer[],
@@ -89,6 +89,6 @@ export async function writeSeenMs(
   const answer = await writer?.api('PUT', path, { body: {} });
   const answeredMs = performance.now();
   if (answer?.status !== 201) throw new Error(`PUT ${path} is answered ${answer?.status}`);
-  // Shown everywhere before the answer had come back: nobody waited for it.
+  // The group can be visible everywhere before the response arrives.
   return Math.max(0, (await seen) - answeredMs);
 }

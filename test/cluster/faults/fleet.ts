@@ -8,10 +8,10 @@ import { waitFor } from '../../framework/wait.ts';
 
 /** The group of every app in these tests. */
 const GROUP = 'team';
-/** Generous: it bounds a failing test on a busy machine, it measures nothing. Milliseconds. */
+/** A generous timeout for a busy machine. It only ends a failing test and is not a speed assertion. */
 export const DEADLINE_MS = 60_000;
 
-/** A replica as its engine has it, past the agent. */
+/** A replica as its Docker engine reports it. */
 export interface Replica {
   readonly host: string;
   readonly engineId: string;
@@ -20,7 +20,7 @@ export interface Replica {
   readonly startedAt: string;
 }
 
-/** Asks an agent; anything but the expected answer fails the test with what came instead. */
+/** Sends an API request and returns the body. @throws Error with the response if its status is not `status` */
 export async function ask<T>(host: RealHost, method: string, path: string, status: number, body?: unknown): Promise<T> {
   const answer = await host.api<T>(method, path, body === undefined ? {} : { body });
   if (answer.status !== status)
@@ -30,7 +30,7 @@ export async function ask<T>(host: RealHost, method: string, path: string, statu
 
 export const makeGroup = (host: RealHost) => ask(host, 'PUT', `/v1/groups/${GROUP}`, 201, {});
 
-/** Containers of an app as the engines of these hosts have them: the truth, whatever agents say. */
+/** Lists an app's containers directly from these hosts' Docker engines, independently of the agents. */
 export async function replicasOn(hosts: readonly RealHost[], app: string): Promise<readonly Replica[]> {
   const found = await Promise.all(
     hosts.map(async ({ name, docker }) => {
@@ -38,7 +38,7 @@ export async function replicasOn(hosts: readonly RealHost[], app: string): Promi
       const containers = await docker.listContainers({ all: true, filters });
       return Promise.all(
         containers.map(async ({ Id, Labels }): Promise<Replica[]> => {
-          // Removed between the two questions: then it is not there.
+          // The container may have been removed since it was listed.
           const details = await docker
             .getContainer(Id)
             .inspect()
@@ -53,7 +53,7 @@ export async function replicasOn(hosts: readonly RealHost[], app: string): Promi
   return found.flat(2).sort((a, b) => a.number - b.number || (a.engineId < b.engineId ? -1 : 1));
 }
 
-/** Waits until these engines together run each of the wanted replicas once and hold nothing else of the app. */
+/** Waits until these engines run exactly one container for each wanted replica, and have no other containers of the app. */
 export async function whole(hosts: readonly RealHost[], app: string, wanted: number): Promise<readonly Replica[]> {
   let last: readonly Replica[] = [];
   const isWhole = async () => {
@@ -66,13 +66,13 @@ export async function whole(hosts: readonly RealHost[], app: string, wanted: num
   });
 }
 
-/** Status of each host by its name, as one agent sees it. */
+/** Returns the status of each host by name, as one agent sees it. */
 export async function statuses(host: RealHost): Promise<Readonly<Record<string, string>>> {
   const hosts = await itemsOf<Host>(host, '/v1/hosts');
   return Object.fromEntries(hosts.map(({ name, status }) => [name, status]));
 }
 
-/** Waits until each observer sees the host so; returns how long that took, in milliseconds. */
+/** Waits until every observer sees the host with this status. Returns the elapsed milliseconds. */
 export async function allSee(observers: readonly RealHost[], name: string, status: string): Promise<number> {
   const startMs = performance.now();
   const see = (observer: RealHost) =>
@@ -94,14 +94,14 @@ export function event(host: RealHost, what: string, isIt: (event: Event) => bool
   );
 }
 
-/** The event that a client has seen last; events after it are new. */
+/** Returns the id of the latest event, for use with `eventsAfter`. */
 export const lastEventId = async (host: RealHost): Promise<string> =>
   (await itemsOf<Event>(host, '/v1/events')).at(-1)?.id ?? '';
 
 export const eventsAfter = async (host: RealHost, id: string): Promise<readonly Event[]> =>
   (await itemsOf<Event>(host, '/v1/events')).filter((event) => event.id > id);
 
-/** Everything that members must agree on once they have talked, by subject, without what each sees from its own place. */
+/** Returns the lists that all members must agree on, without the fields that depend on the observer. */
 async function viewOf(host: RealHost): Promise<ReadonlyMap<string, string>> {
   const lists = ['hosts', 'groups', 'apps', 'operations', 'containers', 'members'];
   const views = lists.map(async (name) => {
@@ -129,12 +129,12 @@ export async function oneView(hosts: readonly RealHost[]): Promise<void> {
   });
 }
 
-/** The value of a counter of an agent's metrics. */
+/** Returns the value of one of the agent's metrics. */
 export async function metric(host: RealHost, name: string): Promise<number> {
   const text = await ask<string>(host, 'GET', '/metrics', 200);
   return Number(new RegExp(`^${name} (.+)$`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
 
-/** A measurement for whoever reads the run: speed is never asserted here. */
+/** Prints a duration for information. Tests never assert on speed. */
 export const report = (what: string, ms: number): void =>
   console.info(`measured: ${what}: ${(ms / 1_000).toFixed(1)} s`);

@@ -38,31 +38,31 @@ const words = (mischief: Omit<Mischief, keyof typeof agent>) => [
   JSON.stringify({ ...agent, ...mischief }),
 ];
 
-/** Lets a host misbehave and waits until the agent has dealt with it. */
+/** Runs an attack from a host and waits until the agent has reacted. */
 const misbehave = async (from: RealHost, mischief: Omit<Mischief, keyof typeof agent>): Promise<Verdict> =>
   JSON.parse(await from.exec(...words(mischief)));
 
-/** The mesh does what it is there for, through the agent that was attacked. */
+/** Checks that a deploy through the attacked agent still works and that all hosts are alive. */
 async function stillWorks(app: string): Promise<void> {
   await deployed(target, `team/${app}`, { replicas: 3 });
   await whole(cluster.hosts, app, 3);
   for (const host of cluster.hosts) expect(await statuses(host)).toEqual({ h1: 'alive', h2: 'alive', h3: 'alive' });
 }
 
-describe('a host that is no member', () => {
-  it('sends garbage and half handshakes, and every connection is ended', async () => {
+describe('a non-member', () => {
+  it('is disconnected when it sends garbage or incomplete handshakes', async () => {
     expect(await misbehave(stranger, { mode: 'raw' })).toMatchObject({ ended: 9, wasHeard: false });
     await stillWorks('raw');
   });
 
-  it('has an identity of its own and speaks the protocol well, and is refused', async () => {
+  it('is rejected even with a valid libp2p identity and handshake', async () => {
     const before = await metric(target, 'shoal_transport_rejected_peers_total');
     expect(await misbehave(stranger, { mode: 'stranger' })).toMatchObject({ wasHeard: false });
     expect(await metric(target, 'shoal_transport_rejected_peers_total')).toBe(before + 1);
     await stillWorks('refused');
   });
 
-  it('floods an agent with connections, and members get through all the same', async () => {
+  it('cannot block members by flooding an agent with connections', async () => {
     const flood = spawnInCluster(cluster, 'exec', stranger.name, '--', ...words({ mode: 'flood' }));
     const over = new Promise((resolve) => flood.once('close', resolve));
     const connections = async () => {
@@ -84,7 +84,7 @@ describe('a host that is no member', () => {
   });
 });
 
-/** What is counted when the lie was recognised, and whether that ends the connection. */
+/** For each invalid message: the metric that counts it, and whether the agent closes the connection. */
 const lies: readonly (readonly [lie: Lie, metric: string, isCutOff: boolean])[] = [
   ['another-hosts-record', 'shoal_mesh_quarantined_records_total', false],
   ['forged-signature', 'shoal_mesh_forged_records_total', false],
@@ -95,8 +95,8 @@ const lies: readonly (readonly [lie: Lie, metric: string, isCutOff: boolean])[] 
   ['oversized-frame', 'shoal_transport_rejected_frames_total', true],
 ];
 
-describe('a member that lies', () => {
-  it.each(lies)('with %s is counted in %s', async (lie, counter, isCutOff) => {
+describe('a malicious member', () => {
+  it.each(lies)('that sends %s is counted in %s', async (lie, counter, isCutOff) => {
     const liar = cluster.host(3);
     const before = await metric(target, counter);
     const keyPath = join(cluster.dataDirOf(liar), 'identity.key');
@@ -107,7 +107,7 @@ describe('a member that lies', () => {
     expect(host.capacity.memoryBytes).toBeGreaterThan(0);
   });
 
-  it('has changed nothing: its agent comes back and all agree', async () => {
+  it('has no lasting effect: its agent rejoins and all hosts agree', async () => {
     await cluster.script('start', 'h3', 'agent');
     await allSee(cluster.hosts, 'h3', 'alive');
     await stillWorks('after-lies');

@@ -1,6 +1,6 @@
 /**
- * Runs inside a host of a cluster and misbehaves towards an agent: `node intruder.ts '{"mode": ..., ...}'`. Prints one
- * line of JSON and ends when it has been dealt with; a flood ends when its standard input does.
+ * Attacks an agent from inside a cluster host: `node intruder.ts '{"mode": ..., ...}'`. It prints one line of JSON and exits when
+ * the agent has reacted. A flood runs until standard input closes.
  */
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
@@ -16,19 +16,19 @@ import { limits } from '../../../protocol/limits.ts';
 import { protocolString } from '../../../protocol/version.ts';
 import { type Lie, messageOf } from './lies.ts';
 
-/** What a test asks for. */
+/** The attack to run. */
 export interface Mischief {
   readonly mode: 'raw' | 'stranger' | 'member' | 'flood';
   readonly ip: string;
-  /** The agent at that address. */
+  /** The id of the agent at that address. */
   readonly hostId: HostId;
   readonly meshId: MeshId;
-  /** Where the key of a member lies. */
+  /** The path of a member's private key. */
   readonly keyPath?: string;
   readonly lie?: Lie;
 }
 
-/** How it went: connections that the agent ended, and whether it let itself be spoken to. */
+/** The result: how many connections the agent closed, and whether it replied to our ping. */
 export interface Verdict {
   readonly ended: number;
   readonly wasHeard: boolean;
@@ -36,12 +36,12 @@ export interface Verdict {
 
 const MESH_PORT = 7421;
 const FLOOD_SOCKETS = 300;
-/** Tells the answer to our ping from whatever else the agent says. */
+/** Identifies the reply to our ping among the agent's other messages. */
 const PING_SEQ = 4_711;
 const MULTISTREAM = Buffer.from('\x13/multistream/1.0.0\n');
 const NOISE = Buffer.from('\x07/noise\n');
 
-/** Starts of a conversation that go nowhere. */
+/** Invalid or incomplete handshakes. */
 const beginnings = (): readonly Buffer[] => [
   Buffer.alloc(0),
   randomBytes(64),
@@ -68,7 +68,7 @@ async function speakRaw({ ip }: Mischief): Promise<Verdict> {
   return { ended: sockets.length, wasHeard: false };
 }
 
-/** Keeps so many connections open or opening. */
+/** Keeps `FLOOD_SOCKETS` connections open, reconnecting whenever one is closed. */
 async function flood({ ip }: Mischief): Promise<Verdict> {
   const kinds = beginnings();
   const open = (index: number): void => {
@@ -80,14 +80,14 @@ async function flood({ ip }: Mischief): Promise<Verdict> {
   process.exit();
 }
 
-/** Speaks libp2p well; who it is, is the trouble, or what it says. */
+/** Connects with a correct libp2p handshake, but as a non-member or with an invalid message. */
 async function speakLibp2p({ ip, hostId, meshId, keyPath, lie }: Mischief): Promise<Verdict> {
   const identity = keyPath === undefined ? await newIdentity() : await loadIdentity(keyPath);
   const node = await createNode(privateKeyFromProtobuf(identity.privateKey), [], {});
   const gossip = protocolString(meshId, 'gossip');
   const answered = Promise.withResolvers<boolean>();
   node.addEventListener('connection:close', () => answered.resolve(false));
-  // The agent answers on a stream of its own.
+  // The agent replies on a new stream.
   await node.handle(gossip, (stream) => {
     const reader = new FrameReader(limits.gossipFrameBytes);
     stream.addEventListener('message', ({ data }) => {
@@ -108,7 +108,7 @@ async function speakLibp2p({ ip, hostId, meshId, keyPath, lie }: Mischief): Prom
   }
 }
 
-/** The lie, and a ping whose answer says that the agent goes on listening. */
+/** Builds a frame with the invalid message and a ping. A reply to the ping shows that the agent kept the connection. */
 async function frameOf(lie: Lie | undefined, liar: Identity, victim: HostId): Promise<Uint8Array> {
   if (lie === 'random-frame') return randomBytes(512);
   if (lie === 'oversized-frame') return new Uint8Array(limits.gossipFrameBytes + 1);

@@ -6,7 +6,7 @@ import type { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';
 import { ask } from './fleet.ts';
 
-/** A token as the API answers it. */
+/** A join token as the API returns it. */
 export interface CreatedToken {
   readonly id: string;
   readonly token: string;
@@ -16,17 +16,17 @@ export interface CreatedToken {
 export const createToken = (member: RealHost, maxUses = 1, expiresInMs = 600_000): Promise<CreatedToken> =>
   ask(member, 'POST', '/v1/tokens', 201, { maxUses, expiresInMs });
 
-/** The token with some of what it says replaced, as a forger would, or a person who knows another address. */
+/** Re-encodes a token with some fields replaced, to forge it or to point it at another address. */
 export const altered = (token: string, change: (token: JoinToken) => Partial<JoinToken>): string => {
   const parsed = parseJoinToken(token);
   return encodeJoinToken({ ...parsed, ...change(parsed) });
 };
 
-/** The token, to be shown to this member and no other. */
+/** Restricts a token to the address of one member. */
 export const through = (token: string, member: RealHost): string =>
   altered(token, ({ addresses }) => ({ addresses: addresses.filter((address) => address.includes(`/${member.ip}/`)) }));
 
-/** Hosts with an engine and no agent, beside those of the cluster that are members. */
+/** Adds hosts that have a Docker engine but no agent to the cluster. */
 export async function bareHosts(cluster: RealCluster, count: number): Promise<readonly RealHost[]> {
   const total = cluster.hosts.length + count;
   await cluster.script('up', String(total), '--no-agent');
@@ -36,7 +36,7 @@ export async function bareHosts(cluster: RealCluster, count: number): Promise<re
 
 export type JoinOutcome = { readonly isIn: true } | { readonly isIn: false; readonly why: string };
 
-/** Runs `shoal agent join` in a host; the data directory is the one its agent will have unless another is named. */
+/** Runs `shoal agent join` in a host. By default it uses the data directory that the host's agent will use. */
 export async function joinWith(
   cluster: RealCluster,
   host: RealHost,
@@ -57,7 +57,7 @@ export async function joinWith(
   }
 }
 
-/** Starts the agent of a host that has joined. The mark tells `scripts/cluster` that the host has one. */
+/** Starts the agent of a host that has joined. The marker file makes `scripts/cluster` treat the host as a member. */
 export async function startJoined(cluster: RealCluster, host: RealHost): Promise<void> {
   await writeFile(join(cluster.diskOf(host), 'member'), '');
   await cluster.script('start', host.name, 'agent');

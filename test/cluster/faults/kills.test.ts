@@ -16,11 +16,11 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.down());
 
-/** Kills an agent now and starts it again later. */
+/** A killed agent stays down until `start` is called. */
 const kill = (host: RealHost) => cluster.script('kill', host.name, 'agent');
 const start = (host: RealHost) => cluster.script('start', host.name, 'agent');
 
-/** The host that is in charge of an app, as `observer` sees it. */
+/** Returns the steward of an operation, as `observer` sees it. */
 async function stewardOf(observer: RealHost, operationId: string): Promise<RealHost> {
   const { steward } = await ask<{ steward: string }>(observer, 'GET', `/v1/operations/${operationId}`, 200);
   const { name } = await ask<Host>(observer, 'GET', `/v1/hosts/${steward}`, 200);
@@ -31,7 +31,7 @@ async function stewardOf(observer: RealHost, operationId: string): Promise<RealH
 
 const others = (host: RealHost): readonly RealHost[] => all.filter((other) => other !== host);
 
-/** No host holds memory for an auction that nobody finishes. */
+/** Waits until no host holds memory for an abandoned auction. */
 async function nothingHeld(observer: RealHost, of: readonly RealHost[]): Promise<void> {
   const names = new Set(of.map(({ name }) => name));
   await waitFor('every reservation to end', async () => {
@@ -41,7 +41,7 @@ async function nothingHeld(observer: RealHost, of: readonly RealHost[]): Promise
 }
 
 describe('kill -9 of an agent', () => {
-  it('right after it accepted a deploy: the others see it through', async () => {
+  it('right after it accepted a deploy: the other hosts complete the deploy', async () => {
     const accepting = cluster.host(1);
     const { id } = accepted(await askDeploy(accepting, 'team/accepted', { replicas: 4 }));
     await kill(accepting);
@@ -52,7 +52,7 @@ describe('kill -9 of an agent', () => {
     await whole(all, 'accepted', 4);
   });
 
-  it('that is in charge of the app, during the auction: its heir finishes, and no memory stays reserved', async () => {
+  it("that is the app's steward, during the auction: its successor ends the operation and no memory stays reserved", async () => {
     const { id } = accepted(await askDeploy(cluster.host(1), 'team/auctioned', { replicas: 6 }));
     const steward = await stewardOf(cluster.host(1), id);
     await kill(steward);
@@ -67,7 +67,7 @@ describe('kill -9 of an agent', () => {
     await whole(all, 'auctioned', operation.state === 'succeeded' ? 6 : 0);
   });
 
-  it('while its engine creates containers: none is doubled, none is left half-made', async () => {
+  it('while its engine creates containers: none is duplicated or left half-created', async () => {
     const victim = cluster.host(2);
     const observer = cluster.host(3);
     const before = (await victim.containers()).length;
@@ -79,7 +79,7 @@ describe('kill -9 of an agent', () => {
     await whole(all, 'created', 12);
   });
 
-  it('and a new start: it adopts its containers, which never noticed', async () => {
+  it('followed by a restart: it adopts its containers without restarting them', async () => {
     const victim = cluster.host(3);
     const observer = cluster.host(4);
     await deployed(observer, 'team/adopted', { replicas: 4 });
@@ -97,7 +97,7 @@ describe('kill -9 of an agent', () => {
 });
 
 describe('kill -9 of a Docker engine', () => {
-  it('is told, and once it is back its containers run again', async () => {
+  it('is reported, and its containers run again after the engine restarts', async () => {
     const victim = cluster.host(4);
     const observer = cluster.host(1);
     await deployed(observer, 'team/engined', { replicas: 4 });

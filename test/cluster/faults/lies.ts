@@ -7,7 +7,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 
-/** What a member may say that it must not. */
+/** The kinds of invalid input that a malicious member can send. */
 export type Lie =
   | 'another-hosts-record'
   | 'forged-signature'
@@ -15,10 +15,10 @@ export type Lie =
   | 'undecodable-record'
   | 'misshapen-record'
   | NoMessage;
-/** Bytes that are no message at all. */
+/** Bytes that do not decode as a message. */
 type NoMessage = 'random-frame' | 'oversized-frame';
 
-/** The message of a lie, told by `liar`. */
+/** Builds the invalid message that `liar` sends. */
 export async function messageOf(lie: Exclude<Lie, NoMessage>, liar: Identity, victim: HostId): Promise<GossipMessage> {
   switch (lie) {
     case 'another-hosts-record':
@@ -35,10 +35,10 @@ export async function messageOf(lie: Exclude<Lie, NoMessage>, liar: Identity, vi
 }
 
 /**
- * A host record signed with the liar's key.
+ * Builds a host record signed with the liar's key.
  *
- * @param of whose record it pretends to be
- * @param named which host its text names
+ * @param of the host id on the envelope
+ * @param named the host id inside the payload
  */
 async function signed(liar: Identity, of: HostId, named: HostId): Promise<GossipMessage> {
   const payload = new TextEncoder().encode(JSON.stringify(emptyRecord(named)));
@@ -61,7 +61,7 @@ function catalogRecord(liar: Identity, value: string, ms: number): GossipMessage
   return { type: 'catalog-records', records: [record] };
 }
 
-/** A host that has lost everything. */
+/** Builds the record of a host without capacity or containers. */
 const emptyRecord = (hostId: HostId): HostRecord => ({
   hostId,
   name: 'lie',

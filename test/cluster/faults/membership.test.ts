@@ -37,12 +37,12 @@ function newcomer(index: number): RealHost {
 const memberNames = async (host: RealHost): Promise<readonly string[]> =>
   (await itemsOf<Member>(host, '/v1/members')).map(({ name }) => name).sort();
 
-/** Tries to get in with a data directory of its own, so that tries do not meet each other. */
+/** Tries to join with a new data directory, so that attempts do not affect each other. */
 const tryToJoin = (host: RealHost, token: string) =>
   joinWith(cluster, host, token, join(scratch, randomBytes(4).toString('hex')));
 
 describe('a host without a valid token', () => {
-  it('does not get in, whatever is wrong with the token', async () => {
+  it('cannot join with a forged, unknown, revoked, expired or malformed token', async () => {
     const member = cluster.host(2);
     const [good, revoked, expired] = await Promise.all([
       createToken(member),
@@ -66,14 +66,14 @@ describe('a host without a valid token', () => {
     const parsed = await tryToJoin(newcomer(0), 'shoal1.bm90IGEgdG9rZW4');
     expect(parsed).toMatchObject({ isIn: false });
     await ask(member, 'DELETE', `/v1/tokens/${good.id}`, 204);
-    // Without any token open nobody even listens to a stranger.
+    // When no token is valid, agents do not accept connections from non-members at all.
     expect(await tryToJoin(newcomer(0), good.token)).toMatchObject({ isIn: false });
     for (const host of cluster.hosts) expect(await memberNames(host)).toEqual(['h1', 'h2', 'h3']);
   });
 });
 
-describe('a token for one host', () => {
-  it('lets in exactly one of two that come at once through different members', async () => {
+describe('a single-use token', () => {
+  it('admits exactly one of two hosts that join at once through different members', async () => {
     const { token, id } = await createToken(cluster.host(1));
     const [first, second] = await Promise.all([
       joinWith(cluster, newcomer(0), through(token, cluster.host(2))),
@@ -98,7 +98,7 @@ describe('a token for one host', () => {
 });
 
 describe('an evicted member', () => {
-  it('stays out, also after a restart and with a new token, and its containers are replaced', async () => {
+  it('cannot rejoin, even after a restart or with a new token, and its containers are replaced', async () => {
     const victim = newcomer(1);
     const stay = [...cluster.hosts, newcomer(0)];
     await deployed(cluster.host(1), 'team/kept', { replicas: 5 });
@@ -118,13 +118,13 @@ describe('an evicted member', () => {
     await cp(join(cluster.dataDirOf(victim), 'identity.key'), join(dataDir, 'identity.key'));
     expect(await joinWith(cluster, victim, token, dataDir)).toMatchObject({ isIn: false, why: /was evicted/ });
     for (const host of stay) expect(await isOut(host)).toBe(true);
-    // It was told, so it gave its own ones up and starts nothing in the place of those it cannot see.
+    // The evicted host was notified, so it removed its containers and does not replace those it can no longer see.
     await whole([...stay, victim], 'kept', 5);
   });
 });
 
-describe('a mesh whose first member is gone for good', () => {
-  it('goes on: tokens let hosts in through any member, deploys work on the new host too', async () => {
+describe('a mesh that has permanently lost its first member', () => {
+  it('still admits hosts through any member and deploys to them', async () => {
     await cluster.script('off', 'h1');
     const stay = [cluster.host(2), cluster.host(3), newcomer(0)];
     await allSee(stay, 'h1', 'dead');

@@ -35,17 +35,17 @@ const scale = (via: RealHost, app: string, replicas: number): Promise<AppOperati
     .api<AppOperation>('PATCH', `/v1/groups/team/apps/${app}/deployments/default`, { body: { replicas } })
     .then(accepted);
 
-/** Waits until the agents of two hosts hold a connection with each other, or none. */
+/** Waits until two hosts have a TCP connection, or until they have none if `isWanted` is false. */
 const connected = (from: RealHost, to: RealHost, isWanted: boolean) =>
   waitFor(`${from.name} and ${to.name} to be ${isWanted ? '' : 'dis'}connected`, async () => {
     const sockets = await from.exec('ss', '--tcp', '--no-header', '--numeric', 'state', 'established', 'dst', to.ip);
     return (sockets.trim() !== '') === isWanted;
   });
 
-/** Keys of the losers of conflicts over a record, from the disk of a host whose agent is down meanwhile. */
+/** Stops a host's agent, reads the keys of a record's conflict losers from its disk, and starts the agent again. */
 async function historyOn(host: RealHost, key: string): Promise<readonly string[]> {
   await cluster.script('kill', host.name, 'agent');
-  // Threads of a killed process may hold its files a moment longer than the process is there.
+  // The threads of a killed process can keep its files locked for a moment after it has exited.
   const path = join(cluster.dataDirOf(host), 'store');
   const store = await waitFor(`the store of ${host.name} to be free`, () => LevelStore.open(path), 10_000);
   const found: string[] = [];
@@ -55,8 +55,8 @@ async function historyOn(host: RealHost, key: string): Promise<readonly string[]
   return found;
 }
 
-describe('a network in two parts', () => {
-  it('serves both sides, and is one mesh again afterwards in which nothing is lost or there twice', async () => {
+describe('a network partition', () => {
+  it('leaves both sides working, and heals without lost or duplicate replicas', async () => {
     const minority = all.slice(0, 2);
     const majority = all.slice(2);
     const [left, right] = [cluster.host(1), cluster.host(3)];
@@ -113,7 +113,7 @@ describe('a network in two parts', () => {
         ({ id, kind, message }) => id > since && kind === 'catalog.conflict' && message.startsWith('apps/team/web '),
       );
     }
-    // A killed agent may not have written yet what it merged last; it hears of it again from the others.
+    // A killed agent may not have stored its last merge yet. It gets it again from the other hosts.
     await waitFor(
       'the change that lost on the disk of h5',
       async () => (await historyOn(cluster.host(5), 'apps/team/web')).length > 0,
@@ -123,7 +123,7 @@ describe('a network in two parts', () => {
 });
 
 describe('two hosts that cannot reach each other', () => {
-  it('are alive for everybody, because others reach both', async () => {
+  it('stay alive for all members, because other hosts reach both', async () => {
     const [a, b] = [cluster.host(1), cluster.host(2)];
     const since = await lastEventId(a);
     await cluster.script('cut', a.name, b.name);
@@ -141,9 +141,9 @@ describe('two hosts that cannot reach each other', () => {
 });
 
 describe('a network that loses a quarter of its packets', () => {
-  it('still deploys, and nobody stays dead who is not', async () => {
+  it('still allows deploys, and no live host stays marked as dead', async () => {
     const since = await lastEventId(cluster.host(1));
-    // A packet passes two cables: 1 - 0.87 ** 2 is a quarter.
+    // Each packet crosses two links: 1 - 0.87 ** 2 is about a quarter.
     for (const { name } of all) await cluster.script('loss', name, '13');
     for (const host of all) await deployed(host, `team/lossy-${host.name}`, { replicas: 3 });
     for (const { name } of all) await cluster.script('loss', name, '0');

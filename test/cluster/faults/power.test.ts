@@ -22,7 +22,7 @@ const faults = [
 ] as const;
 
 describe.each(faults)('$what', ({ begin, end, victim: number }) => {
-  it('is seen by all others, its containers are replaced, and none is there twice once it is back', async () => {
+  it('is detected by all other hosts, which replace its containers and remove duplicates when it returns', async () => {
     const victim = cluster.host(number);
     const app = `web-${begin}`;
     await deployed(cluster.host(1), `team/${app}`, { replicas: 5 });

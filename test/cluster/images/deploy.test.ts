@@ -40,7 +40,7 @@ async function push(host: RealHost, name: string, tag: string, image: Image): Pr
   await new RegistryClient(await host.tunnel(REGISTRY_PORT)).push(name, tag, image);
 }
 
-/** What the engines were told to run, of each container of an app once. */
+/** Returns the distinct image references of an app's containers, as their engines report them. */
 async function imagesOf(app: string): Promise<readonly string[]> {
   const replicas = await replicasOn(all, app);
   const images = replicas.map(async ({ host, engineId }) => {
@@ -54,7 +54,7 @@ const version = (app: string, number: number) =>
   ask<Version>(h2, 'GET', `${pathOf(`team/${app}`)}/versions/${number}`, 200);
 
 describe('a deploy of an image that no engine has', () => {
-  it('of another registry: comes to all hosts together, tells its progress, and runs by digest', async () => {
+  it('from an upstream registry is pulled by all hosts together, reports progress and runs by digest', async () => {
     const image = await runnableImage(1, [randomLayer('bulk', 30 * MB)]);
     await upstream.client.push('x/web', '1', image);
     const spec = { image: 'registry.test/x/web:1' };
@@ -71,7 +71,7 @@ describe('a deploy of an image that no engine has', () => {
     expect(await version('web', 1)).toMatchObject({ spec, resolvedImage: resolved });
   });
 
-  it('of the mesh, as people write it: the same', async () => {
+  it("from the mesh's registry, by its short name, runs by digest", async () => {
     const image = await runnableImage(2, [randomLayer('own', 2 * MB)]);
     await push(h2, 'team/app', '1', image);
     await deployed(h1, 'team/own', { spec: { image: 'team/app:1' }, replicas: 3 });
@@ -79,7 +79,7 @@ describe('a deploy of an image that no engine has', () => {
     expect(await version('own', 1)).toMatchObject({ resolvedImage: `team/app@${image.manifest.digest}` });
   });
 
-  it('goes on running what its tag stood for when it was deployed, also when it grows', async () => {
+  it('keeps the digest that its tag had at deploy time, even when scaled up', async () => {
     const [old, next] = [await runnableImage(1), await runnableImage(3)];
     await push(h1, 'team/moved', 'live', old);
     await deployed(h2, 'team/moved', { spec: { image: 'team/moved:live' }, replicas: 1 });
@@ -93,7 +93,7 @@ describe('a deploy of an image that no engine has', () => {
   });
 
   it.each(['registry.test/x/none:1', 'team/app:none', `registry.test/x/web@sha256:${'0'.repeat(64)}`])(
-    'that does not exist is refused at once, and nothing is left: %s',
+    'is rejected immediately and leaves nothing behind if the image does not exist: %s',
     async (image) => {
       const before = await tracesOf(cluster);
       const answer = await askDeploy(h1, 'team/nothing', { spec: { image }, replicas: 2 });
@@ -104,15 +104,15 @@ describe('a deploy of an image that no engine has', () => {
 });
 
 describe('a deploy of an image that was loaded into the engines', () => {
-  it('runs it by its name', async () => {
+  it('runs the image by name', async () => {
     await deployed(h1, 'team/loaded', { spec: { image: 'shoal-test:1' }, replicas: 3 });
     expect(await imagesOf('loaded')).toEqual(['shoal-test:1']);
     expect(await version('loaded', 1)).not.toHaveProperty('resolvedImage');
   });
 });
 
-describe('a deploy right after the power cut of the host that asks the other registry for all', () => {
-  it('is resolved by its heir', async () => {
+describe('a deploy right after the steward of the upstream repository loses power', () => {
+  it('has its image resolved by the successor', async () => {
     const hosts = await itemsOf<Host>(h1, '/v1/hosts');
     const ids = hosts.map(({ id }) => id);
     const steward = hosts.find(({ id }) => id === stewardOf(keys.repository('registry.test/x/heir'), ids));

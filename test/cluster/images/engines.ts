@@ -7,29 +7,29 @@ import { type Ended, hasNewEngine, type RealCluster, runInCluster } from '../../
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-/** Where a host's engine reaches the registry of the mesh. */
+/** The address of the mesh's registry, as seen from a host's Docker engine. */
 export const OWN = '127.0.0.1:5000';
 export const REGISTRY_PORT = 5_000;
 export const MB = 1_000_000;
 
-/** Runs the docker client in a host to its end, whatever that is. */
+/** Runs the docker client in a host. Does not throw on a non-zero exit code. */
 export const docker = (cluster: RealCluster, host: RealHost, ...words: string[]): Promise<Ended> =>
   runInCluster(cluster, host.name, ['docker', ...words]);
 
-/** What the client prints when it does what it was told. @throws Error with what it printed instead */
+/** Runs the docker client in a host and returns its standard output. @throws Error with its output if it fails */
 export async function dockerDoes(cluster: RealCluster, host: RealHost, ...words: string[]): Promise<string> {
   const { exitCode, out, err } = await docker(cluster, host, ...words);
   if (exitCode !== 0) throw new Error(`docker ${words.join(' ')} on ${host.name} ended with ${exitCode}: ${out}${err}`);
   return out;
 }
 
-/** Pulls what has to be there; the answer is the image's id in that engine. */
+/** Pulls an image and returns its id in that engine. */
 export async function pulled(cluster: RealCluster, host: RealHost, reference: string): Promise<string> {
   await dockerDoes(cluster, host, 'pull', '--quiet', reference);
   return imageId(host, reference);
 }
 
-/** Pulls on all hosts at the same time; the answer are the images' ids, each once. */
+/** Pulls an image on all hosts at once and returns the distinct image ids. */
 export async function pulledOnAll(
   cluster: RealCluster,
   hosts: readonly RealHost[],
@@ -38,7 +38,7 @@ export async function pulledOnAll(
   return [...new Set(await Promise.all(hosts.map((host) => pulled(cluster, host, reference))))];
 }
 
-/** Pushes; the answer is the digest that it has got. */
+/** Pushes an image and returns its digest. */
 export async function pushed(cluster: RealCluster, host: RealHost, reference: string): Promise<Digest> {
   const out = await dockerDoes(cluster, host, 'push', reference);
   const digest = /digest: (\S+) size/.exec(out)?.[1] ?? '';
@@ -49,17 +49,17 @@ export async function pushed(cluster: RealCluster, host: RealHost, reference: st
 export const imageId = async (host: RealHost, reference: string): Promise<string> =>
   (await host.docker.getImage(reference).inspect()).Id;
 
-/** What an engine's id of an image will be. */
+/** Returns the id that a Docker engine will give an image. */
 export const idOf = ({ manifest, config }: Image): Digest => (hasNewEngine ? manifest : config).digest;
 
-/** Waits until all hosts know how to reach another registry, and whether with a login. */
+/** Waits until all hosts know an upstream registry, with or without credentials. */
 export async function reachable(hosts: readonly RealHost[], registry: string, hasLogin = false): Promise<void> {
   const knows = async (host: RealHost) =>
     (await itemsOf<Registry>(host, '/v1/upstreams')).some((it) => it.host === registry && it.hasLogin === hasLogin);
   await waitFor(`all to know ${registry}`, async () => (await Promise.all(hosts.map(knows))).every(Boolean));
 }
 
-/** Makes an image of one incompressible layer in a host's engine, as `docker import` does; the answer is its id. */
+/** Imports an image with one incompressible layer into a host's engine, and returns its id. */
 export async function makeImage(host: RealHost, name: string, sizeBytes: number): Promise<string> {
   const at = name.lastIndexOf(':');
   const stream = Readable.from(randomLayer(name, sizeBytes).chunks());

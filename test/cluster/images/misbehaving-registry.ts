@@ -7,10 +7,10 @@ import { offer, type Reach } from '../../framework/reach.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 
-/** Answers a request instead of the registry, or lets it. */
+/** Intercepts a request. Returns true if it handled the request, or false to let the registry respond normally. */
 export type Misbehave = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** A registry with one image, at repository `app` and tag `1`, that misbehaves as told; all hosts reach it. */
+/** A registry that serves one image, `app:1`, to all hosts, and lets a test inject failures. */
 export class MisbehavingRegistry {
   readonly url: string;
   /** May be changed while it runs. */
@@ -25,7 +25,7 @@ export class MisbehavingRegistry {
     this.misbehave = misbehave;
   }
 
-  /** @param on where its port is opened */
+  /** @param on the host and port where it listens */
   static async start(
     cluster: RealCluster,
     on: { readonly host: RealHost; readonly port: number },
@@ -42,7 +42,7 @@ export class MisbehavingRegistry {
     return self;
   }
 
-  /** Requests for a blob. */
+  /** Counts the requests for a blob. */
   gets(digest: Digest): number {
     return this.#registry.asked.filter(({ path }) => path.endsWith(`/blobs/${digest}`)).length;
   }

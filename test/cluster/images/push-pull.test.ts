@@ -28,14 +28,14 @@ const others = (host: RealHost): readonly RealHost[] => all.filter((other) => ot
 const pathOf = (repository: string, reference: string): string =>
   `/v1/repositories/${encodeURIComponent(repository)}/images/${reference}`;
 
-/** What a tag stands for, as a host sees it. */
+/** Returns the image that a tag points to, as a host sees it. */
 const tagOn = async (host: RealHost, repository: string, tag: string) => {
   const { status, body } = await host.api<ImageDetail>('GET', pathOf(repository, tag));
   return status === 200 ? body : undefined;
 };
 
 describe('docker', () => {
-  it('pushes on one host and pulls the same image on all others, which keep it together', async () => {
+  it('pushes on one host and pulls the same image on all others', async () => {
     const name = `${OWN}/team/app:1`;
     const id = await makeImage(h1, name, 12 * MB);
     const digest = await pushed(cluster, h1, name);
@@ -48,14 +48,14 @@ describe('docker', () => {
     );
   });
 
-  it('pushes an image whose layers are there already without sending them again', async () => {
+  it('does not upload layers that the registry already has', async () => {
     await dockerDoes(cluster, h1, 'tag', `${OWN}/team/app:1`, `${OWN}/other/copy:1`);
     const out = await dockerDoes(cluster, h1, 'push', `${OWN}/other/copy:1`);
     expect(out).toMatch(/Mounted from team\/app|Layer already exists/);
     expect(await pulled(cluster, h3, `${OWN}/other/copy:1`)).toBe(await imageId(h1, `${OWN}/team/app:1`));
   });
 
-  it('is told in words when the quota of the namespace is used up', async () => {
+  it('gets a readable error when a push exceeds the namespace quota', async () => {
     await ask(h3, 'PUT', '/v1/namespaces/small', 201, { quotaBytes: 4 * MB });
     await waitFor('the host to know of it', async () =>
       (await itemsOf<{ name: string }>(h1, '/v1/namespaces')).some(({ name }) => name === 'small'),
@@ -67,7 +67,7 @@ describe('docker', () => {
     expect(await tagOn(h1, 'small/app', '1')).toBeUndefined();
   });
 
-  it('pushes two images under one tag at once: one wins everywhere, the other is in its history', async () => {
+  it("pushes two images to one tag at once: one wins on all hosts, and the other is in the tag's history", async () => {
     const name = `${OWN}/team/race:1`;
     await Promise.all([makeImage(h2, name, 3 * MB), makeImage(h3, `${OWN}/team/race:other`, 3 * MB)]);
     await dockerDoes(cluster, h3, 'tag', `${OWN}/team/race:other`, name);
@@ -85,7 +85,7 @@ describe('docker', () => {
     await pulled(cluster, cluster.host(4), `${OWN}/team/race@${loser}`);
   });
 
-  it('killed in the middle of a push leaves nothing that anybody sees, and what it left goes with the garbage', async () => {
+  it('leaves no visible image after an interrupted push, and the leftover blobs are garbage-collected', async () => {
     const name = `${OWN}/team/half:1`;
     await makeImage(h1, `${OWN}/team/base:1`, 60 * MB);
     await dockerDoes(cluster, h1, 'create', '--name', 'half', `${OWN}/team/base:1`, 'none');
@@ -94,12 +94,12 @@ describe('docker', () => {
     await collectGarbage();
     const before = await blobsOnDisk(h1);
     const push = await h1.docker.getImage(name).push({ authconfig: {} });
-    // Its small layer is there by then.
+    // The small layer has been uploaded by then.
     for await (const chunk of push) if (/"current":[2-9]\d{7}/.test(String(chunk))) break;
     expect(await blobsOnDisk(h1)).not.toEqual(before);
     expect(await tagOn(h1, 'team/half', '1')).toBeUndefined();
     await expect(pulled(cluster, h2, name)).rejects.toThrow(/manifest unknown|not found/i);
-    // Others keep their copies for a minute longer: a manifest might follow.
+    // Other hosts keep their copies for another minute, in case a manifest follows.
     await waitFor('what it left on its host to go', async () => {
       await collectGarbage();
       return isDeepStrictEqual(await blobsOnDisk(h1), before);
@@ -114,7 +114,7 @@ describe('skopeo', () => {
     return out;
   };
 
-  it('copies an image in, inspects and lists it on another host, and deletes it for all', async () => {
+  it('copies an image in, inspects and lists it on another host, and deletes it from all hosts', async () => {
     const name = `${OWN}/tools/web:1`;
     await skopeo(
       h2,
@@ -139,8 +139,8 @@ describe('skopeo', () => {
   });
 });
 
-describe('a push that was answered', () => {
-  it('survives the host that took it: every other host pulls by tag and by digest', async () => {
+describe('an acknowledged push', () => {
+  it('survives the loss of the host that received it: all other hosts pull it by tag and by digest', async () => {
     const name = `${OWN}/team/safe:1`;
     const id = await makeImage(h1, name, 10 * MB);
     const digest = await pushed(cluster, h1, name);
@@ -158,7 +158,7 @@ async function collectGarbage(): Promise<void> {
   });
 }
 
-/** Names of all whole blobs, straight from the disk of a host. */
+/** Lists all complete blobs directly from a host's disk. */
 async function blobsOnDisk(host: RealHost): Promise<readonly string[]> {
   const paths = await readdir(join(cluster.dataDirOf(host), 'images', 'blobs'), { recursive: true });
   return paths.filter((path) => /[0-9a-f]{64}$/.test(path)).sort();

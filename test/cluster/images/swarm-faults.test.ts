@@ -31,7 +31,7 @@ afterAll(async () => {
   await cluster?.down();
 });
 
-/** Puts an image of one layer into the other registry. */
+/** Pushes a one-layer image to the upstream registry. */
 async function put(
   name: string,
 ): Promise<{ readonly image: Image; readonly reference: string; readonly layer: string }> {
@@ -43,7 +43,7 @@ async function put(
 
 const others = (...except: readonly RealHost[]): readonly RealHost[] => all.filter((host) => !except.includes(host));
 
-/** Waits until a transfer of the layer is as wanted, as `observer` sees it; answers the host that it goes to. */
+/** Waits until `observer` sees a matching transfer of the layer, and returns the receiving host. */
 const transferTo = (observer: RealHost, what: string, layer: string, isIt: (transfer: Transfer) => boolean) =>
   waitFor(
     what,
@@ -58,7 +58,7 @@ const transferTo = (observer: RealHost, what: string, layer: string, isIt: (tran
 const kill = (host: RealHost) => cluster.script('kill', host.name, 'agent');
 const start = (host: RealHost) => cluster.script('start', host.name, 'agent');
 
-/** Bytes of a layer that the other registry sent, to a host or to all. */
+/** Returns the bytes of a layer that the upstream registry sent to one host, or to all hosts. */
 async function sentBytes(layer: string, to?: RealHost): Promise<number> {
   const gets = (await upstream.requests()).filter(
     ({ method, path, from }) =>
@@ -68,7 +68,7 @@ async function sentBytes(layer: string, to?: RealHost): Promise<number> {
 }
 
 describe('while all hosts pull one layer at the same time', () => {
-  it('kill -9 of the agent that fetches it, and of one that has nearly all: the others get it, and it leaves once', async () => {
+  it('the others finish without extra upstream traffic when the fetching agent and a nearly finished one are killed', async () => {
     const { image, reference, layer } = await put('killed');
     const pulls = new Map(all.map((host) => [host, docker(cluster, host, 'pull', '--quiet', reference)]));
     const [h1] = all;
@@ -105,7 +105,7 @@ describe('while all hosts pull one layer at the same time', () => {
     }
   });
 
-  it('an agent that is started again goes on where it was', async () => {
+  it('a restarted agent resumes its download', async () => {
     const { image, reference, layer } = await put('restarted');
     const victim = cluster.host(2);
     const pulls = others(victim).map((host) => pulled(cluster, host, reference));
@@ -115,7 +115,7 @@ describe('while all hosts pull one layer at the same time', () => {
     await kill(victim);
     await start(victim);
     expect(await own).toMatchObject({ exitCode: hasNewEngine ? 1 : 0 });
-    // containerd does not wait for a registry that is away.
+    // containerd does not retry when the registry is down.
     if (hasNewEngine) expect(await pulled(cluster, victim, reference)).toBe(idOf(image));
     expect(await Promise.all(pulls)).toEqual(pulls.map(() => idOf(image)));
     const names = ['downloaded', 'origin'].map((name) => metric(victim, `shoal_images_${name}_bytes_total`));
@@ -123,7 +123,7 @@ describe('while all hosts pull one layer at the same time', () => {
     expect(again).toBeLessThan(0.6 * LAYER_BYTES);
   });
 
-  it('a pull that is given up frees everything, and the next one works', async () => {
+  it('a cancelled pull releases its transfer, and the next pull works', async () => {
     const { image, reference, layer } = await put('given-up');
     const host = cluster.host(3);
     const pull = await host.docker.pull(reference);
@@ -137,7 +137,7 @@ describe('while all hosts pull one layer at the same time', () => {
     expect(await pulled(cluster, host, reference)).toBe(idOf(image));
   });
 
-  it('a host with a full disk fails with the reason, and the others do not notice', async () => {
+  it('a host with a full disk fails with a clear error, and the others are not affected', async () => {
     const { image, reference } = await put('full');
     const victim = cluster.host(4);
     const images = join(cluster.dataDirOf(victim), 'images');
@@ -171,12 +171,12 @@ describe('while all hosts pull one layer at the same time', () => {
     await ask(h1, 'DELETE', `/v1/members/${id}`, 204);
     const before = await taken();
     expect(new Set(await Promise.all(pulls))).toEqual(new Set([idOf(image)]));
-    // Alone, it may get the rest from the other registry, whose content is for everybody.
+    // The evicted host may still get the rest directly from the upstream registry, which is public.
     await own;
     expect((await taken()) - before).toBeLessThan(0.1 * LAYER_BYTES);
   });
 
-  it('leaves nothing damaged', async () => {
+  it('no blob is corrupt after these faults', async () => {
     const h1 = cluster.host(1);
     const { id } = await ask<Operation>(h1, 'POST', '/v1/images/verify', 202, {});
     const ended = await waitFor('the check to end', async () => {

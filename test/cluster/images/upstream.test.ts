@@ -29,10 +29,10 @@ afterAll(async () => {
 const imageOfLayers = (seed: string, ...sizes: readonly number[]): Image =>
   imageOf(sizes.map((size, index) => randomLayer(`${seed}/${index}`, size)));
 
-/** What the mesh calls a repository of the registry, as an engine asks for it. */
+/** Returns the name under which an engine pulls an upstream repository through the mesh. */
 const nameOf = (repository: string): string => `${OWN}/registry.test/${repository}`;
 
-describe('a registry behind the mesh', () => {
+describe('an upstream registry', () => {
   it('sends one copy of each blob when all hosts pull at the same time', async () => {
     const image = imageOfLayers('together', 24 * MB, 16 * MB, 8 * MB);
     await upstream.client.push('x/together', '1', image);
@@ -44,7 +44,7 @@ describe('a registry behind the mesh', () => {
     expect(sent).toBe(imageBytes(image));
   });
 
-  it('stands for Docker Hub: plain pulls come through the mesh once the doctor has told the engine', async () => {
+  it('can stand in for Docker Hub: plain pulls use the mesh after shoal doctor configures the engine', async () => {
     const image = imageOfLayers('hub', 2 * MB);
     await upstream.client.push('x/hub', '1', image);
     await ask(h1, 'PUT', '/v1/upstreams/docker.io', 201, { url: `http://${upstream.address}` });
@@ -59,15 +59,15 @@ describe('a registry behind the mesh', () => {
     const way = hasNewEngine
       ? 'images of every registry come through the mesh by /etc/docker/certs.d/_default/hosts.toml'
       : 'images of Docker Hub come through the mesh by /etc/docker/daemon.json';
-    // The engine reads its mirrors a moment after it was told to.
+    // The engine reloads its mirrors shortly after it is signalled.
     await expect.poll(async () => (await doctor()).out).toContain(way);
     expect(await pulled(cluster, h2, 'x/hub:1')).toBe(idOf(image));
-    // By itself the engine can't: that registry speaks no TLS.
+    // A direct pull fails, because that registry has no TLS.
     expect((await docker(cluster, h2, 'pull', 'registry.test/x/hub:1')).exitCode).toBe(hasNewEngine ? 0 : 1);
     await ask(h1, 'DELETE', '/v1/upstreams/docker.io', 204);
   });
 
-  it('is not needed any more for what one host has pulled', async () => {
+  it('is not needed for an image that one host has already pulled', async () => {
     const image = imageOfLayers('kept', 6 * MB, 3 * MB);
     await upstream.client.push('x/kept', '1', image);
     await pulled(cluster, h1, `${nameOf('x/kept')}:1`);
@@ -76,13 +76,13 @@ describe('a registry behind the mesh', () => {
     expect(await pulledOnAll(cluster, all.slice(1), `${nameOf('x/kept')}@${image.manifest.digest}`)).toHaveLength(1);
   });
 
-  it('that is down is what a pull says', async () => {
+  it('is named in the pull error when it is down', async () => {
     const { exitCode, err } = await docker(cluster, h1, 'pull', `${nameOf('x/never')}:1`);
     expect(exitCode).not.toBe(0);
     expect(err).toMatch(/registry\.test:5000.*x\/never.*(cannot be reached|no answer)/);
   });
 
-  it('that wants a login says so; with one the image comes, and the login is in no answer', async () => {
+  it('that requires a login works once credentials are set, and the API never returns the password', async () => {
     const image = imageOfLayers('private', 2 * MB);
     await upstream.machine.close();
     upstream = await Upstream.start(cluster, 'bot:secret-7');
@@ -100,12 +100,12 @@ describe('a registry behind the mesh', () => {
   });
 });
 
-describe('a registry that misbehaves', () => {
+describe('a faulty upstream registry', () => {
   let registry: MisbehavingRegistry | undefined;
   afterEach(() => registry?.stop());
   let port = 6_000;
 
-  /** Starts it, and the mesh knows how to reach it; answers what engines call its image. */
+  /** Starts a registry, configures it as an upstream, and returns the name that engines pull. */
   async function introduce(name: string, image: Image, misbehave: MisbehavingRegistry['misbehave']): Promise<string> {
     port += 1;
     registry = await MisbehavingRegistry.start(cluster, { host: cluster.host(4), port }, image, misbehave);
@@ -114,7 +114,7 @@ describe('a registry that misbehaves', () => {
     return `${OWN}/${name}.test/app:1`;
   }
 
-  it('by breaking off and by errors now and then: the image comes all the same', async () => {
+  it('that returns an error and drops a connection is retried until the pull succeeds', async () => {
     const image = imageOfLayers('flaky', 8 * MB);
     const [layer = image.config] = image.layers;
     let asked = 0;
@@ -132,7 +132,7 @@ describe('a registry that misbehaves', () => {
     expect(registry?.gets(layer.digest)).toBe(3);
   });
 
-  it('by being slow: everybody waits, and it is asked once', async () => {
+  it('that is slow gets one request while all hosts wait', async () => {
     const image = imageOfLayers('slow', 4 * MB);
     const [layer = image.config] = image.layers;
     const name = await introduce('slow', image, (request, response) => {
@@ -144,7 +144,7 @@ describe('a registry that misbehaves', () => {
     expect(registry?.gets(layer.digest)).toBe(1);
   });
 
-  it('by errors only: the pull fails, and says why', async () => {
+  it('that always returns errors fails the pull with the reason', async () => {
     const image = imageOfLayers('broken', 1 * MB);
     const name = await introduce('broken', image, (_request, response) => {
       response.writeHead(500).end();
@@ -155,7 +155,7 @@ describe('a registry that misbehaves', () => {
     expect(err).toMatch(/app:1: the registry answers 500/);
   });
 
-  it('by refusing a layer: the pull fails, and says why', async () => {
+  it('that denies a layer fails the pull with the reason', async () => {
     const image = imageOfLayers('refusing', 1 * MB);
     const [layer = image.config] = image.layers;
     const name = await introduce('refusing', image, (request, response) => {
@@ -168,7 +168,7 @@ describe('a registry that misbehaves', () => {
     expect(err).toMatch(/the registry answers 403/);
   });
 
-  it('by other bytes than the digest says: the pull fails, and nobody keeps them', async () => {
+  it('that sends bytes with the wrong digest fails the pull on every host', async () => {
     const image = imageOfLayers('lying', MB / 5);
     const [layer = image.config] = image.layers;
     const name = await introduce('lying', image, (request, response) => {

@@ -10,14 +10,14 @@ const KEPT = ['/etc/shoal', '/var/lib/shoal', '/var/log/shoal'];
 const ADMIN_TOKEN = '/var/lib/shoal/admin.token';
 const SECRET = 'shoal1.c2VjcmV0';
 
-/** The command or value in the line of what install.sh printed that begins with `label`. */
+/** Extracts the command or value that follows `label` in the output of install.sh. */
 function printed(said: string, label: string): string {
   const command = new RegExp(`^ +${label} +(.*?)( {3}|$)`, 'm').exec(said)?.[1];
   if (command === undefined) throw new Error(`install.sh printed no "${label}"`, { cause: said });
   return command;
 }
 
-/** Those of these paths that the machine has. */
+/** Returns the paths that exist on the machine. */
 async function found(machine: Machine, paths: readonly string[]): Promise<readonly string[]> {
   return (await machine.sh(`ls -d ${paths.join(' ')} 2>/dev/null || :`)).split('\n').filter(Boolean).sort();
 }
@@ -25,12 +25,12 @@ async function found(machine: Machine, paths: readonly string[]): Promise<readon
 const membersSeenBy = async (machine: Machine) =>
   (await machine.hosts()).map(({ name, status }) => `${name} ${status}`).sort();
 
-/** The story of two machines, from nothing to nothing: each test goes on where the one before ended. */
+/** Covers two machines from install to purge. The tests run in order, and each depends on the previous one. */
 describe('install.sh', () => {
   let cluster: RealCluster;
   let first: Machine;
   let second: Machine;
-  /** What the first installation printed. */
+  /** The output of the first installation. */
   let said = '';
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'i', hosts: 2, agents: false });
@@ -38,7 +38,7 @@ describe('install.sh', () => {
   });
   afterAll(() => cluster?.down());
 
-  it('says that it needs root', async () => {
+  it('requires root', async () => {
     const { code, stderr } = await first.fails('setpriv --reuid=65534 --regid=65534 --clear-groups ./install.sh');
     expect({ code, stderr }).toEqual({
       code: 1,
@@ -47,7 +47,7 @@ describe('install.sh', () => {
   });
 
   it.for([`--join ${SECRET}`, `--join=${SECRET}`, `--token=${SECRET}`, `--token ${SECRET}`])(
-    'refuses a token on the command line and does not repeat it: %s',
+    'rejects a token on the command line without printing it: %s',
     async (words) => {
       const { code, stderr } = await first.fails(`./install.sh ${words}`);
       expect(code).toBe(2);
@@ -56,14 +56,14 @@ describe('install.sh', () => {
     },
   );
 
-  it('says in a dry run what it would do, and does nothing', async () => {
+  it('prints the planned changes in a dry run and makes none', async () => {
     const plan = await first.run('./install.sh', '--dry-run');
     expect(plan).toContain('would: start the Docker engine\n');
     expect(plan).toContain('would: start a new mesh\n');
     expect(await found(first, [...PROGRAM, ...KEPT, '/run/docker.sock'])).toEqual([]);
   });
 
-  it('names the setting for a port that another program has', async () => {
+  it('names the setting to change when a port is in use', async () => {
     const occupied = 'socat TCP-LISTEN:5000 /dev/null & until ss -Hltn | grep -q :5000; do :; done';
     const { code, stderr } = await first.fails(`${occupied}; ./install.sh --dry-run; code=$?; kill $!; exit $code`);
     expect({ code, stderr }).toEqual({
@@ -74,7 +74,7 @@ describe('install.sh', () => {
     });
   });
 
-  it('makes a bare machine the first host of a mesh and says what comes next', async () => {
+  it('creates a new mesh on a fresh machine and prints the next steps', async () => {
     said = await first.run('./install.sh');
     expect(printed(said, 'API')).toBe('http://127.0.0.1:7420');
     expect(printed(said, 'admin token')).toBe(ADMIN_TOKEN);
@@ -83,14 +83,14 @@ describe('install.sh', () => {
       expect((await stat(first.path(secret))).mode & 0o077, secret).toBe(0);
   });
 
-  it('tells others than root why shoal does not work for them', async () => {
+  it('explains to non-root users why the shoal command fails', async () => {
     const { code, stderr } = await first.fails(
       'HOME=/ setpriv --reuid=65534 --regid=65534 --clear-groups shoal host ls',
     );
     expect({ code, stderr }).toEqual({ code: 6, stderr: expect.stringContaining(`only root may read ${ADMIN_TOKEN}`) });
   });
 
-  it('prints a first deploy that works', async () => {
+  it('prints a first deploy command that works', async () => {
     await first.run('docker', 'load', '--input', '/srv/shoal-test.tar');
     await first.sh(printed(said, 'first app').replace('nginx:alpine', 'shoal-test:1'));
     expect((await first.running()).containers).toHaveLength(2);
@@ -102,16 +102,16 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual(before);
   });
 
-  it('has the agent supervised: killed, it comes back', async () => {
+  it('restarts the agent after it is killed', async () => {
     const { agents: killed, ...others } = await first.running();
     await first.sh(`kill -KILL ${killed.join(' ')}`);
     await waitFor('an agent that answers', async () => (await membersSeenBy(first)).includes('h1 alive'));
     expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${killed[0]}$`)] });
   });
 
-  it('restarts the agent and nothing else for a changed setting, which stays', async () => {
+  it('saves a changed setting and restarts only the agent', async () => {
     const { agents: before, ...others } = await first.running();
-    // Nothing answers at that proxy: this machine's own addresses are asked without it.
+    // These proxies do not exist, so this also checks that local requests bypass them.
     await first.sh('SHOAL_ZONE=west https_proxy=http://proxy.corp:3128 http_proxy=http://127.0.0.1:9 ./install.sh');
     expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${before[0]}$`)] });
     expect(await first.run('./install.sh')).toBe(NOTHING_TO_CHANGE);
@@ -121,7 +121,7 @@ describe('install.sh', () => {
     expect(environment.split('\0')).toContain('HTTPS_PROXY=http://proxy.corp:3128');
   });
 
-  it('upgrades to a changed checkout while containers run on', async () => {
+  it('upgrades to a changed checkout while containers keep running', async () => {
     const { agents: before, ...others } = await first.running();
     const version = await readlink(first.path('/opt/shoal/current'));
     await appendFile(first.path('/srv/shoal/agent/cli/main.ts'), '\n// changed\n');
@@ -131,7 +131,7 @@ describe('install.sh', () => {
     expect(await first.run('./install.sh', 'upgrade')).toBe(NOTHING_TO_CHANGE);
   });
 
-  it('uninstalls only what it is asked for, and takes it up again', async () => {
+  it('keeps containers and data on uninstall, and reuses them on reinstall', async () => {
     const before = await first.running();
     const [self] = await first.hosts();
     const uninstall = printed(said, 'uninstall');
@@ -148,7 +148,7 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual({ ...before, agents: [expect.any(String)] });
   });
 
-  it('lets a second host join with the commands it printed, also after a damaged token', async () => {
+  it('joins a second host with the printed commands, even after an invalid token', async () => {
     await first.sh(printed(said, 'next host +here:'));
     await copyFile(first.path('/srv/shoal/join.token'), second.path('/srv/shoal/join.token'));
     const refusal = await second.fails(`echo ${SECRET} | ./install.sh --join`);
@@ -167,7 +167,7 @@ describe('install.sh', () => {
     expect(renamed.stderr).toContain("this host joined its mesh as 'h2' and cannot be renamed");
   });
 
-  it('lets a host that lost its data join anew', async () => {
+  it('lets a host that lost its data join again', async () => {
     await first.sh('shoal member evict h2 --yes --reason test && shoal token create --out anew.token');
     await copyFile(first.path('/srv/shoal/anew.token'), second.path('/srv/shoal/anew.token'));
     await second.sh('./install.sh uninstall --yes && rm -r /var/lib/shoal');
@@ -187,7 +187,7 @@ describe('install.sh', () => {
     expect(await first.run('./install.sh', 'uninstall', '--purge', '--yes')).toBe('nothing to remove\n');
   });
 
-  it('takes no refusal for a success: a purged host joins anew when its name is free', async () => {
+  it('fails to join while the name is taken, and succeeds after the old member is evicted', async () => {
     await second.run('shoal', 'token', 'create', '--out', 'again.token');
     await copyFile(second.path('/srv/shoal/again.token'), first.path('/srv/shoal/again.token'));
     const join = './install.sh --join <again.token';
@@ -198,6 +198,6 @@ describe('install.sh', () => {
     await first.sh(join);
     await waitFor('the host to be back', async () => (await membersSeenBy(second)).includes('h1 alive'));
     const env = await readFile(first.path('/etc/shoal/env'), 'utf8');
-    expect(env).not.toContain('SHOAL_ZONE'); // nothing of the former one is left
+    expect(env).not.toContain('SHOAL_ZONE'); // no setting of the purged installation is left
   });
 });

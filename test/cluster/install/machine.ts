@@ -12,14 +12,14 @@ export interface Failure {
   readonly stderr: string;
 }
 
-/** What runs on a machine; a process that was started anew has another number, a container another time. */
+/** The processes and containers on a machine. A restart changes a process's pid or a container's start time. */
 export interface Running {
   readonly agents: readonly string[];
   readonly engine: string;
   readonly containers: readonly string[];
 }
 
-/** A machine with the programs of this one and nothing of Shoal's, in the namespaces of a cluster's host. */
+/** A throwaway machine inside a cluster host. It has this machine's programs, but no Shoal installation. */
 export class Machine {
   readonly #host: RealHost;
   readonly #root: string;
@@ -29,7 +29,7 @@ export class Machine {
     this.#root = root;
   }
 
-  /** Makes host `number` one. The engine that the cluster gave it ends: the machine has none that runs. */
+  /** Creates a machine in host `number`. It kills the host's Docker engine, so that install.sh has to start one. */
   static async of(cluster: RealCluster, number: number): Promise<Machine> {
     const host = cluster.host(number);
     await host.exec(script, 'make', checkout);
@@ -38,22 +38,22 @@ export class Machine {
     return new Machine(host, `/proc/${init}/root/run/private-root/root`);
   }
 
-  /** Where one of its files is reached from here. */
+  /** Returns the local path of a file on the machine. */
   path(file: string): string {
     return join(this.#root, file);
   }
 
-  /** Runs a command as root, in the copy of the checkout; the answer is its standard output. */
+  /** Runs a command as root in the copy of the checkout, and returns its standard output. */
   run(...command: string[]): Promise<string> {
     return this.#host.exec(script, 'run', ...command);
   }
 
-  /** The same for a line of shell. Nobody sits at a terminal, and root needs no sudo. */
+  /** Runs a shell command line in the same way. There is no terminal, and a leading `sudo` is dropped. */
   sh(line: string): Promise<string> {
     return this.run('sh', '-c', line.replace(/^sudo /, 'env '));
   }
 
-  /** Runs a line of shell that has to fail. */
+  /** Runs a shell command line that is expected to fail. */
   async fails(line: string): Promise<Failure> {
     const outcome: unknown = await this.sh(line).catch((error: unknown) => error);
     if (outcome instanceof Error && 'code' in outcome && typeof outcome.code === 'number' && 'stderr' in outcome)
@@ -61,13 +61,13 @@ export class Machine {
     throw new Error(`"${line}" did not fail`, { cause: outcome });
   }
 
-  /** Process ids of its agent, as the machine numbers them: one, or none. */
+  /** Returns the pids of its agent processes, as seen inside the machine. There is at most one. */
   agents(): string[] {
     return readdirSync(this.path('/proc')).filter((pid) => {
       try {
         return readFileSync(this.path(`/proc/${pid}/cmdline`), 'utf8').includes('/dist/shoal.js\0agent\0run\0');
       } catch {
-        return false; // no process, or not any more
+        return false; // not a process, or it has exited
       }
     });
   }
@@ -82,7 +82,7 @@ export class Machine {
     };
   }
 
-  /** The mesh as its agent sees it. */
+  /** Lists the hosts of the mesh, as its agent sees them. */
   async hosts(): Promise<readonly Host[]> {
     return JSON.parse(await this.run('shoal', 'host', 'ls', '--json'));
   }

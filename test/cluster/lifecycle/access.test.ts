@@ -9,7 +9,7 @@ import { waitFor } from '../../framework/wait.ts';
 
 const APP = '/v1/groups/team/apps/still';
 
-describe('API tokens of three hosts', () => {
+describe('an API token in a mesh of three hosts', () => {
   let cluster: RealCluster;
   let hosts: readonly RealHost[];
   beforeAll(async () => {
@@ -21,7 +21,7 @@ describe('API tokens of three hosts', () => {
   });
   afterAll(() => cluster?.down());
 
-  /** Makes one through a host; all hosts let it in. */
+  /** Creates an API token through one host and waits until all hosts accept it. */
   async function newToken(through: number, id: string, role: 'admin' | 'guest'): Promise<string> {
     const { status, body } = await cluster
       .host(through)
@@ -35,7 +35,7 @@ describe('API tokens of three hosts', () => {
   const statuses = (token: string): Promise<readonly number[]> =>
     Promise.all(hosts.map(async (host) => (await host.api('GET', '/v1/me', { token })).status));
 
-  it('a guest looks through any host, and changes nothing through any', async () => {
+  it('with the guest role can read through any host and write through none', async () => {
     const token = await newToken(2, 'wall', 'guest');
     for (const host of hosts) {
       const me = await host.api<Me>('GET', '/v1/me', { token });
@@ -56,11 +56,11 @@ describe('API tokens of three hosts', () => {
     expect((await cluster.host(1).api('GET', APP)).body).toMatchObject({ deployments: [{ replicas: 3 }] });
   });
 
-  it('that is revoked is refused everywhere, and what was opened with it ends', async () => {
+  it('that is revoked is rejected by all hosts, and its shells and streams are closed', async () => {
     const token = await newToken(1, 'ann', 'admin');
     const containers = await containersOf(cluster.host(1), 'team/still');
     const there = containers.find(({ hostName }) => hostName === 'h3');
-    // By another host than the container's: the shell lives where the container does.
+    // Open the shell through a different host. The session itself is on the container's host.
     const script = `umask 077; cat > /tmp/ann.token && shoal --token-file /tmp/ann.token exec ${there?.name} -- sleep 1000`;
     const shell = runInCluster(cluster, 'h2', ['sh', '-c', script], `${token}\n`);
     await waitFor('the shell', async () => {
@@ -87,7 +87,7 @@ describe('API tokens of three hosts', () => {
     expect((await cluster.host(1).api('DELETE', '/v1/credentials/ann')).status).toBe(204);
   });
 
-  it('that is revoked takes its connection to the shell of somebody else along, not theirs', async () => {
+  it("that is revoked is disconnected from another user's shell, and the owner stays connected", async () => {
     const token = await newToken(1, 'bob', 'admin');
     const [container] = await containersOf(cluster.host(1), 'team/still');
     const shells = `/v1/containers/${container?.id}/shells`;
@@ -104,7 +104,7 @@ describe('API tokens of three hosts', () => {
     own.close();
   });
 
-  it('of the last admin stays, by whichever host it is asked; after a restart of all agents too', async () => {
+  it('of the last admin cannot be deleted, and tokens survive a restart of all agents', async () => {
     for (const host of hosts) {
       const { status, body } = await host.api('DELETE', '/v1/credentials/admin');
       expect([status, body]).toMatchObject([409, { code: 'conflict' }]);
@@ -121,7 +121,7 @@ describe('API tokens of three hosts', () => {
   });
 });
 
-/** A connection to a shell, as a browser makes it. */
+/** Connects to a shell over a WebSocket, as a browser does. */
 async function viewing(host: RealHost, path: string): Promise<WebSocket> {
   const door = await openDoor(host);
   const socket = new WebSocket(`${door.url.replace(/^http/, 'ws')}${path}&offset=0`);

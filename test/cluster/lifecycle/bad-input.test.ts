@@ -15,11 +15,11 @@ interface BadRequest extends ApiOptions {
   readonly method?: string;
   readonly path?: string;
   readonly code: ErrorCode;
-  /** The field at fault. */
+  /** The invalid field. */
   readonly pointer?: string;
 }
 
-/** A deploy with something wrong in it. */
+/** Builds an invalid deploy request. */
 const badDeploy = (name: string, change: object, pointer: string, code: ErrorCode = 'invalid-request'): BadRequest => ({
   name,
   body: { replicas: 1, spec, ...change },
@@ -189,7 +189,7 @@ const others: readonly BadRequest[] = [
 
 describe('bad input', () => {
   let cluster: RealCluster;
-  /** Every agent checks what it is told: they take turns. */
+  /** Requests rotate through the hosts, because every agent must validate its input. */
   let turn = 0;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'i', hosts: 3 });
@@ -197,7 +197,7 @@ describe('bad input', () => {
   });
   afterAll(() => cluster?.down());
 
-  it.for([...deploys, ...others])('$name is answered with $code at $pointer', async (bad) => {
+  it.for([...deploys, ...others])('$name is rejected with $code at $pointer', async (bad) => {
     const host = cluster.host(1 + (turn++ % cluster.hosts.length));
     const { method = 'POST', path = deployments, code, pointer } = bad;
     const { status, headers, body } = await host.api<Problem>(method, path, bad);
@@ -216,7 +216,7 @@ describe('bad input', () => {
     }
   });
 
-  it('shuts an address out for a while that keeps guessing tokens, and not its valid token', async () => {
+  it('rate-limits an address that keeps guessing tokens, but still accepts a valid token from it', async () => {
     const host = cluster.host(1);
     const guess = async () => (await host.api('GET', '/v1/apps', { token: 'guess' })).status;
     await waitFor('429', async () => (await guess()) === 429);

@@ -18,7 +18,7 @@ describe('the command line client on a host', () => {
     await cluster?.down();
   });
 
-  /** Runs it on h1; contexts are kept in a folder of this test. */
+  /** Runs the CLI on h1. Contexts are stored in this test's temporary folder. */
   const shoal = (...args: string[]): Promise<Ended> => on('h1', args);
   const on = (host: string, args: readonly string[], input = ''): Promise<Ended> =>
     runInCluster(cluster, host, ['env', `XDG_CONFIG_HOME=${home}`, 'shoal', ...args], input);
@@ -30,7 +30,7 @@ describe('the command line client on a host', () => {
       .split('\n')
       .map((line) => line.split(/ {2,}/));
 
-  it('deploys, tells what happens to each replica as it happens, and ends with 0', async () => {
+  it('deploys, prints the progress of each replica, and exits with 0', async () => {
     const { exitCode, out, err } = await shoal('deploy', 'team/web', ...image, '--replicas', '3', '-p', '80');
     expect({ exitCode, err }).toMatchObject({ exitCode: 0, err: expect.stringMatching(/3 replicas.*done/) });
     const lines = out.trim().split('\n');
@@ -61,7 +61,7 @@ describe('the command line client on a host', () => {
     for (const replica of [0, 1, 2]) expect(out).toMatch(new RegExp(`replica ${replica} -> h[123] `));
   });
 
-  it('with --json prints one document for each change, the last one ended', async () => {
+  it('with --json prints one document per change, ending with the final state', async () => {
     const { exitCode, out } = await shoal('--json', 'app', 'scale', 'team/web', '4');
     expect(exitCode).toBe(0);
     const documents = out
@@ -73,7 +73,7 @@ describe('the command line client on a host', () => {
     expect(JSON.parse((await shoal('--json', 'ps')).out)).toHaveLength(4);
   });
 
-  it('with --detach returns at once, and op watch goes on through another host', async () => {
+  it('with --detach returns immediately, and op watch follows the operation through another host', async () => {
     const { exitCode, out } = await shoal('--json', 'app', 'scale', 'team/web', '2', '--detach');
     expect(exitCode).toBe(0);
     const { id } = JSON.parse(out);
@@ -94,7 +94,7 @@ describe('the command line client on a host', () => {
     expect(mixed).toMatchObject({ exitCode: 8, err: expect.stringMatching(/1 of 2 containers failed/) });
   });
 
-  it('keeps contexts, and asks the mesh of the current one', async () => {
+  it('stores contexts and connects to the current one', async () => {
     const token = await cluster.host(1).token();
     const added = await on('h1', ['context', 'add', 'here', '--api', 'http://127.0.0.1:7420', '--token-stdin'], token);
     expect(added).toMatchObject({ exitCode: 0 });
@@ -106,7 +106,7 @@ describe('the command line client on a host', () => {
     expect(await shoal('context', 'rm', 'here')).toMatchObject({ exitCode: 0 });
   });
 
-  it('makes a token that names this mesh and its members', async () => {
+  it('creates, lists and revokes a join token that contains the addresses of all members', async () => {
     const { exitCode, out } = await shoal('token', 'create', '--uses', '2', '--expires', '1h');
     expect(exitCode).toBe(0);
     const { addresses, tokenId } = parseJoinToken(out);
@@ -153,7 +153,7 @@ describe('the command line client on a host', () => {
       err: /exited with code 9[\s\S]*lost[\s\S]*next: .*shoal op show op_/,
     },
   ];
-  it.for(wrong)('ends with $exitCode and says what to do about $name', async ({ args, exitCode, err }) => {
+  it.for(wrong)('exits with $exitCode and a helpful message for $name', async ({ args, exitCode, err }) => {
     const ended = await shoal(...args);
     expect(ended).toMatchObject({ exitCode, err: expect.stringMatching(err) });
     expect(ended.err).toMatch(/^(error|note|next|[\w ]+):/m);

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 const selftest = join(resolve(import.meta.dirname, '../../..'), 'scripts/cluster.d/selftest');
 
-it('scripts/cluster does what its help says, and leaves nothing behind', async () => {
+it('scripts/cluster passes its self-test and leaves nothing behind', async () => {
   const { stdout } = await promisify(execFile)(selftest).catch((error: { readonly stdout: string }) => error);
   const lines = stdout.trimEnd().split('\n');
   expect(lines.filter((line) => line.startsWith('FAIL'))).toEqual([]);

@@ -23,11 +23,11 @@ const ALLOCATABLE_BYTES = 256 * MiB;
 const APP_BYTES = 80 * MiB;
 const ROOM = HOSTS * Math.floor(ALLOCATABLE_BYTES / APP_BYTES);
 
-/** What one engine runs, by its own word. */
+/** The containers on one host, as its Docker engine reports them. */
 interface Load {
   readonly limitBytes: number;
   readonly containers: number;
-  /** `8080/tcp`, each time it is published. */
+  /** One entry, such as `8080/tcp`, for each published port. */
   readonly ports: readonly string[];
 }
 
@@ -63,7 +63,7 @@ describe('deploys through several hosts at once', () => {
   afterAll(() => cluster?.down());
   afterEach(clear);
 
-  /** Deploys all of them, each through the next host, and looks at the engines until the last one has ended. */
+  /** Starts all deploys at once, rotating through the hosts, and checks the engines until the last one ends. */
   async function rush(wishes: readonly (Wish & { readonly name: string })[]): Promise<readonly AppOperation[]> {
     let isOver = false;
     const ends = Promise.all(
@@ -87,7 +87,7 @@ describe('deploys through several hosts at once', () => {
     return operations;
   }
 
-  /** No engine has limits above what its host may give, or a port twice. */
+  /** Checks that no host's memory limits exceed its capacity, and that no port is published twice. */
   async function checkPromises(): Promise<readonly Load[]> {
     const loads = await Promise.all(cluster.hosts.map(loadOf));
     for (const { limitBytes, ports } of loads) {
@@ -102,7 +102,7 @@ describe('deploys through several hosts at once', () => {
     const apps = await itemsOf<{ group: string; name: string }>(cluster.host(1), '/v1/apps');
     await Promise.all(
       apps.map(async ({ group, name }) => {
-        // A failed deploy takes its app back, and host 1 may not have heard of that yet.
+        // A failed first deploy deletes its app, and h1 may still list it.
         const answer = await cluster.host(2).api<AppOperation>('DELETE', pathOf(`${group}/${name}`));
         if (answer.status !== 404) succeeded(await ended(cluster.host(2), accepted(answer)));
       }),
@@ -119,7 +119,7 @@ describe('deploys through several hosts at once', () => {
 
   const succeededOf = (operations: readonly AppOperation[]) => operations.filter(({ state }) => state === 'succeeded');
 
-  it('place all that fits and nothing more, and no port twice on a host', async () => {
+  it('place exactly as many replicas as fit, and publish no port twice on a host', async () => {
     const wishes = Array.from({ length: ROOM + 6 }, (_, index) => ({
       name: `team/small-${index}`,
       spec: { memoryBytes: APP_BYTES, ports: [{ container: 80 }] },
@@ -135,7 +135,7 @@ describe('deploys through several hosts at once', () => {
     expect((await checkPromises()).map(({ containers }) => containers)).toEqual(Array(HOSTS).fill(ROOM / HOSTS));
   });
 
-  it('of which only one fits: one of them is placed as a whole, the other not at all', async () => {
+  it('place one app completely and the other not at all when only one fits', async () => {
     const most = Math.ceil((ROOM * 2) / 3);
     const wish = { replicas: most, spec: { memoryBytes: APP_BYTES } };
     const names = ['team/big-1', 'team/big-2'];
@@ -146,7 +146,7 @@ describe('deploys through several hosts at once', () => {
     expect(placed.map(({ length }) => length).sort((a, b) => a - b)).toEqual([0, most]);
   });
 
-  it('for the same fixed port get one each host, and the others are told that it is taken', async () => {
+  it('give a fixed port to one app per host, and fail the others because the port is taken', async () => {
     const spec = { ports: [{ container: 80, host: 9_000 }] };
     const operations = await rush(
       Array.from({ length: HOSTS + 2 }, (_, index) => ({ name: `team/port-${index}`, spec })),
@@ -158,7 +158,7 @@ describe('deploys through several hosts at once', () => {
     }
   });
 
-  it('of one app in two ways end with the containers of one of them', async () => {
+  it('of the same app with different specs end with the containers of only one', async () => {
     const [red, blue] = await rush(
       ['red', 'blue'].map((color) => ({ name: 'team/torn', replicas: 3, spec: { env: { COLOR: color } } })),
     );

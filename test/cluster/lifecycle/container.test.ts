@@ -21,7 +21,7 @@ describe('a container', () => {
   const hostOf = ({ hostName }: Container): RealHost => cluster.host(Number(hostName.slice(1)));
   const inspect = (container: Container) => hostOf(container).docker.getContainer(container.name).inspect();
 
-  /** Deploys one replica and hands back its container. */
+  /** Deploys one replica and returns its container. */
   async function one(name: string, spec: Wish['spec']): Promise<Container> {
     await deployed(cluster.host(1), name, { spec: { ...spec } });
     return until(name, 'ready', ({ ready }) => ready);
@@ -38,11 +38,11 @@ describe('a container', () => {
       return isSo(container) && container;
     });
 
-  /** What a page of a container says, asked from another host through the published port. */
+  /** Fetches a page from a container's published port, from another host. */
   const page = (container: Container, host: RealHost, path: string) =>
     host.exec('curl', '-sf', '--max-time', '5', `http://${hostOf(container).ip}:${container.ports[0]?.host}${path}`);
 
-  it('is made as its version says: command, environment, labels, limits, signal, health check', async () => {
+  it("is created with its version's command, environment, labels, limits, stop signal and health check", async () => {
     const container = await one('team/whole', {
       entrypoint: ['sh', '-c'],
       command: ['echo "$GREETING" >/tmp/greeting; exec serve'],
@@ -75,7 +75,7 @@ describe('a container', () => {
     expect(State).toMatchObject({ Running: true, Health: { Status: 'healthy' } });
   });
 
-  it('is reached from other hosts through an automatic port, each replica through its own', async () => {
+  it('is reachable from other hosts through an automatically assigned port per replica', async () => {
     await deployed(cluster.host(1), 'team/auto', { replicas: 4, spec: { ports: [{ container: 80 }] } });
     const containers = await containersOf(cluster.host(1), 'team/auto');
     const answers = await Promise.all(
@@ -90,7 +90,7 @@ describe('a container', () => {
     await deleteApp(cluster.host(2), 'team/auto');
   });
 
-  it('is reached through fixed ports, TCP and UDP', async () => {
+  it('is reachable through fixed TCP and UDP ports', async () => {
     const container = await one('team/fixed', {
       ports: [
         { container: 80, host: 8_080 },
@@ -100,7 +100,7 @@ describe('a container', () => {
     const other = cluster.host(container.hostName === 'h1' ? 2 : 1);
     expect(await page(container, other, '/')).toBe('shoal test image\n');
 
-    // The image has nothing that answers UDP, so a program of this machine does it in the container's network.
+    // The image has no UDP server, so run socat from this machine in the container's network namespace.
     const pid = String((await inspect(container)).State.Pid);
     const echo = ['socat', '-T', '30', 'UDP4-RECVFROM:53,fork', 'EXEC:cat'];
     const responder = spawnInCluster(cluster, 'exec', container.hostName, '--', 'nsenter', '-t', pid, '-n', ...echo);
@@ -110,7 +110,7 @@ describe('a container', () => {
     await deleteApp(cluster.host(1), 'team/fixed');
   });
 
-  it('leaves its volume to the next one on the host, and a group does not see the volume of another', async () => {
+  it('shares its volume with later containers on the host, but not with other groups', async () => {
     await cluster.host(1).api('PUT', '/v1/groups/others', { body: {} });
     const spec = {
       command: ['sh', '-c', 'echo started >>/www/data/log; exec serve'],
@@ -129,19 +129,19 @@ describe('a container', () => {
     for (const name of ['team/keeper', 'others/keeper', 'team/reader']) await deleteApp(cluster.host(1), name);
   });
 
-  it('that never restarts is completed when it exits with 0', async () => {
+  it('with restart policy never is completed when it exits with 0', async () => {
     const job = await one('team/job', { restart: 'never', command: ['true'] });
     expect(job).toMatchObject({ phase: 'completed', ready: true, restarts: 0, exitCode: 0 });
     expect((await inspect(job)).State).toMatchObject({ Status: 'exited', ExitCode: 0 });
   });
 
-  it('that restarts on failure does so until it exits with 0', async () => {
+  it('with restart policy on-failure restarts until it exits with 0', async () => {
     const twice = 'if [ -e /second ]; then exit 0; fi; touch /second; exit 1';
     const job = await one('team/retry', { restart: 'on-failure', command: ['sh', '-c', twice] });
     expect(job).toMatchObject({ phase: 'completed', ready: true, restarts: 1, exitCode: 0 });
   });
 
-  it('that always restarts comes back however it ends, each time after a longer pause', async () => {
+  it('with restart policy always is restarted after each exit, with increasing backoff', async () => {
     const name = 'team/phoenix';
     const first = await one(name, {});
     for (const restarts of [1, 2, 3]) {
@@ -159,7 +159,7 @@ describe('a container', () => {
     expect(pauses[2]).toBeGreaterThan(pauses[0] ?? 0);
   });
 
-  it('is asked to stop by its own signal, and killed when its grace is over', async () => {
+  it('receives its stop signal, and is killed after the grace period', async () => {
     const waits = (trap: string) => ['sh', '-c', `${trap}; sleep 1000 & wait; wait`];
     const polite = await one('team/polite', { stopSignal: 'SIGUSR1', command: waits("trap 'exit 7' USR1") });
     const deaf = await one('team/deaf', { stopGraceMs: 1_000, command: waits("trap '' TERM") });
@@ -168,7 +168,7 @@ describe('a container', () => {
     expect(await until('team/deaf', 'stopped', ({ phase }) => phase === 'stopped')).toMatchObject({ exitCode: 137 });
   });
 
-  it('that was healthy and gets unhealthy is started again, and healthy again, as its check says', async () => {
+  it('that becomes unhealthy is restarted and becomes healthy again', async () => {
     const health = { command: ['test', '-e', '/well'], intervalMs: 200, retries: 1 };
     const patient = await one('team/patient', { command: ['sh', '-c', 'touch /well; exec serve'], health });
     const run = async (...Cmd: string[]) => {

@@ -27,7 +27,7 @@ interface BadWish {
   readonly detail: RegExp;
 }
 
-/** A deploy that no set of hosts can hold: each host names the rule, its reason and the numbers. */
+/** A deploy that cannot be placed. Each host reports the rule it failed, the reason and the numbers. */
 interface Unplaceable {
   readonly name: string;
   readonly wish: Wish;
@@ -135,7 +135,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
 ];
 
-/** What is there, but for operations: a failed one stays to be looked at. */
+/** Drops the operation count, because a failed operation is kept for inspection. */
 const withoutOperations = (traces: readonly Traces[]) => traces.map(({ operations: _, ...rest }) => rest);
 
 describe('a deploy that fails', () => {
@@ -171,7 +171,7 @@ describe('a deploy that fails', () => {
       expect(steps.every(({ step }) => step === 'failed')).toBe(true);
     });
 
-    it('with an image that no engine has, while its registry is out of reach, is refused at the request', async () => {
+    it('is rejected immediately if no engine has the image and its registry is unreachable', async () => {
       const spec = { image: 'shoal-test:none', memoryBytes: 16 * MiB };
       const path = `${pathOf('team/new')}/deployments`;
       const { status, body } = await cluster.host(1).api<Problem>('POST', path, { body: { spec, replicas: 2 } });
@@ -193,10 +193,10 @@ describe('a deploy that fails', () => {
     });
   });
 
-  describe('of an app that worked before', () => {
+  describe('of a running app', () => {
     const name = 'team/old';
     let before: readonly Traces[];
-    /** Ids and starts of its containers, straight from the engines. */
+    /** Returns the ids and start times of its containers, directly from the engines. */
     const running = async () => {
       const all = await Promise.all(cluster.hosts.map((host) => host.docker.listContainers()));
       const ids = all.flat().map(({ Id }) => Id);
@@ -213,7 +213,7 @@ describe('a deploy that fails', () => {
     it.for([
       ...broken.filter(({ name: what }) => /at once|never passes/.test(what)),
       ...unplaceable.filter(({ name: what }) => /too big|constraint/.test(what)),
-    ])('with $name changes nothing of it', async ({ wish }) => {
+    ])('with $name leaves the app unchanged', async ({ wish }) => {
       const runningBefore = await running();
       const { state } = await deploy(cluster.host(1), name, { ...wish, replicas: 3 });
       expect(state).toBe('failed');
@@ -223,7 +223,7 @@ describe('a deploy that fails', () => {
         await waitFor(`${host.name} to know the old version`, async () => {
           const { deployments } = (await host.api<App>('GET', pathOf(name))).body;
           expect(deployments).toMatchObject([{ version: 1, replicas: 3 }]);
-          // What was tried stays listed, to be compared; nothing runs it.
+          // The failed version stays listed for comparison, but no container runs it.
           const versions = await itemsOf<Version>(host, `${pathOf(name)}/versions`);
           expect(versions.map(({ number }) => number)).toContain(1);
           return true;
@@ -234,7 +234,7 @@ describe('a deploy that fails', () => {
       }
     });
 
-    it('by too many replicas in a scale changes nothing of it', async () => {
+    it('by scaling to too many replicas leaves the app unchanged', async () => {
       const runningBefore = await running();
       const path = `${pathOf(name)}/deployments/default`;
       const { body } = await cluster.host(2).api<Operation>('PATCH', path, { body: { replicas: 7 } });

@@ -22,7 +22,7 @@ describe('configuration files on real hosts', () => {
 
   const hostOf = ({ hostName }: Container): RealHost => cluster.host(Number(hostName.slice(1)));
 
-  /** Two replicas are one each on h2 and h3, and can be nowhere else. */
+  /** Constrains the two replicas to h2 and h3. */
   const spec = (content: string): Partial<VersionSpec> => ({
     files: [{ path, content, mode: '0440', gid: 7 }],
     constraints: [{ label: 'host', op: 'in', values: ['h2', 'h3'] }],
@@ -38,7 +38,7 @@ describe('configuration files on real hosts', () => {
     );
   const inContainer = (container: Container, script: string) =>
     hostOf(container).exec('docker', 'exec', container.name, 'sh', '-c', script);
-  /** Where the engine takes it from. Hosts share the disk of this machine. */
+  /** Returns the host path of the mounted file. Hosts share this machine's disk, so the test can read it. */
   async function sourceOf(container: Container): Promise<string> {
     const { Mounts } = await hostOf(container).docker.getContainer(container.name).inspect();
     const found = Mounts.find(({ Destination }) => Destination === path)?.Source;
@@ -51,7 +51,7 @@ describe('configuration files on real hosts', () => {
     return found;
   };
 
-  it('are read in the containers of every host, with their mode and owner, and written by none', async () => {
+  it('are mounted read-only on every host, with their mode and owner', async () => {
     await deployed(cluster.host(1), 'team/web', { replicas: 2, spec: spec('one\n') });
     for (const container of await running(cluster.host(1))) {
       expect(await inContainer(container, `cat ${path}`)).toBe('one\n');
@@ -63,7 +63,7 @@ describe('configuration files on real hosts', () => {
     }
   });
 
-  it('that change make a new version, whose difference every member shows', async () => {
+  it('create a new version when they change, and any member shows the diff', async () => {
     await deployed(cluster.host(2), 'team/web', { replicas: 2, spec: spec('two\n') });
     const contents = (await running(cluster.host(1))).map((container) => inContainer(container, `cat ${path}`));
     expect(await Promise.all(contents)).toEqual(['two\n', 'two\n']);
@@ -77,7 +77,7 @@ describe('configuration files on real hosts', () => {
     expect(await show('file', 'team/web', path, '1')).toMatchObject({ exitCode: 0, out: 'one\n' });
   });
 
-  it('that were tampered with on the disk are put right when the container starts again', async () => {
+  it('are restored at the next container restart if they were modified on disk', async () => {
     const container = await onHost(2);
     const source = await sourceOf(container);
     writeFileSync(source, 'hacked');
@@ -91,10 +91,10 @@ describe('configuration files on real hosts', () => {
     expect(readFileSync(source, 'utf8')).toBe('two\n');
   });
 
-  it('are there after a power cut, also when the disk lost them', async () => {
+  it('are present after a power cut, even if the disk lost them', async () => {
     const [second, third] = [await onHost(2), await onHost(3)];
     const sources = [await sourceOf(second), await sourceOf(third)];
-    // Hosts that take long to boot are waited for: nobody else is to have their containers.
+    // Disable replacement, so that the containers stay on their hosts even if those boot slowly.
     const waits = { onHostLoss: { replace: 'never', afterMs: 0 } };
     expect((await cluster.host(1).api('PUT', '/v1/groups/team/apps/web', { body: waits })).status).toBe(200);
     await cluster.script('off', 'h2');
@@ -111,14 +111,14 @@ describe('configuration files on real hosts', () => {
     }
   });
 
-  it('in the place of a directory of the image fail the deploy in words that people understand', async () => {
+  it('fail the deploy with a clear error if their path is a directory in the image', async () => {
     const spec = { files: [{ path: '/etc', content: '' }] };
     const { state, problem } = await deploy(cluster.host(1), 'team/wrong', { spec });
     expect([state, problem?.code]).toEqual(['failed', 'create-failed']);
     expect(problem?.detail).toMatch(/nothing can be mounted at \/etc: not a directory/);
   });
 
-  it('of an app whose first deploy fails are gone everywhere; those of a failed upgrade stay with its version', async () => {
+  it('are deleted everywhere after a failed first deploy, but kept with the version of a failed upgrade', async () => {
     const bad = (content: string) => ({ ...spec(content), command: ['sh', '-c', 'exit 1'] });
     const contentOf = (app: string, content: string) => `/v1/groups/team/apps/${app}/files/${sha256(content)}`;
     expect((await deploy(cluster.host(1), 'team/never', { spec: bad('never\n') })).state).toBe('failed');
@@ -130,7 +130,7 @@ describe('configuration files on real hosts', () => {
     }
   });
 
-  it('leave the disk with the last container that has them', async () => {
+  it('are removed from disk with the last container that uses them', async () => {
     await running(cluster.host(1));
     const source = await sourceOf(await onHost(2));
     expect(existsSync(source)).toBe(true);

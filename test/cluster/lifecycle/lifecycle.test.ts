@@ -44,7 +44,7 @@ describe('an app', () => {
   const perHost = (containers: readonly Container[]): Record<string, number> =>
     Object.fromEntries(cluster.hosts.map(({ name }) => [name, containers.filter((c) => c.hostName === name).length]));
 
-  /** The app's containers once every host sees this many, all ready, and each engine runs those of its own. */
+  /** Waits until every host sees `count` ready containers and each engine runs its share, then returns them. */
   async function settled(name: string, count: number): Promise<readonly Container[]> {
     return waitFor(`${count} containers of ${name} on every host's list`, async () => {
       for (const host of cluster.hosts) {
@@ -67,7 +67,7 @@ describe('an app', () => {
   const power = (host: RealHost, container: string, action: string, body?: object) =>
     host.api<Container>('POST', `/v1/containers/${container}/${action}`, { body: body ?? {} });
 
-  /** Changes what operators want of a host, and waits until every auctioneer knows. */
+  /** Changes a host's labels or cordon, and waits until all hosts see the change. */
   async function changeHost(name: string, change: { labels?: Record<string, string>; cordoned?: boolean }) {
     expect((await h1.api('PATCH', `/v1/hosts/${name}`, { body: change })).status).toBe(200);
     for (const host of cluster.hosts) {
@@ -83,7 +83,7 @@ describe('an app', () => {
     return itemsOf(host, `/v1/events?group=${group}&app=${app}`);
   };
 
-  it('deployed through one host is seen on all, with its replicas on different hosts before any gets a second', async () => {
+  it('deployed through one host is visible on all, and its replicas are spread evenly', async () => {
     const name = 'team/spread';
     const operation = await deployed(h1, name, { replicas: 3 });
     expect(operation).toMatchObject({ kind: 'deploy', done: 3, total: 3, version: 1 });
@@ -106,7 +106,7 @@ describe('an app', () => {
     await deleteApp(h3, name);
   });
 
-  it('that gets a new version has only containers of it in the end, and always enough that work', async () => {
+  it('keeps enough ready replicas during an update, and ends with only the new version', async () => {
     const name = 'team/fresh';
     const before = await deployed(h1, name, { replicas: 3, spec: { env: { COLOR: 'red' } } });
     const old = await settled(name, 3);
@@ -133,7 +133,7 @@ describe('an app', () => {
     await shownByAll(cluster.hosts, pathOf(name), ({ status }) => status === 404);
   });
 
-  it('deleted leaves nothing, and one of the same name begins anew', async () => {
+  it('leaves nothing behind when deleted, and a new app with the same name starts fresh', async () => {
     const name = 'team/again';
     const before = await tracesOf(cluster);
     await deployed(h1, name, { replicas: 3, spec: { ports: [{ container: 80 }] } });
@@ -188,7 +188,7 @@ describe('an app', () => {
     await deleteApp(h1, name);
   });
 
-  it('gets a new container for one that somebody removes by hand, and an event says so', async () => {
+  it('gets a replacement, and an event, when a container is removed outside Shoal', async () => {
     const name = 'team/hand';
     await deployed(h1, name, { replicas: 2 });
     const [first] = await settled(name, 2);
@@ -206,7 +206,7 @@ describe('an app', () => {
     await deleteApp(h1, name);
   });
 
-  it('is deployed once when the same request comes twice, through two hosts at once or later', async () => {
+  it('is deployed once when a request with the same idempotency key is repeated through any host', async () => {
     const name = 'team/once';
     const answers = await Promise.all([h1, h2].map((host) => askDeploy(host, name, { replicas: 2 }, 'key-1')));
     answers.push(await askDeploy(h3, name, { replicas: 2 }, 'key-1'));
@@ -221,7 +221,7 @@ describe('an app', () => {
     await deleteApp(h1, name);
   });
 
-  it('and its group are changed only by those who know their latest state, if they say what they know', async () => {
+  it('rejects updates and deletes with a stale If-Match header', async () => {
     const name = 'team/careful';
     const { headers } = await h1.api('PUT', pathOf(name), { body: { description: 'one' } });
     const etag = String(headers.etag);
@@ -235,7 +235,7 @@ describe('an app', () => {
     await deleteApp(h2, name);
   });
 
-  it('is watched through any host: its operation until the end, its events as they come', async () => {
+  it('streams its operation and its events through any host', async () => {
     const name = 'team/watched';
     const messages = h3.watch('/v1/events/stream?group=team&app=watched');
     const told = (async () => {
@@ -266,7 +266,7 @@ describe('an app', () => {
     await deleteApp(h1, name);
   });
 
-  it("has its group's memory when its version names none", async () => {
+  it("uses the group's default memory when its version sets none", async () => {
     const group = await h1.api<Group>('PUT', '/v1/groups/modest', { body: { defaultMemoryBytes: 24 * MiB } });
     expect(group.status).toBe(201);
     await shownByAll(cluster.hosts, '/v1/groups/modest', ({ status }) => status === 200);

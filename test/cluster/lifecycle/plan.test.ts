@@ -7,8 +7,8 @@ import { waitFor } from '../../framework/wait.ts';
 
 const MiB = 1024 ** 2;
 
-/** What `shoal deploy --dry-run` and the console's form ask for, on real hosts. */
-describe('a plan of a deployment', () => {
+/** Tests the plan behind `shoal deploy --dry-run` and the console's deploy form, on real hosts. */
+describe('a deployment plan', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'q', hosts: 3, memory: '512m' });
@@ -26,7 +26,7 @@ describe('a plan of a deployment', () => {
   const places = (all: readonly { readonly replica: number; readonly hostName: string }[]): string[] =>
     all.map(({ replica, hostName }) => `${replica}@${hostName}`).sort();
 
-  it('is what the deploy then does, holds nothing, and names who refuses with the numbers', async () => {
+  it('matches the actual deploy, reserves nothing, and lists the hosts that refuse', async () => {
     await cluster.host(1).api('PATCH', '/v1/hosts/h3', { body: { cordoned: true } });
     for (const host of cluster.hosts) {
       await waitFor(`${host.name} to know`, async () => {
@@ -47,7 +47,7 @@ describe('a plan of a deployment', () => {
     const operation = accepted(await cluster.host(2).api('POST', path, { body }));
     succeeded(await ended(cluster.host(2), operation));
     const running: readonly Container[] = await containersOf(cluster.host(1), 'team/web');
-    // Two equal hosts with one replica each: which gets which is left to chance.
+    // The two hosts are equal, so which replica goes to which host is random.
     expect(running.map(({ hostName }) => hostName).sort()).toEqual(
       plan.auctions.flatMap(({ placed }) => placed.map(({ hostName }) => hostName)).sort(),
     );
@@ -58,7 +58,7 @@ describe('a plan of a deployment', () => {
     expect(places(more.auctions.flatMap(({ placed }) => placed))).toEqual([]);
   });
 
-  it('is printed by the command line, with how it would roll out, and ends with 1 when it would not fit', async () => {
+  it('is printed by the CLI with its rollout steps, and exits with 1 if the replicas do not fit', async () => {
     const words = ['deploy', 'team/web', '--from', 'latest', '--dry-run'];
     const rollout = await shoal(...words, '--memory', '32m', '--strategy', 'blue-green', '--max-unavailable', '1');
     expect(rollout).toMatchObject({ exitCode: 0, out: expect.stringMatching(/rolls out v1 -> v2.*order: 0,1/) });

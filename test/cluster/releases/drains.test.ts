@@ -39,7 +39,7 @@ const ended = (via: RealHost, operation: MoveOperation): Promise<MoveOperation> 
   );
 
 describe('a drain', () => {
-  it('empties a host without a moment in which a replica is missing, also where there is only one', async () => {
+  it('empties a host without downtime, even for an app with one replica', async () => {
     await deployed(one, 'team/web', { replicas: 8 });
     await deployed(one, 'team/single', { replicas: 1 });
     const single = (await containersOf(one, 'team/single'))[0]?.hostName ?? '';
@@ -54,7 +54,7 @@ describe('a drain', () => {
     await uncordon(single);
   });
 
-  it('names the volume that keeps a container, stops it at the deadline, and says what was lost', async () => {
+  it('reports a container blocked by a volume, stops it at the deadline, and reports it as lost', async () => {
     await deployed(one, 'team/db', { replicas: 1, spec: { volumes: [{ name: 'data', target: '/data' }] } });
     const home = (await containersOf(one, 'team/db'))[0]?.hostName ?? '';
     const operation = await drain(two, home, { deadlineMs: 8_000 });
@@ -71,7 +71,7 @@ describe('a drain', () => {
     await one.api('DELETE', '/v1/groups/team/apps/db');
   });
 
-  it('goes on when the agent of the drained host is killed', async () => {
+  it('continues when the agent of the drained host is killed', async () => {
     const operation = await drain(one, 'h3');
     await cluster.script('kill', 'h3', 'agent');
     await cluster.script('start', 'h3', 'agent');
@@ -82,7 +82,7 @@ describe('a drain', () => {
 });
 
 describe('a rebalance', () => {
-  it('tells its moves and why, does them without missing a replica, and then has nothing to do', async () => {
+  it('shows its planned moves, makes them without downtime, and then has nothing left to do', async () => {
     for (const name of ['h1', 'h2', 'h3']) {
       await one.api('PATCH', `/v1/hosts/${name}`, { body: { cordoned: true } });
       await shownByAll<Host>(cluster.hosts, `/v1/hosts/${name}`, ({ body }) => body.cordoned);
@@ -109,7 +109,7 @@ describe('a rebalance', () => {
 });
 
 describe('a drain before a host leaves', () => {
-  it('hands its images over, and the host may leave', async () => {
+  it("hands over the host's images, so that the host can be removed", async () => {
     await one.exec('docker', 'tag', 'shoal-test:1', '127.0.0.1:5000/team/kept:1');
     await one.exec('docker', 'push', '127.0.0.1:5000/team/kept:1');
     const operation = await drain(two, 'h4');

@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.down());
 
 const quick = { intervalMs: 300, retries: 2 };
-/** For containers that are to get healthy: a busy machine takes a while until they listen. */
+/** For containers that should become healthy. On a busy machine they take a while to start listening. */
 const patient = { ...quick, startPeriodMs: 60_000 };
 const hostNamed = (name: string | undefined) => cluster.hosts.find((host) => host.name === name);
 
@@ -30,7 +30,7 @@ describe('a health check', () => {
   it.each([
     ['HTTP', { http: { port: 80, path: '/index.html', bodyIncludes: 'shoal test' } }],
     ['TCP', { tcp: { port: 80 } }],
-  ])('by %s is the gate of a deploy', async (name, way) => {
+  ])('over %s must pass before a deploy succeeds', async (name, way) => {
     const app = `team/${name.toLowerCase()}`;
     await deployed(one, app, { replicas: 2, spec: { health: { ...way, ...patient } } });
     await waitFor('both to be healthy', async () => {
@@ -43,13 +43,13 @@ describe('a health check', () => {
     ['a status that is not wanted', { http: { port: 80, path: '/nowhere' } }, /status 404/],
     ['a body without the text', { http: { port: 80, bodyIncludes: 'another world' } }, /body lacks/],
     ['a port where nobody listens', { tcp: { port: 81 } }, /ECONNREFUSED/],
-  ])('fails a deploy by %s, with what it found', async (_, way, says) => {
+  ])('fails a deploy on %s and reports the result', async (_, way, says) => {
     const operation = await deploy(one, 'team/fails', { spec: { health: { ...way, ...quick } } });
     expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
     expect(operation.problem?.detail).toMatch(says);
   });
 
-  it('that the image brings is waited for, unless the version says not to', async () => {
+  it('from the image is used unless the version disables it', async () => {
     for (const host of cluster.hosts) {
       await host.exec('docker', 'create', '--name', 'base', 'shoal-test:1');
       const check = 'HEALTHCHECK --interval=1s --retries=2 CMD wget -qO- http://127.0.0.1/';
@@ -63,14 +63,14 @@ describe('a health check', () => {
   });
 });
 
-describe('a container that got unhealthy', () => {
-  it('is restarted, and made anew elsewhere when that does not help', async () => {
-    // Each new run has as long as the first one to listen, so this is a compromise.
+describe('a container that becomes unhealthy', () => {
+  it('is restarted, then recreated on another host if that does not help', async () => {
+    // The retries must allow enough time to start listening after each restart, without making the test slow.
     const health = { http: { port: 80, path: '/index.html' }, intervalMs: 300, retries: 7 };
     await deployed(one, 'team/sick', { spec: { health } });
     const [before] = await containersOf(two, 'team/sick');
     const host = hostNamed(before?.hostName);
-    // It stays away over restarts: the file system of the container is what is broken.
+    // The file stays deleted across restarts, so only a new container can recover.
     await host?.exec('docker', 'exec', before?.name ?? '', 'rm', '/www/index.html');
     await waitFor('a restart', async () => (await containersOf(two, 'team/sick')).some(({ restarts }) => restarts > 0));
     const next = await waitFor(

@@ -37,13 +37,13 @@ const phaseIs = (host: RealHost, { id }: AppOperation, phase: string) =>
     const { body } = await host.api<AppOperation>('GET', `/v1/operations/${id}`);
     return body.rollout?.phase === phase;
   });
-/** Waits for what gets healthy as long as a busy machine needs. */
+/** A check that passes, with a start period long enough for a busy machine. */
 const health = { http: { port: 80 }, startPeriodMs: 60_000 };
-/** Is given up soon. */
+/** A check that fails quickly. */
 const broken = { http: { port: 81 }, intervalMs: 500, retries: 2 };
 
 describe('an upgrade', () => {
-  it('by the command line goes through batches without missing a replica, and is what its containers serve', async () => {
+  it('from the CLI runs in batches without downtime, and the containers serve the new version', async () => {
     await deployed(one, 'team/web', { replicas: 4, spec: { health, ports: [{ container: 80 }] } });
     const watched = await watchApp(two, 'team/web', 4);
     const command = ['shoal', 'upgrade', 'team/web', '--image', 'shoal-test:2', '--batch', '2'];
@@ -57,7 +57,7 @@ describe('an upgrade', () => {
     expect(await host?.exec('wget', '-qO-', `http://127.0.0.1:${port}/cgi-bin/version`)).toMatch(/^2 /);
   });
 
-  it('with canaries waits for a word, from whichever host it comes', async () => {
+  it('with canaries holds until it is continued through any host', async () => {
     await deployed(one, 'team/canary', { replicas: 3 });
     const operation = await upgrade(one, 'team/canary', { image: 'shoal-test:2', canary: { count: 1 } });
     await phaseIs(two, operation, 'holding');
@@ -71,7 +71,7 @@ describe('an upgrade', () => {
     await runs('team/canary', [2, 2, 2]);
   });
 
-  it('blue-green has all new ones beside all old ones, and switches when somebody says so', async () => {
+  it('with blue-green runs all new replicas next to the old ones, and switches when continued', async () => {
     await deployed(one, 'team/colours', { replicas: 3, spec: { health } });
     const command = 'shoal upgrade team/colours --image shoal-test:2 --strategy blue-green --hold --detach --json';
     const { exitCode, out } = await runInCluster(cluster, 'h3', command.split(' '));
@@ -84,7 +84,7 @@ describe('an upgrade', () => {
     await runs('team/colours', [2, 2, 2]);
   });
 
-  it('to an image that does not exist changes nothing and names it', async () => {
+  it('to an image that does not exist changes nothing and names the image', async () => {
     await deployed(one, 'team/typo', { replicas: 2 });
     const answer = await two.api<Problem>('POST', `${pathOf('team/typo')}/deployments`, {
       body: { image: 'shoal-test:no-such-tag' },
@@ -94,7 +94,7 @@ describe('an upgrade', () => {
     await runs('team/typo', [1, 1]);
   });
 
-  it('that does not work goes back by itself without missing a replica, and says what was wrong', async () => {
+  it('that fails rolls back automatically without downtime, and reports the cause', async () => {
     await deployed(one, 'team/bad', { replicas: 3, spec: { health } });
     const watched = await watchApp(two, 'team/bad', 3);
     const spec = { image: 'shoal-test:2', memoryBytes: 32 * 1024 ** 2, health: broken };
@@ -107,7 +107,7 @@ describe('an upgrade', () => {
     expect(versions.map(({ number }) => number).sort()).toEqual([1, 2]);
   });
 
-  it('is finished by an heir when its steward is killed', async () => {
+  it('is finished by the successor when its steward is killed', async () => {
     await deployed(one, 'team/heir', { replicas: 4 });
     const operation = await upgrade(one, 'team/heir', { image: 'shoal-test:2', rollout: { batch: 1 } });
     await waitFor('the first new replica', async () => (await versionsOf(two, 'team/heir')).includes(2));
@@ -128,7 +128,7 @@ describe('an upgrade', () => {
 });
 
 describe('a rollback', () => {
-  it('goes to the version before in one step, and to any by its number', async () => {
+  it('returns to the previous version by default, or to any version by number', async () => {
     await deployed(one, 'team/back', { replicas: 2 });
     succeeded(await ended(two, await upgrade(one, 'team/back', { image: 'shoal-test:2' })));
     const { exitCode } = await runInCluster(cluster, 'h4', ['shoal', 'rollback', 'team/back']);

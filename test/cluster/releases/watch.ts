@@ -5,14 +5,14 @@ import { waitFor } from '../../framework/wait.ts';
 
 const LOOK_MS = 20;
 
-/** Replicas that work, whatever their version, by what their hosts say. */
+/** Counts the ready replicas of any version on live hosts. */
 const working = (containers: readonly Container[]): number =>
   new Set(containers.filter(({ ready, hostStatus }) => ready && hostStatus === 'alive').map(({ replica }) => replica))
     .size;
 
 /**
- * Looks at an app all the time from the moment on when so many replicas work until it is stopped, and then says how few worked at
- * any moment.
+ * Waits until an app has `replicas` ready replicas, then polls it continuously. The returned function stops polling and returns the
+ * lowest number of ready replicas that was seen.
  */
 export async function watchApp(host: RealHost, name: string, replicas: number): Promise<() => Promise<number>> {
   await waitFor(`${replicas} replicas of ${name}`, async () => working(await containersOf(host, name)) === replicas);

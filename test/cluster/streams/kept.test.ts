@@ -14,13 +14,13 @@ import { waitFor } from '../../framework/wait.ts';
 
 const MiB = 1024 ** 2;
 const sh = (script: string) => ({ entrypoint: ['sh', '-c'], command: [script], memoryBytes: 32 * MiB });
-/** Prints what comes to it; HTTP is answered. */
+/** A log collector for syslog and HTTP that prints everything it receives. */
 const COLLECTOR = `
 require('node:net').createServer((s) => s.on('error', () => {}).on('data', (d) => process.stdout.write(d))).listen(5514);
 require('node:http').createServer((q, r) => q.on('data', (d) => process.stdout.write(d)).on('end', () => {
   process.stdout.write('[' + q.headers.authorization + ']\\n'); r.end(); })).listen(5580);`;
 
-describe('what is kept of shells and logs', () => {
+describe('shell sessions, recordings and log retention', () => {
   let cluster: RealCluster;
   let door: Awaited<ReturnType<typeof openDoor>>;
   beforeAll(async () => {
@@ -34,7 +34,7 @@ describe('what is kept of shells and logs', () => {
     await cluster?.down();
   });
 
-  /** The replica there; an agent that has just started tells of it a moment later. */
+  /** Waits for the replica on a host. An agent that has just started needs a moment to report it. */
   const on = (hostName: string): Promise<Container> =>
     waitFor(`a replica on ${hostName}`, async () =>
       (await containersOf(cluster.host(1), 'team/shell')).find(
@@ -47,15 +47,15 @@ describe('what is kept of shells and logs', () => {
     if (answer.status !== 201) throw new Error(JSON.stringify(answer.body));
     return answer.body;
   };
-  /** Looks at a shell from outside, through h1. */
+  /** Attaches to a shell through h1. */
   const look = (ticket: ShellTicket) => viewShell(door.url, ticket);
-  /** How many processes there have this among their words. */
+  /** Counts the processes on a host that have this argument. */
   const processes = async (host: number, word: string): Promise<number> => {
     const count = `grep -lz '^${word}$' /proc/[0-9]*/cmdline 2>/dev/null | wc -l`;
     return Number(await cluster.host(host).exec('sh', '-c', count));
   };
 
-  it('records shells of a group that says so, tells whoever opens one, and shows them from any member', async () => {
+  it("records shells when the group's policy is on, warns the user, and serves recordings from any member", async () => {
     await cluster.host(1).exec('shoal', 'recording', 'policy', 'on', '--group', 'team');
     const container = await on('h2');
     const shell = await waitFor('a recorded shell', async () => {
@@ -94,7 +94,7 @@ describe('what is kept of shells and logs', () => {
     await cluster.host(1).exec('shoal', 'recording', 'policy', 'off', '--group', 'team');
   });
 
-  it('a hundred shells into one container work at once through another member; the 129th of a host is refused', async () => {
+  it('runs 100 concurrent shells in one container through another member, and rejects the 129th on a host', async () => {
     const container = await on('h3');
     const shells = `/v1/containers/${container.id}/shells`;
     const command = ['sh', '-c', 'while read line; do echo "<$line>"; done', 'one-of-many'];
@@ -119,7 +119,7 @@ describe('what is kept of shells and logs', () => {
     });
     expect(viewers.filter((viewer) => viewer.exitCode() !== undefined || viewer.problem() !== '')).toEqual([]);
 
-    // Half of them end by themselves, the others are hung up on.
+    // Half of the shells exit normally, and the others are closed through the API.
     for (const viewer of viewers.slice(0, 50)) viewer.type('\u0004');
     const others = [...opened.slice(50).map(({ ticket }) => ticket), ...more.map(({ body }) => body)];
     const closed = await Promise.all(
@@ -134,7 +134,7 @@ describe('what is kept of shells and logs', () => {
     expect(sessions.filter(({ state }) => state === 'open')).toEqual([]);
     for (const viewer of viewers) viewer.close();
 
-    // There is room again at once.
+    // A new shell can be opened immediately.
     const again = await look(await openShell(container, command));
     again.type('me\n');
     await waitFor('its echo', () => again.text().includes('<me>'));
@@ -143,7 +143,7 @@ describe('what is kept of shells and logs', () => {
     again.close();
   });
 
-  it('ends processes of shells that an agent left behind when it was killed', async () => {
+  it('ends shell processes that a killed agent left behind', async () => {
     await cluster.script('kill', 'h3', 'agent');
     expect(await processes(3, '4321')).toBe(0);
     await cluster.script('start', 'h3', 'agent');
@@ -159,7 +159,7 @@ describe('what is kept of shells and logs', () => {
     });
   });
 
-  it('tells a shell why it ended when its container goes', async () => {
+  it('reports why a shell ended when its container is removed', async () => {
     await deployed(cluster.host(1), 'team/gone', { spec: sh('exec sleep 1000') });
     const [container] = await containersOf(cluster.host(1), 'team/gone');
     if (container === undefined) throw new Error('no container');
@@ -171,7 +171,7 @@ describe('what is kept of shells and logs', () => {
     expect(JSON.parse(viewer.problem())).toMatchObject({ code: 'container-exited' });
   });
 
-  it('keeps the last output of containers that were removed, for logs of any member', async () => {
+  it('keeps the last output of removed containers and serves it from any member', async () => {
     await deployed(cluster.host(1), 'team/past', {
       replicas: 2,
       spec: sh('echo "last words of $(hostname)"; exec sleep 1000'),
@@ -187,7 +187,7 @@ describe('what is kept of shells and logs', () => {
     expect(none).toMatchObject({ status: 404, body: { code: 'not-found' } });
   });
 
-  it('forwards logs to collectors, and loses none while one is dead and the agent restarts', async () => {
+  it('forwards logs without loss while the collector is down and the agent restarts', async () => {
     const target = cluster.host(1).ip;
     const put = (name: string, body: object) => cluster.host(2).api('PUT', `/v1/log-forwards/${name}`, { body });
     const scope = { group: 'team', app: 'count' };
@@ -235,7 +235,7 @@ describe('what is kept of shells and logs', () => {
     await deleteApp(cluster.host(1), 'team/count');
   });
 
-  it('tells readers of a shell and of a log when their host is lost', async () => {
+  it("notifies shell and log clients when the container's host fails", async () => {
     const container = await on('h2');
     const shell = await openShell(container, ['sh']);
     const viewer = await look(shell);
@@ -247,7 +247,7 @@ describe('what is kept of shells and logs', () => {
       }
     })();
     await cluster.script('off', 'h2');
-    // A connection that breaks before its host is known to be dead ends without a word: who comes back is told.
+    // If the connection breaks before the host is declared dead, it closes without a reason. The client gets one when it reconnects.
     const comeBack = async () => {
       const path = `/v1/containers/${container.id}/shells/${shell.sessionId}/tickets`;
       return JSON.stringify((await cluster.host(1).api('POST', path, { body: {} })).body);

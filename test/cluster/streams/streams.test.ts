@@ -35,7 +35,7 @@ describe('logs, shells and usage', () => {
     return Number(/^\w*process_resident_memory_bytes (\S+)/m.exec(text)?.[1] ?? 0);
   };
 
-  it('merges what two hosts write by time, from a third, filters at the hosts, and follows', async () => {
+  it('merges, filters and follows the logs of two hosts through a third', async () => {
     await deployed(cluster.host(1), 'team/talk', {
       replicas: 2,
       spec: { ...sh('i=0; while true; do echo "line $i"; echo "error $i" >&2; i=$((i+1)); sleep 0.2; done') },
@@ -58,7 +58,7 @@ describe('logs, shells and usage', () => {
     expect(seen.size).toBe(2);
   });
 
-  it('cuts a line of a megabyte, and keeps binary and escapes as text', async () => {
+  it('truncates a 1 MB line, and returns binary data and escape codes as text', async () => {
     const script = 'head -c 1000000 /dev/zero | tr "\\0" x; echo; printf "\\377<b>\\033[31m\\n"; exec sleep 1000';
     await deployed(cluster.host(1), 'team/odd', { spec: sh(script) });
     const found = await waitFor('its lines', async () => {
@@ -95,7 +95,7 @@ describe('logs, shells and usage', () => {
     ]);
   });
 
-  it('comes back to the same shell through another member when the one it was connected to dies', async () => {
+  it('reattaches to the same shell through another member when the connected one dies', async () => {
     const containers = await containersOf(cluster.host(1), 'team/shell');
     const there = containers.find(({ hostName }) => hostName === 'h2');
     const doors = await Promise.all([3, 1].map((number) => openDoor(cluster.host(number))));
@@ -139,7 +139,7 @@ describe('logs, shells and usage', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('neither member grows while a client does not read the log of a container that writes without end', async () => {
+  it('keeps memory limited on both members when clients do not read a flood of logs', async () => {
     await deployed(cluster.host(1), 'team/flood', { spec: sh('yes 0123456789012345678901234567890123456789') });
     const [container] = await containersOf(cluster.host(1), 'team/flood');
     const owner = Number(container?.hostName.slice(1));
@@ -149,7 +149,7 @@ describe('logs, shells and usage', () => {
     const headers = { authorization: `Bearer ${await cluster.host(server).token()}` };
     const path = `/v1/containers/${container?.id}/logs?follow=true`;
     const readers = Array.from({ length: 5 }, () => request({ socketPath, path, headers }, (r) => r.pause()).end());
-    // Far more is written meanwhile than may be kept.
+    // During this time the container writes far more than the agents may buffer.
     let looks = 0;
     const look = async () => {
       looks += 1;
@@ -160,7 +160,7 @@ describe('logs, shells and usage', () => {
     const after = [await rssBytes(server), await rssBytes(owner)];
     for (const reader of readers) reader.destroy();
     for (const [at, bytes] of after.entries()) expect(bytes - (before[at] ?? 0)).toBeLessThan(128 * MiB);
-    // The engine keeps no more of it on the disk than it was told to.
+    // Docker keeps no more of the log on disk than its configured limit.
     const { LogPath } = await cluster.host(owner).docker.getContainer(String(container?.name)).inspect();
     const kept = [LogPath, `${LogPath}.1`].reduce((sum, path) => sum + (existsSync(path) ? statSync(path).size : 0), 0);
     expect(existsSync(`${LogPath}.2`)).toBe(false);
@@ -169,7 +169,7 @@ describe('logs, shells and usage', () => {
     await cluster.host(1).api('DELETE', '/v1/groups/team/apps/flood');
   });
 
-  it('tells from any member what hosts and containers use, and what they used', async () => {
+  it('reports current and past usage of hosts and containers from any member', async () => {
     const usage = await waitFor('usage of all', async () => {
       const { body } = await cluster.host(3).api<Usage>('GET', '/v1/usage');
       return body.hosts.length === 3 && body.containers.some(({ app }) => app === 'talk') && body;

@@ -9,14 +9,14 @@ import { seedCount } from './seeds.ts';
 export const MiB = 1024 ** 2;
 const spec: VersionSpec = { image: 'test:1', memoryBytes: 64 * MiB };
 
-/** Seeds of one scenario: `SIM_SEED=n` runs only that one, `SIM_SEEDS=n` that many. */
+/** Returns the seeds of a scenario. `SIM_SEED=n` runs only seed n, and `SIM_SEEDS=n` runs n seeds. */
 export function seeds(count: number): number[] {
   const { SIM_SEED, SIM_SEEDS } = process.env;
   if (SIM_SEED !== undefined) return [Number(SIM_SEED)];
   return Array.from({ length: Number(SIM_SEEDS ?? seedCount(count)) }, (_, index) => index + 1);
 }
 
-/** Runs a scenario on a fresh mesh with the group `team`, and ends the mesh whatever comes. */
+/** Runs a scenario on a new mesh that has the group `team`, and always stops the mesh afterwards. */
 export async function onMesh(options: MemoryMeshOptions, play: (mesh: MemoryMesh) => Promise<void>): Promise<void> {
   const mesh = await MemoryMesh.start(options);
   try {
@@ -28,7 +28,7 @@ export async function onMesh(options: MemoryMeshOptions, play: (mesh: MemoryMesh
   }
 }
 
-/** Deploys an app of the group `team`; the image unless said otherwise is on every engine. */
+/** Builds a deploy command for an app in the group `team`. The default image is already on every engine. */
 export const deployOf = (
   app: string,
   replicas: number,
@@ -50,21 +50,21 @@ export const scaleOf = (app: string, replicas: number): Command => ({
   replicas,
 });
 
-/** Starts an operation through a host and answers its id. */
+/** Starts an operation through a host and returns its id. */
 export async function begin(mesh: MemoryMesh, via: number, command: Command): Promise<string> {
   const { operationId } = await mesh.run(via, command);
   if (operationId === undefined) throw new Error(`${command.kind} began no operation`);
   return operationId;
 }
 
-/** Deploys and waits for the end, which must be a good one. */
+/** Deploys and waits for the operation to succeed. @throws Error if it fails */
 export async function deployed(mesh: MemoryMesh, via: number, command: Command): Promise<void> {
   const operation = await mesh.finished(via, await begin(mesh, via, command));
   if (operation.state !== 'succeeded')
     throw new Error(`${command.kind} ${operation.state}: ${operation.problem?.detail}`);
 }
 
-/** What the engines of these hosts run of an app, as `replica@host vVERSION`, in order. Looks past every agent. */
+/** Lists the app's running containers directly from the engines, as sorted `replica@host vVERSION` strings. */
 export function onEngines(mesh: MemoryMesh, app: string, hosts = mesh.hosts): string[] {
   return hosts
     .flatMap(({ engine, name }) =>
@@ -75,13 +75,13 @@ export function onEngines(mesh: MemoryMesh, app: string, hosts = mesh.hosts): st
     .sort();
 }
 
-/** Replica numbers that engines run of an app, in order; a number twice is a duplicate. */
+/** Lists the replica numbers of the app's running containers, sorted. A repeated number is a duplicate replica. */
 export const replicasOn = (mesh: MemoryMesh, app: string, hosts = mesh.hosts): number[] =>
   onEngines(mesh, app, hosts)
     .map((line) => Number(line.split('@')[0]))
     .sort((a, b) => a - b);
 
-/** Waits until engines run exactly so many replicas of an app, no number twice. */
+/** Waits until the engines run exactly `count` replicas of an app, without duplicates. */
 export const settledAt = (mesh: MemoryMesh, app: string, count: number, hosts = mesh.hosts, deadlineMs = 60_000) =>
   mesh.until(
     `${count} replicas of ${app}; there are ${onEngines(mesh, app, hosts).join(', ')}`,
@@ -92,7 +92,7 @@ export const settledAt = (mesh: MemoryMesh, app: string, count: number, hosts = 
     deadlineMs,
   );
 
-/** What runs on a host, as a member names it that drains it. */
+/** Lists the moves that a drain of the host needs, as h1 sees them. */
 function movesOff(mesh: MemoryMesh, hostId: HostId): Move[] {
   return mesh
     .host(1)

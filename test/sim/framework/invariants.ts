@@ -1,4 +1,4 @@
-/** A rule of the system that did not hold in a simulation. */
+/** Thrown when a simulation violates an invariant. */
 class InvariantViolation extends Error {
   constructor(rule: string, detail: string) {
     super(`${rule}: ${detail}`);
@@ -6,12 +6,12 @@ class InvariantViolation extends Error {
   }
 }
 
-/** Throws when a rule does not hold; the detail is only made then. */
+/** Throws if an invariant does not hold. `detail` is only called in that case. */
 export function invariant(holds: boolean, rule: string, detail: () => string): void {
   if (!holds) throw new InvariantViolation(rule, detail());
 }
 
-/** Watches numbers that may only grow, each under its own name. */
+/** Checks that each named value never decreases. */
 export class NeverFalls {
   readonly #rule: string;
   readonly #seen = new Map<string, number>();

@@ -1,16 +1,16 @@
 import { exponential, type Rng } from './rng.ts';
 
 export interface NetworkOptions {
-  /** One way, every packet. Milliseconds. */
+  /** Minimum one-way delay of every packet. */
   readonly delayMinMs: number;
-  /** Mean of the exponential part on top; any spread reorders packets. Milliseconds. */
+  /** Mean of an additional, exponentially distributed delay. Any value above 0 reorders packets. */
   readonly delayMeanMs: number;
   readonly lossProbability: number;
-  /** Chance that a packet arrives once more, later. */
+  /** Probability that a packet is delivered a second time. */
   readonly duplicateProbability: number;
 }
 
-/** A switched network on a good day. */
+/** A healthy local network. */
 export const calmNetwork: NetworkOptions = {
   delayMinMs: 1,
   delayMeanMs: 4,
@@ -18,7 +18,7 @@ export const calmNetwork: NetworkOptions = {
   duplicateProbability: 0,
 };
 
-/** A quarter of the packets lost, some twice, most out of order. */
+/** A network that loses a quarter of the packets, duplicates some and reorders most. */
 export const roughNetwork: NetworkOptions = {
   delayMinMs: 1,
   delayMeanMs: 30,
@@ -28,7 +28,7 @@ export const roughNetwork: NetworkOptions = {
 
 const direction = (from: string, to: string): string => `${from}>${to}`;
 
-/** Decides the fate of each packet. Faults last until they are undone. */
+/** Decides whether and when each packet arrives. Faults stay in effect until `heal` is called. */
 export class Network {
   options: NetworkOptions;
   readonly #rng: Rng;
@@ -42,7 +42,7 @@ export class Network {
     this.#rng = rng;
   }
 
-  /** Delays in milliseconds after which copies of a packet arrive; none when it is lost. */
+  /** Returns the delay of each delivered copy of a packet, in milliseconds. The list is empty if the packet is lost. */
   route(from: string, to: string, nowMs: number): readonly number[] {
     if (!this.canReach(from, to)) return [];
     if (this.#rng() < this.options.lossProbability) return [];
@@ -52,7 +52,7 @@ export class Network {
     return delays;
   }
 
-  /** Whether packets in this direction have a way at all. */
+  /** Returns false if a cut or a partition blocks this direction. */
   canReach(from: string, to: string): boolean {
     if (this.#cut.has(direction(from, to))) return false;
     if (this.#side === undefined) return true;
@@ -61,7 +61,7 @@ export class Network {
     return this.#isOneWay ? fromSide <= toSide : fromSide === toSide;
   }
 
-  /** Only members of the same group hear each other; with `isOneWay` earlier groups are still heard by later ones. */
+  /** Blocks traffic between groups. With `isOneWay`, earlier groups can still send to later ones. */
   partition(groups: readonly (readonly string[])[], isOneWay = false): void {
     this.#side = new Map(groups.flatMap((group, side) => group.map((id) => [id, side] as const)));
     this.#isOneWay = isOneWay;
@@ -72,7 +72,7 @@ export class Network {
     this.#cut.add(direction(from, to));
   }
 
-  /** Holds back everything in one direction of one pair until then. */
+  /** Delays all packets in one direction of one pair until `untilMs`. */
   clog(from: string, to: string, untilMs: number): void {
     this.#clogged.set(direction(from, to), untilMs);
   }

@@ -1,9 +1,9 @@
 import { pickSome } from '../../../agent/lib/core/order.ts';
 
-/** Uniform in [0, 1). The only source of chance in a simulation. */
+/** Returns a uniform number in [0, 1). This is the only source of randomness in a simulation. */
 export type Rng = () => number;
 
-/** Mulberry32: 32 bits of state, so a seed of four bytes names a whole run. */
+/** Creates a Mulberry32 generator. It has 32 bits of state, so a 32-bit seed determines a whole run. */
 export function makeRng(seed: number): Rng {
   let state = seed >>> 0;
   return () => {
@@ -14,14 +14,14 @@ export function makeRng(seed: number): Rng {
   };
 }
 
-/** A stream of its own, so that one actor's draws don't shift another's. */
+/** Creates an independent generator, so that one actor's draws do not affect another's. */
 export const forkRng = (rng: Rng): Rng => makeRng(Math.floor(rng() * 0x1_0000_0000));
 
-/** Integer in [min, max], both included. */
+/** Returns an integer in [min, max], inclusive. */
 export const intBetween = (rng: Rng, min: number, max: number): number => min + Math.floor(rng() * (max - min + 1));
 
-/** Exponentially distributed with this mean: the delays of a network. */
+/** Returns an exponentially distributed value with this mean. Used for network delays. */
 export const exponential = (rng: Rng, mean: number): number => -Math.log(1 - rng()) * mean;
 
-/** `count` different items in random order, all when there are fewer. Leaves `items` as it is. */
+/** Returns up to `count` distinct items in random order, without modifying `items`. */
 export const sample = <T>(rng: Rng, items: readonly T[], count: number): T[] => pickSome(items, count, rng);

@@ -1,12 +1,12 @@
 import type { Trace } from './trace.ts';
 
-/** CI has half an hour for everything, so it plays the first half of a scenario's seeds; `scripts/test` alone plays all. */
+/** Returns how many of a scenario's seeds to run: half in CI, which has 30 minutes for all tests, and all of them elsewhere. */
 export const seedCount = (count: number): number => (process.env.CI === undefined ? count : Math.ceil(count / 2));
 
 /**
- * Seeds of one scenario: `SIM_SEED=n` runs only that one, `SIM_SEEDS=n` that many, otherwise `count`, or half of them in CI.
+ * Returns the seeds of a scenario. `SIM_SEED=n` runs only seed n, and `SIM_SEEDS=n` runs n seeds. Default: `seedCount(count)`.
  *
- * @param base keeps the seeds of different scenarios apart
+ * @param base gives each scenario its own range of seeds
  */
 export function seedsFor(base: number, count: number): number[] {
   const only = process.env.SIM_SEED;
@@ -18,7 +18,7 @@ export function seedsFor(base: number, count: number): number[] {
   );
 }
 
-/** Runs one seed; a failure carries the command that repeats it and the last trace lines. */
+/** Runs one seed. A failure includes the end of the trace and the command that reproduces it. */
 export function runSeed(seed: number, file: string, trace: Trace, run: () => void): void {
   try {
     run();

@@ -1,4 +1,4 @@
-/** The last lines of what happened, kept for the report of a failure. */
+/** A ring buffer of the most recent simulation events, printed when a test fails. */
 export class Trace {
   readonly #lines: (() => string)[] = [];
   readonly #size: number;
@@ -8,7 +8,7 @@ export class Trace {
     this.#size = size;
   }
 
-  /** Lines are made only when somebody reads them. */
+  /** Adds a line. It is only formatted if the trace is read. */
   add(line: () => string): void {
     this.#lines[this.#next % this.#size] = line;
     this.#next += 1;

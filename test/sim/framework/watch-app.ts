@@ -2,8 +2,8 @@ import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 
 /**
- * Replicas of an app that work by the word of the hosts that run, whatever version: what a client of the app would find.
- * Stands beside the agents: it reads each host's own record.
+ * Counts the app's ready replicas of any version, which is what a client could reach. It reads each running host's own record,
+ * so gossip delay does not affect the result.
  */
 function working(mesh: MemoryMesh, app: string, hosts: readonly MemoryHost[] = mesh.running): number {
   const replicas = new Set<number>();
@@ -13,19 +13,19 @@ function working(mesh: MemoryMesh, app: string, hosts: readonly MemoryHost[] = m
   return replicas.size;
 }
 
-/** Containers of an app that exist on hosts that run, failed ones left out. */
+/** Counts the app's containers on running hosts, except those that failed or are being removed. */
 const existing = (mesh: MemoryMesh, app: string): number =>
   mesh.running
     .flatMap(({ number, id }) => mesh.host(number).platform.containers({ app, host: id }))
     .filter(({ phase }) => phase !== 'failed' && phase !== 'removing').length;
 
-/** Extremes seen while time goes on. */
+/** The minimum number of ready replicas and the maximum number of containers during a period. */
 interface Extremes {
   leastWorking: number;
   mostExisting: number;
 }
 
-/** Moves time on until the condition holds, and says how few replicas worked and how many containers there were meanwhile. */
+/** Advances time until the condition holds, and returns the extremes of the app during that period. */
 export async function watching(
   mesh: MemoryMesh,
   app: string,

@@ -4,7 +4,7 @@ import { Network, type NetworkOptions } from './network.ts';
 import { forkRng, makeRng, type Rng } from './rng.ts';
 import { Trace } from './trace.ts';
 
-/** One running agent of the simulation: a core and whatever carries out its effects. */
+/** One simulated agent: a pure core plus the code that executes its effects. */
 export interface Process<Message> {
   tick(context: Context): void;
   receive(from: string, message: Message, context: Context): void;
@@ -13,35 +13,35 @@ export interface Process<Message> {
 export interface WorldOptions {
   readonly seed: number;
   readonly network: NetworkOptions;
-  /** Period of a member's tick. Milliseconds. */
+  /** Interval between a member's ticks. */
   readonly tickMs: number;
-  /** Members' wall clocks are wrong by up to this, either way. Milliseconds. */
+  /** Maximum error of a member's wall clock, in either direction. */
   readonly clockSkewMsMax: number;
 }
 
 interface Place<Message> {
   readonly id: string;
   readonly rng: Rng;
-  /** How far its wall clock is from the truth. */
+  /** The error of its wall clock. */
   skewMs: number;
   process: Process<Message> | undefined;
-  /** Grows with every start, so that ticks of an earlier life are stale. */
+  /** Incremented on every start and crash, so that ticks scheduled for an earlier process are ignored. */
   life: number;
-  /** The event loop stands still until then. */
+  /** The event loop is blocked until this time. */
   stalledUntilMs: number;
 }
 
 /** Start of the virtual wall clock. Milliseconds since the Unix epoch. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 
-/** A virtual clock, a network and members on it. */
+/** A deterministic simulation of members on a virtual clock and network. */
 export class World<Message> {
   readonly network: Network;
   readonly rng: Rng;
   readonly trace = new Trace();
   /** Called after every event that reached a member. */
   onEvent: (id: string) => void = () => {};
-  /** Sees every packet that is sent, before its fate is known. */
+  /** Called for every packet that is sent, even if it is then lost. */
   onSend: (from: string, to: string, message: Message) => void = () => {};
   readonly #options: WorldOptions;
   readonly #queue = new DueQueue<() => void>();
@@ -69,7 +69,7 @@ export class World<Message> {
     this.#scheduleTick(place, place.life, this.#nowMs + place.rng() * this.#options.tickMs);
   }
 
-  /** Ends a member at once, as `kill -9` does. What is on its disk is the business of the one who starts it again. */
+  /** Kills a member instantly, like `kill -9`. The caller is responsible for any state that should survive on disk. */
   crash(id: string): void {
     const place = this.#places.get(id);
     if (place === undefined) return;
@@ -78,14 +78,14 @@ export class World<Message> {
     this.note(() => `${id} crashes`);
   }
 
-  /** The member's event loop stands still: ticks and messages wait. */
+  /** Blocks the member's event loop. Its ticks and messages are delayed. */
   stall(id: string, forMs: number): void {
     const place = this.#places.get(id);
     if (place !== undefined) place.stalledUntilMs = this.#nowMs + forMs;
     this.note(() => `${id} stalls for ${forMs} ms`);
   }
 
-  /** Somebody sets the member's wall clock. */
+  /** Moves the member's wall clock by `byMs`. */
   setClock(id: string, byMs: number): void {
     const place = this.#places.get(id);
     if (place !== undefined) place.skewMs += byMs;
@@ -103,12 +103,12 @@ export class World<Message> {
     }
   }
 
-  /** Does something later, outside of any member. */
+  /** Schedules an action that does not belong to any member. */
   after(delayMs: number, action: () => void): void {
     this.#queue.push(this.#nowMs + delayMs, action);
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time. */
   run(forMs: number): void {
     const endMs = this.#nowMs + forMs;
     while ((this.#queue.nextAtMs ?? Number.POSITIVE_INFINITY) <= endMs) {
@@ -120,7 +120,7 @@ export class World<Message> {
     this.#nowMs = endMs;
   }
 
-  /** Lets time pass until the condition holds; returns how long it took, or undefined when it did not within `atMostMs`. */
+  /** Advances time until the condition holds. Returns the elapsed time, or undefined if `atMostMs` passed first. */
   runUntil(condition: () => boolean, atMostMs: number, stepMs = 50): number | undefined {
     const startMs = this.#nowMs;
     while (!condition()) {
@@ -130,7 +130,7 @@ export class World<Message> {
     return this.#nowMs - startMs;
   }
 
-  /** What this member's core may know: its own, wrong clock and its own random stream. */
+  /** Returns the context for a member's core: its own skewed clock and its own random generator. */
   contextOf(id: string): Context {
     const place = this.#places.get(id);
     if (place === undefined) throw new Error(`no member ${id}`);

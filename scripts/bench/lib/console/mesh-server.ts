@@ -3,13 +3,13 @@ import { createApi } from '../../../../agent/http/server.ts';
 import { silentLog } from '../../../../agent/lib/log.ts';
 import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 
-// The API of a member of a synthetic mesh, in a process of its own so that its memory and time can be told from the browser's.
-// Told `{flip: N}` it changes N containers; it says its address once.
+// Serves the API of a synthetic mesh in its own process, so that its memory and CPU can be measured separately.
+// It sends its URL to the parent once, and changes N containers when it receives `{flip: N}`.
 
 const mesh = new SyntheticMesh({ hosts: 300, containersPerHost: 10, apps: 60 });
 const api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
 const url = await api.listen({ host: '127.0.0.1', port: 0 });
-/** Meets every container, one of another host each time. */
+/** A step size that visits every container, each time on a different host. */
 const STRIDE = 577;
 let at = 0;
 

@@ -6,20 +6,20 @@ import { round } from '../results.ts';
 import { bytesByHolder } from './holders.ts';
 
 const THREADS = ['main', 'images'] as const;
-/** Holders that changed by less are in the total only. Bytes. */
+/** Holders that changed by less than this are only counted in the total. */
 const TOLD_BYTES = 32 * 1024;
 
 /** Kibibytes. */
 type Change = Readonly<Record<'before' | 'after' | 'more', number>>;
 
-/** Has a host's agent write what lives in the heaps of its threads into a folder. It stands still for seconds, and keeps 200 MB more. */
+/** Makes a host's agent write a heap snapshot of each thread into a folder. The agent pauses for seconds and grows by about 200 MB. */
 export async function snapshotHeaps(host: RealHost, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   process.kill(agentPid(host), 'SIGUSR1');
   await host.exec(process.execPath, join(import.meta.dirname, 'write-snapshots.ts'), folder);
 }
 
-/** By thread: `all`, then the holders that have changed between two folders of {@link snapshotHeaps}, the most grown first. */
+/** Compares two folders from {@link snapshotHeaps}. For each thread it returns `all`, then the changed holders, largest growth first. */
 export function heapGrowth(before: string, after: string): Record<string, Record<string, Change>> {
   const read = (folder: string, thread: string) => bytesByHolder(join(folder, `${thread}.heapsnapshot`));
   return Object.fromEntries(THREADS.map((thread) => [thread, changes(read(before, thread), read(after, thread))]));

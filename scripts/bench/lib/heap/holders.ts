@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** V8's `.heapsnapshot`: nodes and edges are rows of numbers in one array each, and the edges of a node follow those of the one before. */
+/** V8's `.heapsnapshot` format. Nodes and edges are flat arrays of numeric rows, and the edges are in the order of their nodes. */
 interface Snapshot {
   readonly snapshot: {
     readonly meta: {
@@ -19,7 +19,7 @@ interface HeapNode {
   readonly isCode: boolean;
   readonly isCollection: boolean;
   readonly bytes: number;
-  /** `name` is that of a property or variable; entries of collections and V8's own references have none. */
+  /** `name` is a property or variable name. Collection entries and V8's internal references have none. */
   readonly holds: readonly { readonly to: number; readonly name: string | undefined }[];
 }
 
@@ -28,13 +28,13 @@ const CODE = 'compiled code';
 const REST = 'in no collection';
 
 /**
- * What lives in a heap, by the last collection on the shortest way to it: whatever grows without end is in one. A collection is called
- * by the last two names on that way, such as `catalog.records`. Bytes, those of buffers included.
+ * Groups the bytes of a heap, including buffers, by holder: the last collection on the shortest path from the root. Anything that
+ * grows without limit is in a collection. A holder is named after the last two names on that path, such as `catalog.records`.
  */
 export function bytesByHolder(path: string): ReadonlyMap<string, number> {
   const nodes = nodesOf(JSON.parse(readFileSync(path, 'utf8')) as Snapshot);
   const bytes = new Map<string, number>();
-  // The first node is the root. A map is walked in the order of its entries, also of those added meanwhile: breadth first.
+  // Node 0 is the root. Iterating a Map also visits entries added during the loop, which makes this a breadth-first search.
   const reached = new Map([[0, { names: [] as readonly string[], holder: REST }]]);
   for (const [index, way] of reached) {
     const node = nodes[index];

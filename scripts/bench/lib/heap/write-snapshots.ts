@@ -5,8 +5,8 @@ import { waitFor } from '../../../../test/framework/wait.ts';
 /**
  * usage: write-snapshots.ts FOLDER
  *
- * Runs in the network of a host whose agent has opened its inspector, and has the agent write `main.heapsnapshot` and
- * `images.heapsnapshot` into the folder. Speaks the Chrome DevTools Protocol, with Node.js' domain `NodeWorker`.
+ * Makes an agent write `main.heapsnapshot` and `images.heapsnapshot` into FOLDER. Run it in the host's network namespace, after the
+ * agent has opened its inspector. It uses the Chrome DevTools Protocol with the `NodeWorker` domain.
  */
 const INSPECTOR = 'http://127.0.0.1:9229/json/list';
 const PATIENCE_MS = 120_000;
@@ -18,7 +18,7 @@ interface Message {
   readonly params?: {
     readonly sessionId?: string;
     readonly workerInfo?: { readonly title: string };
-    /** A worker's own message, as JSON. */
+    /** A message from a worker thread, as JSON. */
     readonly message?: string;
   };
 }

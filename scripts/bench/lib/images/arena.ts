@@ -11,11 +11,11 @@ import { allowPlainHttp, pullWithEngine } from './engine-pull.ts';
 const TAG = '1';
 const isMesh = contestants.some(({ name }) => name === 'shoal');
 
-/** Hosts with engines, and an upstream registry that both contestants get their images from. */
+/** A cluster of hosts with Docker engines, plus the upstream registry that all contestants pull from. */
 export class Arena {
   readonly cluster: RealCluster;
   readonly upstream: Upstream;
-  /** First process of each host and of the registry's machine: the way to their cables' counters. */
+  /** The init pid of each host, used to read the byte counters of its link. `originPid` is the same for the registry. */
   readonly pids: readonly number[];
   readonly originPid: number;
 
@@ -45,12 +45,12 @@ export class Arena {
     }
   }
 
-  /** None when Shoal does not take part. */
+  /** Empty when Shoal is not a contestant. */
   get agentPids(): readonly number[] {
     return isMesh ? this.cluster.hosts.map(agentPid) : [];
   }
 
-  /** Limits every cable, both ways; the slow ones are the last hosts'. */
+  /** Limits the bandwidth of every link in both directions. */
   async limit({ originMbit, hostMbit }: Links): Promise<void> {
     await this.cluster.script('limit', 'registry', `${originMbit}mbit`);
     for (const [index, mbit] of hostMbit.entries()) {
@@ -58,7 +58,7 @@ export class Arena {
     }
   }
 
-  /** Takes the limits away. */
+  /** Removes the bandwidth limits. */
   async unlimit(): Promise<void> {
     for (const name of ['registry', ...this.cluster.hosts.map((host) => host.name)]) {
       await this.cluster.script('limit', name, 'none');

@@ -1,20 +1,20 @@
 const BITS = 8;
-/** Payload of a full packet over what the limit counts of it: 1448 of 1514 bytes at an MTU of 1500. */
+/** Share of the link rate that is payload: 1448 of 1514 bytes per packet at an MTU of 1500. */
 export const GOODPUT = 1448 / 1514;
 
-/** Bandwidth, each way, in Mbit/s. */
+/** Bandwidth in each direction, in Mbit/s. */
 export interface Links {
   readonly originMbit: number;
   readonly hostMbit: readonly number[];
 }
 
-/** No way of handing out `sizeBytes` to all hosts can end sooner. Milliseconds. */
+/** Lower bounds on the time to distribute `sizeBytes` to all hosts. */
 export interface Bounds {
-  /** However often bytes leave the origin (Kurose and Ross, Computer Networking, peer-to-peer file distribution). */
+  /** For any distribution method (Kurose and Ross, Computer Networking, peer-to-peer file distribution). */
   readonly fluidMs: number;
-  /** Each byte leaves the origin once. */
+  /** If the origin sends each byte only once. */
   readonly oneCopyMs: number;
-  /** Every host gets all from the origin. */
+  /** If every host downloads everything from the origin. */
   readonly directMs: number;
 }
 

@@ -4,7 +4,7 @@ import type { Upstream } from '../../../../test/framework/upstream.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 
 const REPOSITORIES = 4;
-/** Images that are there at a time: as many of the mesh's own as of the upstream's. */
+/** Number of pushed images that exist at any time. The same number of upstream images is kept. */
 const KEPT = 6;
 const BYTES = 2_000_000;
 const LAYERS = 3;
@@ -15,19 +15,19 @@ interface Kept {
   readonly image: Image;
 }
 
-/** Counted by what was done. */
+/** Counts of completed actions. */
 export interface Churned {
   pushes: number;
   pulls: number;
   deletes: number;
   pulledBytes: number;
-  /** Pulls through a node that did not know yet what another had just taken. */
+  /** Pulls through a host that had not yet learned about an image just pushed to another host. */
   late: number;
 }
 
 /**
- * Pushes, pulls and deletes through all nodes in turn, for ever. Each image shares a layer with the one before, so that what
- * is deleted is needed elsewhere. Each has a tag of its own: what has none is collected.
+ * Generates pushes, pulls and deletes through all hosts in turn. Each image shares a layer with the previous one, so that deleted
+ * images have layers that are still in use. Each image has its own tag, because untagged images are garbage-collected.
  */
 export class Churn {
   readonly done: Churned = { pushes: 0, pulls: 0, deletes: 0, pulledBytes: 0, late: 0 };
@@ -44,7 +44,7 @@ export class Churn {
     this.#upstream = upstream;
   }
 
-  /** One image into the mesh and out of it on all other nodes, one of the upstream onto all, and the oldest of both gone. */
+  /** Pushes one image and pulls it on the other hosts, pulls one upstream image on all hosts, and deletes the oldest of each kind. */
   async turn(): Promise<void> {
     const turn = this.#turn++;
     const [own, ...others] = this.#nodes.map((_, index) => this.#node(turn + index));
@@ -77,7 +77,7 @@ export class Churn {
     this.done.deletes++;
   }
 
-  /** What was pushed a moment ago through another node, which this one may have to hear of first. */
+  /** Pulls an image that was just pushed through another host, waiting first if this host does not know it yet. */
   async #pullNew(node: RegistryClient, repository: string, digest: string): Promise<void> {
     const isKnown = () => node.has(repository, digest);
     if (!(await isKnown())) {

@@ -1,11 +1,11 @@
 import type { Upstream } from '../../../../test/framework/upstream.ts';
 
-/** One way of getting an image of the upstream registry onto hosts. */
+/** A way to get an image from the upstream registry onto the hosts. */
 export interface Contestant {
   readonly name: string;
-  /** Over cables without a limit: what is left is the engines' own work, on the processors that all hosts share here. */
+  /** Runs without bandwidth limits, which leaves only Docker's own work on the shared CPU. */
   readonly isUnlimited?: boolean;
-  /** What an engine is asked to pull. */
+  /** Returns the image name that the engines pull. */
   reference(upstream: Upstream, repository: string): string;
 }
 
@@ -17,7 +17,7 @@ const all: readonly Contestant[] = [
   { name: 'shoal', reference: ({ host }, repository) => `127.0.0.1:5000/${host}/${repository}` },
 ];
 
-/** Those of BENCH_CONTESTANTS, or all. */
+/** The contestants named in BENCH_CONTESTANTS. Default: all. */
 export const contestants = all.filter(({ name }) =>
   (process.env.BENCH_CONTESTANTS ?? 'engines,direct,shoal').split(',').includes(name),
 );

@@ -5,19 +5,19 @@ interface PullEvent {
   readonly error?: string;
 }
 
-/** A busy engine leaves out states of a layer, also the last of these. That it unpacks says nothing: that may be much later. */
+/** Statuses that show download activity. A busy engine skips some of them. "Extracting" is excluded, because it can start much later. */
 const OF_DOWNLOADS = new Set<PullEvent['status']>(['Downloading', 'Verifying Checksum', 'Download complete']);
 
-/** When a pull was done with what. Milliseconds, monotonic. */
+/** Monotonic timestamps of the phases of a pull. */
 export interface PullTimes {
   readonly startedMs: number;
-  /** The engine had all bytes of all layers and had checked them. */
+  /** When the engine had downloaded and verified all layers. */
   readonly downloadedMs: number;
-  /** All layers were unpacked too. */
+  /** When it had also extracted them. */
   readonly pulledMs: number;
 }
 
-/** Pulls an image with a host's engine. @throws Error with what the engine says when it can't */
+/** Pulls an image with a host's engine. @throws Error with the engine's message if the pull fails */
 export async function pullWithEngine({ docker, name }: RealHost, reference: string): Promise<PullTimes> {
   const startedMs = performance.now();
   let downloadedMs = startedMs;
@@ -35,7 +35,7 @@ export async function pullWithEngine({ docker, name }: RealHost, reference: stri
   return { startedMs, downloadedMs, pulledMs: performance.now() };
 }
 
-/** Lets an engine pull from a registry without TLS, as people do it: its settings file, then SIGHUP. */
+/** Lets an engine pull from a registry without TLS, by editing daemon.json and reloading the engine. */
 export async function allowPlainHttp(host: RealHost, address: string, reload: () => Promise<unknown>): Promise<void> {
   const settings = JSON.stringify({ 'insecure-registries': [address] });
   await host.exec('sh', '-c', 'printf %s "$1" >/etc/docker/daemon.json', 'sh', settings);

@@ -3,7 +3,7 @@ import { rssBytesOf } from '../agent-process.ts';
 
 const EVERY_MS = 200;
 
-/** The most resident memory that each process had while `work` was done, in bytes. */
+/** Returns the result of `work` and the peak RSS of each process while it ran, in bytes. */
 export async function peakRss<T>(pids: readonly number[], work: Promise<T>): Promise<{ result: T; bytes: number[] }> {
   const bytes = pids.map(() => 0);
   let isOver = false;

@@ -3,11 +3,11 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { IMAGE_TYPE } from '../../../../test/framework/random-image.ts';
 
-/** As many layers at a time as an engine takes. */
+/** Concurrent layer downloads, the same as Docker's default. */
 const AT_ONCE = 3;
-/** An answer without a byte for this long is given up. Over slow cables the first piece of a layer may be among the last to arrive. */
+/** Abort a response after this long without data. On slow links, the first piece of a layer may be among the last to arrive. */
 const SILENT_S = 900;
-/** What is put off (503) is asked for again, as an engine does. */
+/** A 503 response is retried, as Docker does. */
 const AGAIN = { times: 5, waitMs: 5_000 };
 
 interface Manifest {
@@ -15,11 +15,11 @@ interface Manifest {
   readonly layers: readonly { readonly digest: string }[];
 }
 
-/** What was read, and how long that took. */
+/** The size and duration of an image download. */
 export interface Reading {
   readonly bytes: number;
   readonly ms: number;
-  /** Requests that were answered with "later". */
+  /** Number of requests that returned 503 and were retried. */
   readonly putOff: number;
 }
 
@@ -31,8 +31,7 @@ interface Answer {
 }
 
 /**
- * Takes an image from the registry of the agent in a host, in place of an engine: reads every blob, compares it with its
- * digest, keeps nothing.
+ * Downloads an image from a host's registry in place of a Docker engine. It verifies every blob against its digest and stores nothing.
  *
  * @param pid any process of the host
  */
@@ -54,7 +53,7 @@ export async function readImage(pid: number, repository: string, tag: string): P
   return { bytes, ms: performance.now() - startMs, putOff };
 }
 
-/** The bytes do not come through this process: it may be timing something else meanwhile. */
+/** Hashes the blob in a child process, because this process may be timing something else. */
 async function readBlob(pid: number, repository: string, digest: string): Promise<Answer> {
   const answer = await get(pid, `${repository}/blobs/${digest}`, 'openssl dgst -sha256 -r');
   const read = `sha256:${answer.out.split(' ')[0]}`;
@@ -73,7 +72,7 @@ async function get(pid: number, path: string, into = 'cat'): Promise<Answer> {
   }
 }
 
-/** curl in the network of the host: cheaper than a process of Node.js in each of many hosts. `into` is given what it gets. */
+/** Runs curl in the host's network namespace, which is cheaper than a Node.js process per host. The body is piped to the command `into`. */
 async function getOnce(pid: number, path: string, into: string) {
   const url = `http://127.0.0.1:5000/v2/${path}`;
   const options = ['--silent', '--show-error', '--fail', '--speed-limit', '1', '--speed-time', String(SILENT_S)];

@@ -11,22 +11,22 @@ import { boundsOf, type Links } from './bounds.ts';
 import type { Contestant } from './contestant.ts';
 import { type PullTimes, pullWithEngine } from './engine-pull.ts';
 
-/** What happens in a round, whoever the contestant is. */
+/** The parameters of a round. They are the same for every contestant. */
 export interface Plan {
   readonly links: Links;
   readonly repository: string;
   readonly image: Image;
-  /** What is new to the hosts of it. */
+  /** Bytes of the image that the hosts do not have yet. */
   readonly newBytes: number;
-  /** Between the pulls of two hosts; 0: all at once. */
+  /** Delay between the pulls of consecutive hosts. 0 starts them all at once. */
   readonly apartMs: number;
 }
 
-/** The image of one plan is pulled by all hosts. Milliseconds since the first pull was asked for. */
+/** Pulls the plan's image on all hosts. Times are in milliseconds since the first pull started. */
 export async function playRound(arena: Arena, contestant: Contestant, plan: Plan) {
   const { hosts } = arena.cluster;
   const reference = `${contestant.reference(arena.upstream, plan.repository)}:1`;
-  // All hosts share one disk here: what the round before has left to write would hold up this one.
+  // All hosts share one disk, so unwritten data from the previous round would slow this one down.
   await promisify(execFile)('sync');
   await quiet();
   const known = (await arena.upstream.requests()).length;
@@ -78,7 +78,7 @@ function timesOf(pulls: readonly PullTimes[], { newBytes, links, apartMs }: Plan
   const sinceStart = pulls.map(({ downloadedMs }) => downloadedMs - startOf(pulls));
   const lastBytesMs = Math.max(...sinceStart);
   const bounds = boundsOf(newBytes, links);
-  // The last host to come has to get everything after it came.
+  // With staggered pulls, the bound assumes that the last host downloads everything after it starts. A tracker can beat that.
   const lastMbit = links.hostMbit.at(-1) ?? Number.NaN;
   const lateMs = (pulls.length - 1) * apartMs;
   const arrivedMs = lateMs + boundsOf(newBytes, { originMbit: links.originMbit, hostMbit: [lastMbit] }).fluidMs;
@@ -100,25 +100,25 @@ function timesOf(pulls: readonly PullTimes[], { newBytes, links, apartMs }: Plan
 function originOf(traffic: readonly { gets: number; bytes: number }[], { newBytes }: Plan) {
   return {
     originCopies: round(traffic.reduce((sum, { bytes }) => sum + bytes, 0) / newBytes, 3),
-    /** Of the blob that was asked for most often. */
+    /** The highest number of requests for any one blob. */
     originGetsOfOne: Math.max(0, ...traffic.map(({ gets }) => gets)),
     originBlobs: traffic.length,
   };
 }
 
-/** On the hosts' cables, so with headers, acknowledgements and gossip. */
+/** Summarizes the traffic on the hosts' links, which includes headers, acknowledgements and gossip. */
 function spentOf(cables: readonly { sentBytes: number; receivedBytes: number }[], newBytes: number) {
   const sent = cables.map(({ sentBytes }) => sentBytes);
   const mean = sent.reduce((sum, bytes) => sum + bytes, 0) / sent.length;
   const received = cables.reduce((sum, { receivedBytes }) => sum + receivedBytes, 0);
   return {
-    /** 1 is what nobody can do without; what is more is headers, control and duplicates. */
+    /** The minimum is 1. The excess is headers, control messages and duplicates. */
     receivedCopies: round(received / (cables.length * newBytes), 3),
     uploadMaxOverMean: round(Math.max(...sent) / mean, 2),
   };
 }
 
-/** What is new in `image` for who has `known`. */
+/** Returns the bytes of `image` that a host still needs if it already has `known`. */
 export function newBytesOf(image: Image, known: Image | undefined): number {
   const old = new Set(known?.layers.map(({ digest }) => digest));
   const shared = image.layers.filter(({ digest }) => old.has(digest)).reduce((sum, layer) => sum + layer.sizeBytes, 0);

@@ -6,10 +6,10 @@ const MB = 1_000_000;
 const SHRINK = isQuick ? 4 : 1;
 const SLOW_SHARE = 0.2;
 
-/** A way in which images come to hosts. */
+/** An image, a pull schedule and a network to measure. */
 export interface Scenario {
   readonly name: string;
-  /** What everyone has before, and what is pulled then. A seed of its own makes it new to everyone. */
+  /** Returns the image to pull, and optionally one that all hosts already have. A new seed gives new layers. */
   readonly images: (seed: string) => { readonly known?: Image; readonly image: Image };
   readonly apartMs: number;
   readonly links: (hosts: number, mbit: number) => Links;
@@ -32,7 +32,7 @@ function versionsOf(seed: string, megabytes: number) {
   };
 }
 
-/** The first is the promise; the others are what else happens. */
+/** The 1.25x target applies to the first scenario. The others show how different cases behave. */
 export const scenarios: readonly Scenario[] = [
   {
     name: 'one layer',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const HASHED = /^(?:[0-9a-f]{64}|[0-9a-f]{128})$/;
 
-/** What lies in a folder, files of all levels. A file that is deleted meanwhile does not count. */
+/** Lists the files in a folder recursively. */
 async function filesIn(folder: string): Promise<readonly { readonly name: string; readonly path: string }[]> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
   return entries
@@ -13,7 +13,7 @@ async function filesIn(folder: string): Promise<readonly { readonly name: string
     .map(({ name, parentPath }) => ({ name, path: join(parentPath, name) }));
 }
 
-/** Bytes on the disk of all files in a folder. */
+/** Returns the disk usage of all files in a folder. Files deleted during the scan are not counted. */
 export async function bytesIn(folder: string): Promise<number> {
   const sizes = (await filesIn(folder)).map(({ path }) =>
     stat(path).then(
@@ -24,7 +24,7 @@ export async function bytesIn(folder: string): Promise<number> {
   return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
 }
 
-/** Reads every complete blob of an agent's store past the agent: its name has to be the hash of its bytes. */
+/** Hashes every complete blob directly on an agent's disk, and returns those whose name does not match their content. */
 export async function wrongBlobs(folder: string): Promise<{ blobs: number; wrong: readonly string[] }> {
   const blobs = (await filesIn(join(folder, 'blobs'))).filter(({ name }) => HASHED.test(name));
   const wrong: string[] = [];

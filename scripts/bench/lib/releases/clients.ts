@@ -4,7 +4,7 @@ import { type RealCluster, spawnInCluster } from '../../../../test/framework/rea
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 
 const POLLER = join(resolve(import.meta.dirname), 'poller.ts');
-/** The directory is made anew this long after an engine told of a change: many changes come together. */
+/** Endpoint updates are delayed by this long after a Docker event, so that bursts of events are batched. */
 const SOON_MS = 20;
 
 export interface Tally {
@@ -13,8 +13,7 @@ export interface Tally {
 }
 
 /**
- * Clients of apps on one host, who know where containers run as soon as their engines say so, as a load balancer would.
- * Ask the first host of a cluster, which is never the one that is hurt.
+ * Sends requests to apps from h1. Like a load balancer, it learns their endpoints from Docker events.
  */
 export class Clients {
   readonly #apps: readonly string[];
@@ -36,7 +35,7 @@ export class Clients {
     return clients;
   }
 
-  /** What came of their requests, by app. */
+  /** Stops the clients and returns their request counts by app. */
   async stop(): Promise<Readonly<Record<string, Tally>>> {
     clearTimeout(this.#timer);
     for (const stream of this.#streams) (stream as NodeJS.ReadableStream & { destroy?: () => void }).destroy?.();
@@ -48,7 +47,7 @@ export class Clients {
     const stream = await host.docker.getEvents({ filters: { type: ['container'], event: ['start', 'die'] } });
     this.#streams.push(stream);
     stream.on('data', () => void this.#look(host));
-    // The host is lost with its engine: what ran there answers no more.
+    // The event stream ends when the host fails, so its endpoints are removed.
     const lost = () => {
       this.#places.delete(host.name);
       this.#tell();

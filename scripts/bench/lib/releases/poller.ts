@@ -2,9 +2,9 @@ import { get } from 'node:http';
 import { createInterface } from 'node:readline';
 
 /**
- * A client of apps, run inside one host's network. On standard input it is told where apps are: a line of JSON, app name to
- * `host:port`s. Twenty times a second it asks each app once, a second endpoint when the first does not answer. At the end of its
- * input it prints what came of it, by app.
+ * An HTTP client that runs in one host's network namespace. Each line on standard input is a JSON map from app name to `host:port`
+ * endpoints. It sends each app 20 requests per second, and retries a failed request once on another endpoint. When standard input
+ * closes, it prints the request counts by app.
  */
 const EVERY_MS = 50;
 const TIMEOUT_MS = 1_000;

@@ -1,20 +1,20 @@
-/** One way of keeping apps running on the cluster's engines while versions and hosts change. */
+/** A system that keeps apps running on the cluster's engines during updates, drains and host failures. */
 export interface Rival {
   readonly name: string;
   prepare(): Promise<void>;
-  /** Its turn begins, or ends: between turns it does nothing. */
+  /** `wake` resumes the system for its turn, and `rest` pauses it between turns. */
   wake(): Promise<void>;
   rest(): Promise<void>;
-  /** Runs replicas that serve HTTP on a host port of their own each, and resolves when all work. */
+  /** Deploys replicas that each serve HTTP on their own host port. Resolves when all are ready. */
   deploy(app: string, replicas: number): Promise<void>;
-  /** Rolls another image out, by its defaults or all at once, and resolves when it says that this is done. */
+  /** Rolls out another image, with the default settings or in a single batch. Resolves when the system reports completion. */
   upgrade(app: string, image: string, isAtOnce: boolean): Promise<void>;
-  /** Asks for everything to be moved off a host; resolves at once. */
+  /** Starts draining a host, without waiting for the drain to finish. */
   drain(host: string): Promise<void>;
   undrain(host: string): Promise<void>;
-  /** The host that decides about an app at the moment. */
+  /** Returns the name of the host that currently manages the app. */
   deciderOf(app: string): Promise<string>;
-  /** Resolves when so many replicas run by its own word. */
+  /** Resolves when the system reports this many running replicas. */
   whole(app: string, replicas: number): Promise<void>;
   remove(app: string): Promise<void>;
 }

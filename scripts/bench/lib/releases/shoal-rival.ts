@@ -7,7 +7,7 @@ import { IMAGES, MEMORY_BYTES, PORT, type Rival } from './rival.ts';
 
 const DEADLINE_MS = 180_000;
 
-/** Shoal, through the API of one node. */
+/** Drives Shoal through the API of one host. */
 export class ShoalRival implements Rival {
   readonly name = 'shoal';
   readonly #cluster: RealCluster;
@@ -51,7 +51,7 @@ export class ShoalRival implements Rival {
     await this.#send('PATCH', `/v1/hosts/${host}`, { cordoned: false });
   }
 
-  /** The app's steward, who worked on its last operation. */
+  /** Returns the steward of the app's last operation. */
   async deciderOf(app: string): Promise<string> {
     const { steward } = await this.#get<Operation>(`/v1/operations/${this.#operations.get(app)}`);
     return (await this.#get<Host>(`/v1/hosts/${steward}`)).name;

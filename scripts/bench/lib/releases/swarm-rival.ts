@@ -67,7 +67,7 @@ export class SwarmRival implements Rival {
 
   undrain = (host: string): Promise<void> => this.#availability(host, 'active');
 
-  /** The leader, whichever app it is. */
+  /** Returns the Swarm leader, which manages all apps. */
   async deciderOf(): Promise<string> {
     const nodes: readonly SwarmNode[] = await this.#docker.listNodes();
     return nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader === true)?.Description.Hostname ?? '';
