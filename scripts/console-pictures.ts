@@ -5,8 +5,8 @@ import { createApi } from '../agent/http/server.ts';
 import { silentLog } from '../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../test/framework/browser.ts';
 import { ADMIN_TOKEN } from '../test/framework/fake-platform.ts';
+import { addSampleData, rollOut } from '../test/framework/synthetic-data.ts';
 import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
-import { rollOut, stock } from '../test/framework/synthetic-stock.ts';
 
 // Takes screenshots of every screen of the built console, in both themes and at four widths, against a synthetic mesh.
 // Usage: node scripts/console-pictures.ts [DIRECTORY] [SCREEN...]
@@ -51,7 +51,7 @@ const screens: Readonly<Record<string, string>> = {
   access: '#/access',
 };
 
-stock(platform);
+addSampleData(platform);
 rollOut(platform, 'shop', 'api');
 const api = await createApi({ platform, log: silentLog, console: await readConsoleFiles() });
 const url = await api.listen({ host: '127.0.0.1', port: 0 });
@@ -59,7 +59,7 @@ const browser = await openBrowser();
 mkdirSync(target, { recursive: true });
 for (const theme of ['light', 'dark'] satisfies Theme[]) {
   for (const width of widths) {
-    const { page, faults } = await openPage(browser, { width, theme, height: width > 2_000 ? 1_100 : 800 });
+    const { page, errors } = await openPage(browser, { width, theme, height: width > 2_000 ? 1_100 : 800 });
     await signIn(page, url, ADMIN_TOKEN);
     for (const [name, place] of Object.entries(screens)) {
       if (chosen.length > 0 && !chosen.includes(name)) continue;
@@ -70,7 +70,7 @@ for (const theme of ['light', 'dark'] satisfies Theme[]) {
       if (name === 'deploy') for (const fold of await page.locator('details.fold summary').all()) await fold.click();
       await page.screenshot({ path: join(target, `${name}-${width}-${theme}.png`), fullPage: name === 'deploy' });
     }
-    for (const fault of faults) process.stderr.write(`${width} ${theme}: ${fault}\n`);
+    for (const error of errors) process.stderr.write(`${width} ${theme}: ${error}\n`);
     await page.close();
   }
 }

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
-import { agentPid, startedAtMs, whole } from './lib/agent-process.ts';
+import { agentPid, startedAtMs, waitUntilAllAlive } from './lib/agent-process.ts';
 import { lagOf } from './lib/event-loop.ts';
 import { measureIdle } from './lib/idle.ts';
 import { Observer } from './lib/observer.ts';
-import { isQuick, median, quiet, round, runs, table, writeResults } from './lib/results.ts';
+import { isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 import { Shoal } from './lib/shoal.ts';
 
 /**
@@ -23,23 +23,23 @@ const POLL_MS = 10;
 async function measureStart(cluster: RealCluster, host: RealHost): Promise<{ livezMs: number; readyzMs: number }> {
   const stopped = agentPid(host);
   process.kill(stopped, 'SIGTERM');
-  while (isThere(stopped)) await delay(POLL_MS);
-  await quiet();
+  while (isRunning(stopped)) await delay(POLL_MS);
+  await waitForIdle();
   const observer = await Observer.of(host);
-  const answers = async (path: string) => {
+  const waitForOk = async (path: string) => {
     while ((await observer.get(path).catch(() => undefined))?.status !== 200) await delay(POLL_MS);
     return Date.now();
   };
   const started = cluster.script('start', host.name, 'agent');
-  const liveAtMs = await answers('/livez');
-  const readyAtMs = await answers('/readyz');
+  const liveAtMs = await waitForOk('/livez');
+  const readyAtMs = await waitForOk('/readyz');
   await started;
   observer.close();
   const startMs = startedAtMs(agentPid(host));
   return { livezMs: round(liveAtMs - startMs), readyzMs: round(readyAtMs - startMs) };
 }
 
-function isThere(pid: number): boolean {
+function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -53,7 +53,7 @@ try {
   await shoal.prepare();
   await shoal.deploy('resting', CONTAINERS);
   await shoal.settled('resting');
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   const idle = await measureIdle(cluster.hosts, IDLE_SECONDS);
   // Measured after the idle period, because the first request for metrics starts an extra timer.
   await lagOf(cluster.host(2));
@@ -68,7 +68,7 @@ try {
     ...{ hosts: HOSTS, containers: CONTAINERS, targets, idle, eventLoopLagMs },
     start: { livezMs: median(livezMs), readyzMs: median(readyzMs), all: starts },
   });
-  table('agent at rest', { [`median of ${HOSTS}`]: idle, target: targets });
+  table('idle agent', { [`median of ${HOSTS}`]: idle, target: targets });
   table('ms', { 'event-loop lag': eventLoopLagMs, start: { livez: median(livezMs), readyz: median(readyzMs) } });
 } finally {
   await cluster.down();

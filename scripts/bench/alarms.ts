@@ -2,10 +2,10 @@ import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { AppOperation } from '../../protocol/schemas/operation.ts';
-import { accepted, askDeploy, deployed, ended, itemsOf, succeeded } from '../../test/framework/deploys.ts';
+import { accepted, deployed, ended, itemsOf, requestDeploy, succeeded } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';
-import { whole } from './lib/agent-process.ts';
+import { waitUntilAllAlive } from './lib/agent-process.ts';
 import { lagOf } from './lib/event-loop.ts';
 import { isQuick, spread, table, writeResults } from './lib/results.ts';
 
@@ -24,14 +24,14 @@ const cluster = await RealCluster.up({ purpose: 'f', hosts: HOSTS, memory: '4g',
 try {
   const [one] = cluster.hosts;
   if (one === undefined) throw new Error('there is no host');
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   await one.api('PUT', '/v1/groups/bench', { body: {} });
   const command = ['sh', '-c', 'while :; do :; done'];
   const cpuMilli = Math.round((LOAD * cpus().length * 1_000) / HOSTS);
   await deployed(one, 'bench/busy', { replicas: HOSTS, spec: { command, cpuMilli } });
   for (const host of cluster.hosts) await lagOf(host);
   const changesOfBusy = () => itemsOf<Event>(one, '/v1/events?kind=container.*&app=busy&group=bench');
-  const before = await waitFor('the starts to be told', async () => {
+  const before = await waitFor('the start events', async () => {
     const { length } = await changesOfBusy();
     return length >= HOSTS && length;
   });
@@ -40,7 +40,7 @@ try {
   let waves = 0;
   while (performance.now() < endMs) {
     const via = cluster.hosts[waves % HOSTS] ?? one;
-    succeeded(await ended(via, accepted(await askDeploy(via, 'bench/wave', { replicas: WAVE_REPLICAS })), 300_000));
+    succeeded(await ended(via, accepted(await requestDeploy(via, 'bench/wave', { replicas: WAVE_REPLICAS })), 300_000));
     const removed = await via.api<AppOperation>('DELETE', '/v1/groups/bench/apps/wave');
     await ended(via, removed.body, 300_000);
     waves += 1;

@@ -4,7 +4,7 @@ import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { run as simulate } from './auction-sim.ts';
 import { COMMAND, IMAGE } from './lib/contender.ts';
-import { isQuick, quiet, round, spread, table, writeResults } from './lib/results.ts';
+import { isQuick, round, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
  * Measures placement on 5 real agents, first one deploy at a time and then many at once, and on 100 simulated hosts.
@@ -17,9 +17,9 @@ const MEMORY_BYTES = 16 * 1024 * 1024;
 async function deploy(host: RealHost, app: string): Promise<string> {
   const spec = { image: IMAGE, command: COMMAND, memoryBytes: MEMORY_BYTES };
   const path = `/v1/groups/bench/apps/${app}/deployments`;
-  const answer = await host.api<AppOperation>('POST', path, { body: { spec, replicas: 1 } });
-  if (answer.status !== 202) throw new Error(`${path} is answered ${answer.status} ${JSON.stringify(answer.body)}`);
-  return answer.body.id;
+  const response = await host.api<AppOperation>('POST', path, { body: { spec, replicas: 1 } });
+  if (response.status !== 202) throw new Error(`${path} returned ${response.status} ${JSON.stringify(response.body)}`);
+  return response.body.id;
 }
 
 const ended = (host: RealHost, id: string): Promise<AppOperation> =>
@@ -50,7 +50,7 @@ async function oneByOne(cluster: RealCluster): Promise<AppOperation[]> {
 
 /** Deploys all apps at once through all hosts. The engines start containers on the same cores during the later auctions. */
 async function together(cluster: RealCluster): Promise<AppOperation[]> {
-  await quiet();
+  await waitForIdle();
   const ids = await Promise.all(
     Array.from({ length: DEPLOYS }, (_, index) => deploy(nodeOf(cluster, index), `burst${index}`)),
   );
@@ -61,8 +61,8 @@ async function measureReal() {
   const cluster = await RealCluster.up({ purpose: 'q', hosts: HOSTS, memory: '8g', cpu: '8' });
   try {
     const made = await cluster.host(1).api('PUT', '/v1/groups/bench', { body: {} });
-    if (made.status !== 201) throw new Error(`the group is answered ${made.status}`);
-    await quiet();
+    if (made.status !== 201) throw new Error(`the group returned ${made.status}`);
+    await waitForIdle();
     const single = await oneByOne(cluster);
     const burst = await together(cluster);
     const firstMs = Math.min(...burst.map(({ createdAt }) => Date.parse(createdAt)));

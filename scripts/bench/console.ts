@@ -8,7 +8,7 @@ import type { Browser, CDPSession, Page } from 'playwright-core';
 import { openBrowser, openPage, signIn } from '../../test/framework/browser.ts';
 import { ADMIN_TOKEN } from '../../test/framework/fake-platform.ts';
 import { cpuMs, memoryOf } from './lib/agent-process.ts';
-import { isQuick, median, quiet, round, runs, spread, table, writeResults } from './lib/results.ts';
+import { isQuick, median, round, runs, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
  * Measures the console in Chromium against a synthetic mesh of 300 hosts and 3,000 containers: load time, rendering cost per
@@ -165,7 +165,7 @@ async function refreshOfContainers(member: Member) {
   const rounds = isQuick ? 5 : 40;
   const read = async (query: string) => {
     const text = await (await fetch(`${member.url}/v1/containers?${query}`, { headers: authorization })).text();
-    return { bytes: text.length, answer: JSON.parse(text) as { nextCursor?: string; revision?: string } };
+    return { bytes: text.length, response: JSON.parse(text) as { nextCursor?: string; revision?: string } };
   };
   const measure = async (refresh: () => Promise<{ requests: number; bytes: number }>) => {
     const times: number[] = [];
@@ -185,14 +185,14 @@ async function refreshOfContainers(member: Member) {
     for (let cursor: string | undefined = ''; cursor !== undefined; requests++) {
       const page = await read(`limit=500${cursor === '' ? '' : `&cursor=${cursor}`}`);
       bytes += page.bytes;
-      cursor = page.answer.nextCursor;
+      cursor = page.response.nextCursor;
     }
     return { requests, bytes };
   });
   let revision = '0';
   const changes = await measure(async () => {
-    const { bytes, answer } = await read(`since=${revision}`);
-    revision = answer.revision ?? '0';
+    const { bytes, response } = await read(`since=${revision}`);
+    revision = response.revision ?? '0';
     return { requests: 1, bytes };
   });
   return { whole, changes };
@@ -201,7 +201,7 @@ async function refreshOfContainers(member: Member) {
 const member = await Member.start();
 const browser = await openBrowser();
 try {
-  await quiet();
+  await waitForIdle();
   const containers = await refreshOfContainers(member);
   const paints: Awaited<ReturnType<typeof firstPaint>>[] = [];
   for (let run = 0; run < PAINTS; run++) paints.push(await firstPaint(browser, member));
@@ -232,7 +232,7 @@ try {
     ),
   );
   table('ms', { 'first paint': { ms: paint.paintMs }, '3,000 blocks': { ms: paint.wholeMs } });
-  table('main thread, ms an event', eventMs);
+  table('main thread, ms per event', eventMs);
   table(
     'one of 3,000 changed',
     Object.fromEntries(

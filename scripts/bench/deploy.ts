@@ -1,9 +1,9 @@
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { type Contender, killOne } from './lib/contender.ts';
+import { EngineWatch } from './lib/engine-watch.ts';
 import { Floor } from './lib/floor.ts';
-import { median, quiet, round, runs, table, writeResults } from './lib/results.ts';
+import { median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 import { Shoal } from './lib/shoal.ts';
-import { EngineWatch } from './lib/started.ts';
 import { Swarm } from './lib/swarm.ts';
 
 /**
@@ -20,7 +20,7 @@ type Note = (what: string, value: number) => void;
 /** Runs one turn: deploy, scale to twice the replicas, kill one container, remove the app. */
 async function turn(contender: Contender, watch: EngineWatch, name: string, note: Note): Promise<void> {
   const step = async (what: string, act: () => Promise<void>, count: number) => {
-    await quiet();
+    await waitForIdle();
     const startMs = performance.now();
     // A container counts as soon as its engine reports it, even if the contender's API has not responded yet.
     const [doneMs] = await Promise.all([watch.until(name, count), act()]);
@@ -31,8 +31,8 @@ async function turn(contender: Contender, watch: EngineWatch, name: string, note
   };
   await step('deploy', () => contender.deploy(name, REPLICAS), REPLICAS);
   await step('scale', () => contender.scale(name, 2 * REPLICAS), 2 * REPLICAS);
-  if (contender.heals) {
-    await quiet();
+  if (contender.canRestart) {
+    await waitForIdle();
     const [endedMs] = await Promise.all([watch.nextEnd(name), killOne(cluster.hosts, name)]);
     note('killedMs', (await watch.until(name, 2 * REPLICAS)) - endedMs);
     await contender.settled(name);
@@ -54,19 +54,19 @@ try {
   const contenders: readonly Contender[] = [new Shoal(cluster), new Swarm(cluster), new Floor(cluster)];
   for (const contender of contenders) {
     await contender.prepare();
-    await contender.rest();
+    await contender.pause();
   }
   const all = new Map(contenders.map(({ name }) => [name, new Map<string, number[]>()]));
   // The first round warms caches and is not counted.
   for (let run = 0; run <= RUNS; run++) {
     for (const contender of contenders) {
-      await contender.wake();
+      await contender.resume();
       const times = all.get(contender.name);
       await turn(contender, watch, `b${contender.name.slice(0, 2)}${run}x`, (what, value) => {
         if (run > 0) times?.set(what, [...(times.get(what) ?? []), round(value)]);
       });
-      await contender.rest();
-      console.error(`round ${run} of ${RUNS}: ${contender.name}`, times?.get('deployMs')?.at(-1) ?? 'warms up');
+      await contender.pause();
+      console.error(`round ${run} of ${RUNS}: ${contender.name}`, times?.get('deployMs')?.at(-1) ?? 'warm-up');
     }
   }
   watch.close();

@@ -54,12 +54,12 @@ const ofTimes = (values: readonly number[]) => ({
   median: median(values),
   max: Math.max(...values),
 });
-table('lost host known, ms', {
+table('failure detected, ms', {
   ...Object.fromEntries(Object.entries(shoal.detectedMs).map(([name, values]) => [`shoal: ${name}`, ofTimes(values)])),
   'serf: off': ofTimes(serf.offMs),
 });
 table(
-  'host that is back known, ms',
+  'recovery detected, ms',
   Object.fromEntries(Object.entries(shoal.backMs).map(([name, values]) => [`shoal: ${name}`, ofTimes(values)])),
 );
 table('idle member', { shoal: shoal.idle, serf: serf.idle });

@@ -9,12 +9,12 @@ import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
 import { age, isAged } from './lib/aged-mesh.ts';
-import { agentPid, cpuMs, whole } from './lib/agent-process.ts';
+import { agentPid, cpuMs, waitUntilAllAlive } from './lib/agent-process.ts';
 import { lagOf } from './lib/event-loop.ts';
 import { peakRss } from './lib/images/peak.ts';
 import { type Reading, readImage } from './lib/images/reader.ts';
 import { Observer } from './lib/observer.ts';
-import { isQuick, median, quiet, round, runs, spread, table, writeResults } from './lib/results.ts';
+import { isQuick, median, round, runs, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 import { writeSeenMs } from './lib/visibility.ts';
 
 /**
@@ -81,7 +81,7 @@ async function transfer(cluster: RealCluster, upstream: Upstream, observers: rea
   await upstream.client.push(repository, '1', imageOf([await layerOf(cluster.host(1), run)]));
   const name = `${upstream.host}/${repository}`;
   const fetched = await readImage(sender, name, '1');
-  await quiet();
+  await waitForIdle();
   await lagOf(cluster.host(2));
   const before = [sender, taker].map(cpuMs);
   const reading: Promise<Reading> = readImage(taker, name, '1');
@@ -102,7 +102,7 @@ async function transfer(cluster: RealCluster, upstream: Upstream, observers: rea
 async function manyPulls(cluster: RealCluster, upstream: Upstream) {
   const names = Array.from({ length: PULLS }, (_, index) => `many/r${index}`);
   for (const name of names) await upstream.client.push(name, '1', imageOf([randomLayer(name, PULL_BYTES)]));
-  await quiet();
+  await waitForIdle();
   const pids = cluster.hosts.map(agentPid);
   const [puller = 0] = pids;
   const pulls = Promise.all(names.map((name) => readImage(puller, `${upstream.host}/${name}`, '1')));
@@ -120,11 +120,11 @@ const cluster = await RealCluster.up({ purpose: 'z', hosts: HOSTS });
 try {
   await using upstream = await Upstream.start(cluster);
   if (isAged) await age(cluster);
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
   const observers = await Observer.all(cluster.hosts);
   const many = await manyPulls(cluster, upstream);
-  await quiet();
+  await waitForIdle();
   const restMs = await seenDuring(cluster, observers, 'rest', delay(REST_MS));
   const busyMs = await seenOnBusyCores(cluster, observers);
   const all: Awaited<ReturnType<typeof transfer>>[] = [];
@@ -142,7 +142,7 @@ try {
     takerLagP99Ms: middleOf((each) => each.takerLagP99Ms),
   };
   const gossipMs = {
-    atRest: spread(restMs),
+    idle: spread(restMs),
     onBusyCores: spread(busyMs),
     duringTransfer: spread(all.flatMap((each) => each.gossipMs)),
   };

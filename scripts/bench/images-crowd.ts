@@ -1,11 +1,21 @@
 import { imageBytes, imageOf, randomLayer } from '../../test/framework/random-image.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { blobTraffic, Upstream } from '../../test/framework/upstream.ts';
-import { agentPid, cable, whole } from './lib/agent-process.ts';
+import { agentPid, linkCounters, waitUntilAllAlive } from './lib/agent-process.ts';
 import { boundsOf } from './lib/images/bounds.ts';
 import { peakRss } from './lib/images/peak.ts';
 import { readImage } from './lib/images/reader.ts';
-import { idleShare, isQuick, median, percentile, quiet, round, runs, table, writeResults } from './lib/results.ts';
+import {
+  idleShare,
+  isQuick,
+  median,
+  percentile,
+  round,
+  runs,
+  table,
+  waitForIdle,
+  writeResults,
+} from './lib/results.ts';
 
 /**
  * Distributes one layer to many agents without Docker engines. A client on each host reads the layer and verifies its digest.
@@ -26,14 +36,14 @@ async function measure(cluster: RealCluster, upstream: Upstream, run: number) {
   const repository = `crowd/r${run}`;
   await upstream.client.push(repository, '1', image);
   const pids = cluster.hosts.map(agentPid);
-  await quiet();
+  await waitForIdle();
   const known = (await upstream.requests()).length;
-  const before = pids.map(cable);
+  const before = pids.map(linkCounters);
   const idle = idleShare();
   const reads = Promise.all(pids.map((pid) => readImage(pid, `${upstream.host}/${repository}`, '1')));
   const { result, bytes: rssBytes } = await peakRss(pids, reads);
   const idlePercent = round(idle() * 100);
-  const after = pids.map(cable);
+  const after = pids.map(linkCounters);
   const sent = after.map(({ sentBytes }, index) => sentBytes - (before[index]?.sentBytes ?? 0));
   const received = after.map(({ receivedBytes }, index) => receivedBytes - (before[index]?.receivedBytes ?? 0));
   const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
@@ -53,7 +63,7 @@ async function measure(cluster: RealCluster, upstream: Upstream, run: number) {
     receivedCopies: round(sum(received) / (HOSTS * sizeBytes), 3),
     uploadMaxOverMean: round((Math.max(...sent) * HOSTS) / sum(sent), 2),
     rssMiBMax: round(Math.max(...rssBytes) / MiB),
-    putOff: sum(result.map(({ putOff }) => putOff)),
+    retries: sum(result.map(({ retries }) => retries)),
     idlePercent,
   };
 }
@@ -61,7 +71,7 @@ async function measure(cluster: RealCluster, upstream: Upstream, run: number) {
 const cluster = await RealCluster.up({ purpose: 'w', hosts: HOSTS, engines: false, atOnce: AT_ONCE });
 try {
   await using upstream = await Upstream.start(cluster);
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
   for (const { name } of [...cluster.hosts, upstream.machine])
     await cluster.script('limit', name, `${MBIT * 1_000}kbit`);

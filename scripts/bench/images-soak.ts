@@ -7,7 +7,7 @@ import { RegistryClient } from '../../test/framework/registry-client.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { age, isAged } from './lib/aged-mesh.ts';
-import { agentPid, contentsOf, memoryOf, whole } from './lib/agent-process.ts';
+import { agentPid, contentsOf, memoryOf, waitUntilAllAlive } from './lib/agent-process.ts';
 import { heapGrowth, snapshotHeaps } from './lib/heap/growth.ts';
 import { Churn } from './lib/images/churn.ts';
 import { bytesIn, wrongBlobs } from './lib/images/stored-blobs.ts';
@@ -49,7 +49,7 @@ interface Failed {
 /** Starts a mesh-wide image operation and waits for it to succeed. */
 async function operate(host: RealHost, path: string, body: object): Promise<Record<string, unknown>> {
   const begun = await host.api<{ id: string }>('POST', path, { body });
-  if (begun.status !== 202) throw new Error(`${path} is answered ${begun.status} ${JSON.stringify(begun.body)}`);
+  if (begun.status !== 202) throw new Error(`${path} returned ${begun.status} ${JSON.stringify(begun.body)}`);
   const ended = await waitFor(
     `${path} to end`,
     async () => {
@@ -134,7 +134,7 @@ const cluster = await RealCluster.up({ purpose: 's', hosts: HOSTS });
 try {
   await using upstream = await Upstream.start(cluster);
   if (isAged) await age(cluster);
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
   const nodes = await Promise.all(cluster.hosts.map(async (host) => new RegistryClient(await host.tunnel(5000))));
   const churn = new Churn(nodes, upstream);

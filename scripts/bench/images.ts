@@ -1,8 +1,8 @@
-import { Arena } from './lib/images/arena.ts';
 import { GOODPUT } from './lib/images/bounds.ts';
 import { contestants } from './lib/images/contestant.ts';
 import { newBytesOf, playRound, type Round } from './lib/images/round.ts';
 import { type Scenario, scenarios } from './lib/images/scenarios.ts';
+import { Testbed } from './lib/images/testbed.ts';
 import { isQuick, median, round, runs, table, writeResults } from './lib/results.ts';
 
 /**
@@ -22,31 +22,31 @@ const TARGETS = { overBound: 1.25, originCopies: 1.02, originGetsOfOne: 1 };
 let seeds = 0;
 
 /** Runs each contestant once on a new image. The order is reversed on every other run. */
-async function turn(arena: Arena, scenario: Scenario, mbit: number, run: number): Promise<Map<string, Round>> {
+async function turn(testbed: Testbed, scenario: Scenario, mbit: number, run: number): Promise<Map<string, Round>> {
   const repository = `bench/r${seeds++}`;
-  const links = scenario.links(arena.cluster.hosts.length, mbit);
+  const links = scenario.links(testbed.cluster.hosts.length, mbit);
   const { known, image } = scenario.images(repository);
-  if (known !== undefined) await arena.publish(`${repository}-known`, known);
-  await arena.publish(repository, image);
+  if (known !== undefined) await testbed.publish(`${repository}-known`, known);
+  await testbed.publish(repository, image);
   const newBytes = newBytesOf(image, known);
   const rounds = new Map<string, Round>();
   for (const contestant of run % 2 === 0 ? contestants : contestants.toReversed()) {
     const references = [...(known === undefined ? [] : [`${repository}-known`]), repository].map((name) =>
-      contestant.reference(arena.upstream, name),
+      contestant.reference(testbed.upstream, name),
     );
-    await arena.limit(links);
-    if (known !== undefined) await arena.pullEverywhere(`${references[0]}:1`);
-    if (contestant.isUnlimited === true) await arena.unlimit();
-    const played = await playRound(arena, contestant, {
+    await testbed.limit(links);
+    if (known !== undefined) await testbed.pullEverywhere(`${references[0]}:1`);
+    if (contestant.isUnlimited === true) await testbed.unlimit();
+    const played = await playRound(testbed, contestant, {
       ...{ links, repository, image, newBytes },
       apartMs: scenario.apartMs,
     });
     rounds.set(contestant.name, played);
-    for (const reference of references) await arena.forget(reference);
+    for (const reference of references) await testbed.forget(reference);
     console.error(
-      `${arena.cluster.hosts.length} hosts, ${scenario.name}, run ${run + 1} of ${RUNS}: ${contestant.name}`,
+      `${testbed.cluster.hosts.length} hosts, ${scenario.name}, run ${run + 1} of ${RUNS}: ${contestant.name}`,
       `${played.lastBytesMs} ms, ${played.overBound} x the bound, ${played.originCopies} copies,`,
-      `agents computed for ${played.agentsCpuMs} ms, ${played.stolenPercent} % of the CPU stolen`,
+      `agent CPU ${played.agentsCpuMs} ms, ${played.stolenPercent} % of the CPU stolen`,
     );
   }
   return rounds;
@@ -73,12 +73,12 @@ const shown = (rows: Readonly<Record<string, Readonly<Record<string, number>>>>)
   );
 
 async function measure({ hosts, mbit }: { hosts: number; mbit: number }) {
-  const arena = await Arena.up(hosts);
+  const testbed = await Testbed.up(hosts);
   try {
     const measured = [];
     for (const scenario of scenarios.filter(({ name }) => WANTED?.includes(name) ?? true)) {
       const turns: Map<string, Round>[] = [];
-      for (let run = 0; run < RUNS; run++) turns.push(await turn(arena, scenario, mbit, run));
+      for (let run = 0; run < RUNS; run++) turns.push(await turn(testbed, scenario, mbit, run));
       const all = Object.fromEntries(
         contestants.map(({ name }) => [name, turns.flatMap((rounds) => rounds.get(name) ?? [])]),
       );
@@ -97,7 +97,7 @@ async function measure({ hosts, mbit }: { hosts: number; mbit: number }) {
     }
     return measured;
   } finally {
-    await arena.down();
+    await testbed.down();
   }
 }
 

@@ -63,7 +63,7 @@ const lost = numbers.slice(-TENTH);
 const left = numbers.slice(0, -TENTH);
 let missing = 0;
 const loss = await measured(
-  'what was lost runs elsewhere',
+  'the lost replicas run elsewhere',
   async () => {
     for (const number of lost) {
       mesh.kill(number);

@@ -1,10 +1,10 @@
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { Clients, failedOf } from './lib/releases/clients.ts';
-import { IMAGES, type Rival } from './lib/releases/rival.ts';
-import { ShoalRival } from './lib/releases/shoal-rival.ts';
-import { SwarmRival } from './lib/releases/swarm-rival.ts';
-import { median, quiet, round, runs, table, writeResults } from './lib/results.ts';
+import { IMAGES, type Orchestrator } from './lib/releases/orchestrator.ts';
+import { ShoalOrchestrator } from './lib/releases/shoal-orchestrator.ts';
+import { SwarmOrchestrator } from './lib/releases/swarm-orchestrator.ts';
+import { median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
  * Measures how updates, drains and host failures affect running apps. Shoal and Docker Swarm take turns on the same 5 engines with
@@ -19,15 +19,15 @@ const VICTIM = 'h5';
 interface Fault {
   readonly what: string;
   readonly fault: string;
-  readonly cure: string;
+  readonly recovery: string;
   /** Default: the host that currently manages the app, which is Shoal's steward or Swarm's leader. */
   readonly victim?: string;
 }
 
 const FAULTS: readonly Fault[] = [
-  { what: 'hostLost', fault: 'off', cure: 'on', victim: VICTIM },
-  { what: 'hostCut', fault: 'cut', cure: 'heal', victim: VICTIM },
-  { what: 'deciderLost', fault: 'off', cure: 'on' },
+  { what: 'hostLost', fault: 'off', recovery: 'on', victim: VICTIM },
+  { what: 'hostCut', fault: 'cut', recovery: 'heal', victim: VICTIM },
+  { what: 'deciderLost', fault: 'off', recovery: 'on' },
 ];
 
 type Note = (what: string, value: number) => void;
@@ -44,10 +44,15 @@ async function hostsOf(app: string): Promise<string[]> {
 }
 
 /** Measures the time from a fault until all replicas run on the other hosts. Uses a new app, so that replicas are spread evenly. */
-async function hurt(rival: Rival, app: string, { what, fault, cure, victim }: Fault, note: Note): Promise<void> {
-  await rival.deploy(app, REPLICAS);
-  const host = victim ?? (await rival.deciderOf(app));
-  await quiet();
+async function measureRecovery(
+  orchestrator: Orchestrator,
+  app: string,
+  { what, fault, recovery, victim }: Fault,
+  note: Note,
+): Promise<void> {
+  await orchestrator.deploy(app, REPLICAS);
+  const host = victim ?? (await orchestrator.deciderOf(app));
+  await waitForIdle();
   note(`${what}Containers`, (await hostsOf(app)).filter((name) => name === host).length);
   const startMs = performance.now();
   await cluster.script(fault, host);
@@ -57,31 +62,31 @@ async function hurt(rival: Rival, app: string, { what, fault, cure, victim }: Fa
     180_000,
   );
   note(`${what}Ms`, performance.now() - startMs);
-  await cluster.script(cure, host);
-  await rival.whole(app, REPLICAS);
-  await rival.remove(app);
+  await cluster.script(recovery, host);
+  await orchestrator.waitForReplicas(app, REPLICAS);
+  await orchestrator.remove(app);
   await waitFor(`${app} to be gone`, async () => (await hostsOf(app)).length === 0, 60_000);
 }
 
-async function turn(rival: Rival, app: string, note: Note): Promise<void> {
+async function turn(orchestrator: Orchestrator, app: string, note: Note): Promise<void> {
   const [many, single] = [`${app}many`, `${app}single`];
   /** Measures the duration of `act` and the number of client requests that fail during it. */
   const step = async (what: string, act: () => Promise<void>) => {
-    await quiet();
+    await waitForIdle();
     const clients = await Clients.start(cluster, [many, single]);
     const startMs = performance.now();
     await act();
     note(`${what}Ms`, performance.now() - startMs);
     note(`${what}Failed`, failedOf(await clients.stop()));
   };
-  await rival.deploy(many, REPLICAS);
-  await rival.deploy(single, 1);
-  await step('update', () => rival.upgrade(many, IMAGES[1], false));
-  await step('updateAtOnce', () => rival.upgrade(many, IMAGES[2], true));
-  await step('updateSingle', () => rival.upgrade(single, IMAGES[1], false));
+  await orchestrator.deploy(many, REPLICAS);
+  await orchestrator.deploy(single, 1);
+  await step('update', () => orchestrator.upgrade(many, IMAGES[1], false));
+  await step('updateAtOnce', () => orchestrator.upgrade(many, IMAGES[2], true));
+  await step('updateSingle', () => orchestrator.upgrade(single, IMAGES[1], false));
   const [host = 'h1'] = await hostsOf(single);
   await step('drain', async () => {
-    await rival.drain(host);
+    await orchestrator.drain(host);
     // Check the engines directly: the drained host is empty and all replicas run elsewhere.
     await waitFor(
       'the drained host to be empty',
@@ -92,30 +97,30 @@ async function turn(rival: Rival, app: string, note: Note): Promise<void> {
       180_000,
     );
   });
-  await rival.undrain(host);
-  for (const name of [many, single]) await rival.remove(name);
+  await orchestrator.undrain(host);
+  for (const name of [many, single]) await orchestrator.remove(name);
   await waitFor(`${app} to be gone`, async () => (await hostsOf(app)).length === 0, 60_000);
-  for (const fault of FAULTS) await hurt(rival, `${app}${fault.what.toLowerCase()}`, fault, note);
+  for (const fault of FAULTS) await measureRecovery(orchestrator, `${app}${fault.what.toLowerCase()}`, fault, note);
 }
 
 const cluster = await RealCluster.up({ purpose: 'l', hosts: HOSTS, memory: '4g', cpu: '8' });
 try {
-  const rivals: readonly Rival[] = [new ShoalRival(cluster), new SwarmRival(cluster)];
-  for (const rival of rivals) {
-    await rival.prepare();
-    await rival.rest();
+  const orchestrators: readonly Orchestrator[] = [new ShoalOrchestrator(cluster), new SwarmOrchestrator(cluster)];
+  for (const orchestrator of orchestrators) {
+    await orchestrator.prepare();
+    await orchestrator.pause();
   }
-  const all = new Map(rivals.map(({ name }) => [name, new Map<string, number[]>()]));
+  const all = new Map(orchestrators.map(({ name }) => [name, new Map<string, number[]>()]));
   for (let run = 1; run <= RUNS; run++) {
-    for (const rival of rivals) {
-      await rival.wake();
-      const values = all.get(rival.name);
-      await turn(rival, `l${rival.name.slice(0, 2)}${run}x`, (what, value) => {
+    for (const orchestrator of orchestrators) {
+      await orchestrator.resume();
+      const values = all.get(orchestrator.name);
+      await turn(orchestrator, `l${orchestrator.name.slice(0, 2)}${run}x`, (what, value) => {
         values?.set(what, [...(values.get(what) ?? []), round(value)]);
       });
       // A host that was powered off has a new agent process, which must be paused too.
-      for (const other of rivals) await other.rest();
-      console.error(`run ${run} of ${RUNS}: ${rival.name}`, Object.fromEntries(values ?? []));
+      for (const other of orchestrators) await other.pause();
+      console.error(`run ${run} of ${RUNS}: ${orchestrator.name}`, Object.fromEntries(values ?? []));
     }
   }
   const medians = Object.fromEntries(

@@ -3,14 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellTicket } from '../../protocol/schemas/shell.ts';
 import { decodeShellFrame, encodeShellFrame } from '../../protocol/shell-frames.ts';
+import { openApiProxy } from '../../test/framework/api-proxy.ts';
 import { containersOf, deleteApp, deployed } from '../../test/framework/deploys.ts';
-import { openDoor } from '../../test/framework/door.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { viewShell } from '../../test/framework/shell-viewer.ts';
 import { waitFor } from '../../test/framework/wait.ts';
-import { agentPid, memoryOf, whole } from './lib/agent-process.ts';
+import { agentPid, memoryOf, waitUntilAllAlive } from './lib/agent-process.ts';
 import { measureIdle } from './lib/idle.ts';
-import { isQuick, median, quiet, round, runs, spread, table, writeResults } from './lib/results.ts';
+import { isQuick, median, round, runs, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
  * Measures streams between hosts: shell echo latency, log throughput, memory with many open shells and log readers, and the CPU
@@ -22,7 +22,7 @@ const ECHOES = isQuick ? 200 : 1_000;
 const READS = runs(5);
 const STREAMS = 50;
 const SHELLS = 100;
-const LOOK_SECONDS = isQuick ? 10 : 30;
+const SAMPLE_SECONDS = isQuick ? 10 : 30;
 const SAMPLED = 30;
 const IDLE_SECONDS = isQuick ? 15 : 60;
 const LINE = 'x'.repeat(99);
@@ -45,7 +45,7 @@ async function measureEcho(cluster: RealCluster, container: Container): Promise<
   const { body: ticket } = await cluster
     .host(1)
     .api<ShellTicket>('POST', `/v1/containers/${container.id}/shells`, { body });
-  const { url, close } = await openDoor(cluster.host(1));
+  const { url, close } = await openApiProxy(cluster.host(1));
   const socket = new WebSocket(url.replace('http', 'ws') + ticket.url);
   socket.binaryType = 'arraybuffer';
   let arrived = () => {};
@@ -76,21 +76,21 @@ async function openLog(
   cluster: RealCluster,
   container: Container,
   query: string,
-): Promise<{ asked: ClientRequest; answer: IncomingMessage }> {
+): Promise<{ asked: ClientRequest; response: IncomingMessage }> {
   const socketPath = await cluster.host(1).tunnel(API_PORT);
   const headers = { authorization: `Bearer ${await cluster.host(1).token()}` };
   const path = `/v1/containers/${container.id}/logs${query}`;
   return new Promise((resolve, reject) => {
-    const asked = request({ socketPath, path, headers }, (answer) => resolve({ asked, answer }));
+    const asked = request({ socketPath, path, headers }, (response) => resolve({ asked, response }));
     asked.on('error', reject).end();
   });
 }
 
 async function measureRead(cluster: RealCluster, container: Container) {
   const startMs = performance.now();
-  const { answer } = await openLog(cluster, container, '');
+  const { response } = await openLog(cluster, container, '');
   let [bytes, lines] = [0, 0];
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
+  for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
     for (const byte of chunk) if (byte === 10) lines += 1;
   }
@@ -109,21 +109,21 @@ const rss = (cluster: RealCluster) => ({
 });
 
 /** Samples both agents once per second and returns their peak RSS. */
-async function mostRss(cluster: RealCluster) {
-  const looks: ReturnType<typeof rss>[] = [];
-  for (let second = 0; second < LOOK_SECONDS; second++) {
+async function peakRss(cluster: RealCluster) {
+  const samples: ReturnType<typeof rss>[] = [];
+  for (let second = 0; second < SAMPLE_SECONDS; second++) {
     await delay(1_000);
-    looks.push(rss(cluster));
+    samples.push(rss(cluster));
   }
   return {
-    servingMiB: Math.max(...looks.map(({ servingMiB }) => servingMiB)),
-    owningMiB: Math.max(...looks.map(({ owningMiB }) => owningMiB)),
+    servingMiB: Math.max(...samples.map(({ servingMiB }) => servingMiB)),
+    owningMiB: Math.max(...samples.map(({ owningMiB }) => owningMiB)),
   };
 }
 
 /** Measures the memory of both agents while many shells are open. Each shell has run one command. */
 async function measureShells(cluster: RealCluster, container: Container) {
-  const { url, close } = await openDoor(cluster.host(1));
+  const { url, close } = await openApiProxy(cluster.host(1));
   const path = `/v1/containers/${container.id}/shells`;
   const viewers = await Promise.all(
     Array.from({ length: SHELLS }, async () => {
@@ -133,7 +133,7 @@ async function measureShells(cluster: RealCluster, container: Container) {
   );
   for (const viewer of viewers) viewer.type('echo $((41+1))\n');
   await waitFor('every shell to echo', () => viewers.every((viewer) => viewer.text().includes('42')));
-  const memory = await mostRss(cluster);
+  const memory = await peakRss(cluster);
   for (const viewer of viewers) viewer.type('exit\n');
   await waitFor('every shell to end', () => viewers.every((viewer) => viewer.exitCode() !== undefined));
   for (const viewer of viewers) viewer.close();
@@ -147,19 +147,19 @@ async function measureMemory(cluster: RealCluster, container: Container, isReadi
     Array.from({ length: STREAMS }, () => openLog(cluster, container, '?follow=true&tail=100')),
   );
   let bytes = 0;
-  for (const { answer } of open) {
-    answer.on('error', () => {});
-    if (isReading) answer.on('data', (chunk: Buffer) => (bytes += chunk.length));
-    else answer.pause();
+  for (const { response } of open) {
+    response.on('error', () => {});
+    if (isReading) response.on('data', (chunk: Buffer) => (bytes += chunk.length));
+    else response.pause();
   }
-  const memory = await mostRss(cluster);
+  const memory = await peakRss(cluster);
   for (const { asked } of open) asked.destroy();
-  return { ...memory, readMbPerS: round(bytes / 1e6 / LOOK_SECONDS, 1) };
+  return { ...memory, readMbPerS: round(bytes / 1e6 / SAMPLE_SECONDS, 1) };
 }
 
 const cluster = await RealCluster.up({ purpose: 'b', hosts: 3 });
 try {
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   await cluster.host(1).api('PUT', '/v1/groups/bench', { body: {} });
   const owner = [cluster.host(2)];
   const empty = await measureIdle(owner, IDLE_SECONDS);
@@ -170,8 +170,8 @@ try {
   await deleteApp(cluster.host(1), 'bench/many');
 
   const shell = await onH2(cluster, 'shell', 'exec sleep 100000');
-  await quiet();
-  const atRest = rss(cluster);
+  await waitForIdle();
+  const idle = rss(cluster);
   const echoMs = spread(await measureEcho(cluster, shell), 2);
   const shells = await measureShells(cluster, shell);
   const log = await onH2(cluster, 'log', `yes ${LINE} | head -n ${LINES}; exec sleep 100000`);
@@ -189,7 +189,7 @@ try {
     mbPerS: round(median(reads.map(({ mbPerS }) => mbPerS)), 1),
     wireMbPerS: round(median(reads.map(({ wireMbPerS }) => wireMbPerS)), 1),
   };
-  const memory = { atRest, shells, reading, slow };
+  const memory = { idle, shells, reading, slow };
   const sampling = { containers: SAMPLED, cpuPercent: sampled.cpuPercent, emptyCpuPercent: empty.cpuPercent };
   writeResults('streams', {
     echoMs,
@@ -202,10 +202,10 @@ try {
   table('ms', { 'shell echo': echoMs });
   table('a log', { 'lines of 100 B': read });
   table('MiB', {
-    'at rest': atRest,
+    idle: idle,
     [`${SHELLS} shells`]: shells,
-    [`${STREAMS} that read`]: reading,
-    [`${STREAMS} that don't`]: slow,
+    [`${STREAMS} active readers`]: reading,
+    [`${STREAMS} stalled readers`]: slow,
   });
   table('% of a core', { [`${SAMPLED} containers`]: { agent: sampled.cpuPercent }, none: { agent: empty.cpuPercent } });
 } finally {

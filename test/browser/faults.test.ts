@@ -1,8 +1,8 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { deployed } from '../framework/deploys.ts';
-import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 
 /** Tests what the console shows, without a reload, while real hosts, links and agents fail. The tests depend on each other. */
@@ -10,22 +10,22 @@ import { RealCluster } from '../framework/real-cluster.ts';
 let cluster: RealCluster;
 let browser: Browser;
 let page: Page;
-let faults: string[];
-let door: Awaited<ReturnType<typeof openDoor>>;
+let errors: string[];
+let proxy: Awaited<ReturnType<typeof openApiProxy>>;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'f', hosts: 3, memory: '1g', cpu: '4' });
-  door = await openDoor(cluster.host(1));
+  proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
-  ({ page, faults } = await openPage(browser));
+  ({ page, errors } = await openPage(browser));
   await cluster.host(1).api('PUT', '/v1/groups/shop', { body: {} });
   await deployed(cluster.host(1), 'shop/web', { replicas: 3 });
-  await signIn(page, door.url, await cluster.host(1).token());
+  await signIn(page, proxy.url, await cluster.host(1).token());
 }, 300_000);
 
 afterAll(async () => {
   await browser?.close();
-  door?.close();
+  proxy?.close();
   await cluster?.down();
 }, 120_000);
 
@@ -33,7 +33,7 @@ const isLive = () => page.getByText('live', { exact: true }).waitFor();
 const row = (text: string) => page.getByRole('row').filter({ hasText: text });
 
 it('shows a banner and keeps its data while the serving agent is down, then reconnects', async () => {
-  await page.goto(`${door.url}/#/apps`);
+  await page.goto(`${proxy.url}/#/apps`);
   await row('shop/web').getByText('healthy').waitFor();
   await cluster.script('kill', 'h1', 'agent');
   await page.getByText('reconnecting').waitFor();
@@ -56,20 +56,20 @@ it('shows a banner while the serving member is isolated, and removes it afterwar
 });
 
 it('shows a powered-off host as dead, its container being replaced, and the host coming back', async () => {
-  await page.goto(`${door.url}/#/hosts`);
+  await page.goto(`${proxy.url}/#/hosts`);
   await row('h3').getByText('alive').waitFor();
   await cluster.script('off', 'h3');
   await row('h3').getByText('dead').waitFor();
   await page.getByText('2 of 3 members').first().waitFor();
-  await page.goto(`${door.url}/#/topology`);
+  await page.goto(`${proxy.url}/#/topology`);
   await page.getByRole('region', { name: 'shop/web' }).getByText('healthy 3/3').waitFor();
   await cluster.script('on', 'h3');
-  await page.goto(`${door.url}/#/hosts`);
+  await page.goto(`${proxy.url}/#/hosts`);
   await row('h3').getByText('alive').waitFor();
 });
 
 it('catches up on missed changes after the tab was frozen', async () => {
-  await page.goto(`${door.url}/#/apps`);
+  await page.goto(`${proxy.url}/#/apps`);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Page.setWebLifecycleState', { state: 'frozen' });
   await deployed(cluster.host(2), 'shop/late', { replicas: 1 });
@@ -77,4 +77,4 @@ it('catches up on missed changes after the tab was frozen', async () => {
   await row('shop/late').getByText('healthy').waitFor();
 });
 
-it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

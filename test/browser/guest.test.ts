@@ -6,8 +6,8 @@ import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { ADMIN_TOKEN, GUEST_TOKEN } from '../framework/fake-platform.ts';
+import { addSampleData, anOperation } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
-import { anOperation, stock } from '../framework/synthetic-stock.ts';
 
 /** Compares what a read-only guest sees with what an admin sees on the same screen. */
 
@@ -17,17 +17,17 @@ let browser: Browser;
 let url: string;
 let guest: Page;
 let admin: Page;
-const faults: string[][] = [];
+const errors: string[][] = [];
 
 beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
-  stock(mesh);
+  addSampleData(mesh);
   api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
   for (const token of [GUEST_TOKEN, ADMIN_TOKEN]) {
     const opened = await openPage(browser);
-    faults.push(opened.faults);
+    errors.push(opened.errors);
     await signIn(opened.page, url, token);
     if (token === GUEST_TOKEN) guest = opened.page;
     else admin = opened.page;
@@ -110,4 +110,4 @@ it('shows the guest role in the header', async () => {
   expect(await admin.locator('header').getByText('guest', { exact: true }).count()).toBe(0);
 });
 
-it('has no script errors or Content-Security-Policy violations', () => expect(faults.flat()).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(errors.flat()).toEqual([]));

@@ -1,8 +1,8 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { App } from '../../protocol/schemas/app.ts';
+import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
-import { openDoor } from '../framework/door.ts';
 import { imageOf, randomLayer } from '../framework/random-image.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 import { RegistryClient } from '../framework/registry-client.ts';
@@ -12,28 +12,28 @@ import { RegistryClient } from '../framework/registry-client.ts';
 let cluster: RealCluster;
 let browser: Browser;
 let page: Page;
-let faults: string[];
-let door: Awaited<ReturnType<typeof openDoor>>;
+let errors: string[];
+let proxy: Awaited<ReturnType<typeof openApiProxy>>;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'w', hosts: 2, memory: '2g', cpu: '4' });
-  door = await openDoor(cluster.host(1));
+  proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
-  ({ page, faults } = await openPage(browser));
+  ({ page, errors } = await openPage(browser));
 }, 300_000);
 
 afterAll(async () => {
   await browser?.close();
-  door?.close();
+  proxy?.close();
   await cluster?.down();
 }, 120_000);
 
 it('rejects a wrong token with a reason, and signs in with the right one', async () => {
-  await page.goto(door.url);
+  await page.goto(proxy.url);
   await page.getByLabel('API token').fill('shoal_wrong');
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('alert').getByText('unauthenticated').waitFor();
-  await signIn(page, door.url, await cluster.host(1).token());
+  await signIn(page, proxy.url, await cluster.host(1).token());
   await page.getByText('2 of 2 members').waitFor();
 });
 
@@ -73,7 +73,7 @@ it('deploys an app with the form, showing validation errors, the plan and each s
 });
 
 it('collects garbage on a selected host with a grace period', async () => {
-  await page.goto(`${door.url}/#/images?tab=upkeep`);
+  await page.goto(`${proxy.url}/#/images?tab=upkeep`);
   await page.getByRole('button', { name: 'Collect garbage' }).click();
   const dialog = page.getByRole('dialog');
   const start = dialog.getByRole('button', { name: 'Collect garbage' });
@@ -95,7 +95,7 @@ it('shows the progress of a layer transfer, and removes it when it completes', a
   const image = imageOf([randomLayer('seen', 12_000_000)]);
   const digest = String(image.layers[0]?.digest);
   await cluster.script('limit', 'h2', '16mbit');
-  await page.goto(`${door.url}/#/images`);
+  await page.goto(`${proxy.url}/#/images`);
   // The push completes only when the second host has the layer.
   const pushing = new RegistryClient(await cluster.host(1).tunnel(5_000)).push('team/seen', '1', image);
   const row = page.getByRole('row').filter({ hasText: digest.slice(0, 19) });
@@ -144,7 +144,7 @@ it('restarts a container from its menu, and shows the event', async () => {
 });
 
 it('cordons, labels and uncordons a host', async () => {
-  await page.goto(`${door.url}/#/hosts`);
+  await page.goto(`${proxy.url}/#/hosts`);
   await page.getByRole('link', { name: 'h2' }).click();
   await page.getByRole('button', { name: 'Cordon' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Cordon' }).click();
@@ -166,7 +166,7 @@ it('cordons, labels and uncordons a host', async () => {
 });
 
 it('saves a version without deploying it', async () => {
-  await page.goto(`${door.url}/#/deploy?group=shop&app=web`);
+  await page.goto(`${proxy.url}/#/deploy?group=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:2');
   await page.getByRole('button', { name: 'Save without deploying' }).click();
   await page.waitForURL(/tab=versions&version=2/);
@@ -176,7 +176,7 @@ it('saves a version without deploying it', async () => {
 });
 
 it('creates a guest token that can watch but not change anything, and signs the guest out when it is revoked', async () => {
-  await page.goto(`${door.url}/#/access`);
+  await page.goto(`${proxy.url}/#/access`);
   await page.getByRole('button', { name: 'Create an API token' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill('Wall Screen');
@@ -185,28 +185,28 @@ it('creates a guest token that can watch but not change anything, and signs the 
   await dialog.getByRole('button', { name: 'Create an API token' }).click();
   const token = await dialog.locator('pre').innerText();
   await dialog.getByRole('button', { name: 'Close' }).click();
-  const { page: wall, faults: wallFaults } = await openPage(browser);
-  await signIn(wall, door.url, token);
-  await wall.goto(`${door.url}/#/apps/shop/web`);
+  const { page: wall, errors: wallErrors } = await openPage(browser);
+  await signIn(wall, proxy.url, token);
+  await wall.goto(`${proxy.url}/#/apps/shop/web`);
   await wall.getByRole('heading', { level: 1 }).getByText('healthy 4/4').waitFor();
   expect(await wall.getByRole('button', { name: 'Scale' }).count()).toBe(0);
-  await page.goto(`${door.url}/#/apps/shop/web`);
+  await page.goto(`${proxy.url}/#/apps/shop/web`);
   await page.getByRole('button', { name: 'Scale' }).waitFor();
   await cluster.host(2).api('PATCH', '/v1/groups/shop/apps/web/deployments/default', { body: { replicas: 3 } });
   await wall.getByRole('heading', { level: 1 }).getByText('healthy 3/3').waitFor();
-  const refused = await fetch(`${door.url}/v1/groups/mine`, {
+  const refused = await fetch(`${proxy.url}/v1/groups/mine`, {
     method: 'PUT',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
     body: '{}',
   });
   expect(refused.status).toBe(403);
-  await page.goto(`${door.url}/#/access`);
+  await page.goto(`${proxy.url}/#/access`);
   const row = page.getByRole('row').filter({ hasText: 'wall' });
   await row.getByRole('button', { name: 'Revoke' }).click();
   await dialog.getByRole('button', { name: 'Revoke' }).click();
   await wall.getByLabel('API token').waitFor();
-  expect(wallFaults).toEqual([]);
+  expect(wallErrors).toEqual([]);
   await wall.close();
 });
 
-it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

@@ -1,10 +1,10 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Host } from '../../protocol/schemas/host.ts';
-import { dockerDoes, MB, makeImage, OWN } from '../cluster/images/engines.ts';
+import { dockerOutput, MB, MESH_REGISTRY, makeImage } from '../cluster/images/engines.ts';
+import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { containersOf, deployed, shownByAll } from '../framework/deploys.ts';
-import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 import { waitFor } from '../framework/wait.ts';
 
@@ -13,23 +13,23 @@ import { waitFor } from '../framework/wait.ts';
 let cluster: RealCluster;
 let browser: Browser;
 let page: Page;
-let faults: string[];
-let door: Awaited<ReturnType<typeof openDoor>>;
+let errors: string[];
+let proxy: Awaited<ReturnType<typeof openApiProxy>>;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'r', hosts: 3, memory: '1g', cpu: '4' });
-  door = await openDoor(cluster.host(1));
+  proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
-  ({ page, faults } = await openPage(browser));
+  ({ page, errors } = await openPage(browser));
   await cluster.host(1).api('PUT', '/v1/groups/shop', { body: {} });
   await deployed(cluster.host(1), 'shop/web', { replicas: 4 });
   await cluster.host(1).api('PUT', '/v1/groups/shop/apps/web', { body: { rollout: { minHealthyMs: 300 } } });
-  await signIn(page, door.url, await cluster.host(1).token());
+  await signIn(page, proxy.url, await cluster.host(1).token());
 }, 300_000);
 
 afterAll(async () => {
   await browser?.close();
-  door?.close();
+  proxy?.close();
   await cluster?.down();
 }, 120_000);
 
@@ -48,7 +48,7 @@ const versionsOf = async (name: string): Promise<readonly number[]> =>
   [...new Set((await containersOf(cluster.host(2), name)).map(({ version }) => version))].sort();
 
 it('deploys a canary, waits for approval, then updates the other replicas', async () => {
-  await page.goto(`${door.url}/#/apps/shop/web?tab=versions`);
+  await page.goto(`${proxy.url}/#/apps/shop/web?tab=versions`);
   await page.getByRole('link', { name: 'Deploy', exact: true }).click();
   await page.getByLabel('Image').fill('shoal-test:2');
   await page.getByText('Rollout', { exact: true }).click();
@@ -66,7 +66,7 @@ it('deploys a canary, waits for approval, then updates the other replicas', asyn
 });
 
 it('pauses and aborts a rollout, which restores the previous version', async () => {
-  await page.goto(`${door.url}/#/deploy?group=shop&app=web`);
+  await page.goto(`${proxy.url}/#/deploy?group=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:3');
   await page.getByText('Rollout', { exact: true }).click();
   await page.getByLabel('Batch size').fill('1');
@@ -84,7 +84,7 @@ it('pauses and aborts a rollout, which restores the previous version', async () 
 });
 
 it('rolls back to the previous version', async () => {
-  await page.goto(`${door.url}/#/apps/shop/web`);
+  await page.goto(`${proxy.url}/#/apps/shop/web`);
   await region(/ v2 /).waitFor();
   await page.getByRole('button', { name: 'Roll back' }).click();
   const dialog = page.getByRole('dialog');
@@ -101,7 +101,7 @@ it('rolls back to the previous version', async () => {
 });
 
 it('adds a canary of another version from the topology, and removes it on abort', async () => {
-  await page.goto(`${door.url}/#/topology`);
+  await page.goto(`${proxy.url}/#/topology`);
   await region('shop/web').getByRole('button', { name: 'default' }).click();
   await page.getByRole('menuitem', { name: 'Add a container' }).click();
   await dialog().getByLabel('Version').selectOption('v2');
@@ -127,7 +127,7 @@ it('drains a host, names the volume that blocks a container, and cancels the dra
       constraints: [{ label: 'data', op: '==', values: ['here'] }],
     },
   });
-  await page.goto(`${door.url}/#/hosts`);
+  await page.goto(`${proxy.url}/#/hosts`);
   await page.getByRole('link', { name: 'h2', exact: true }).click();
   await press('Drain');
   await title().getByText('draining').waitFor();
@@ -148,7 +148,7 @@ it('drains a host, names the volume that blocks a container, and cancels the dra
 });
 
 it('previews and runs a rebalance after a drain', async () => {
-  await page.goto(`${door.url}/#/hosts?tab=rebalance`);
+  await page.goto(`${proxy.url}/#/hosts?tab=rebalance`);
   const plan = region(/^Containers to move: [1-9]/);
   await plan.getByRole('cell').getByText('shop/web').first().waitFor();
   await press('Rebalance');
@@ -171,7 +171,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
     .getByText('memory')
     .first()
     .waitFor();
-  await page.goto(`${door.url}/#/deploy`);
+  await page.goto(`${proxy.url}/#/deploy`);
   await page.getByLabel('Group').fill('shop');
   await page.getByLabel('App', { exact: true }).fill('cache');
   await page.getByLabel('Image').fill('shoal-test:1');
@@ -190,7 +190,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
     .docker.getContainer(container?.engineId ?? '')
     .inspect();
   expect(read.Mounts.map(({ Destination }) => Destination)).toContain('/etc/cache.conf');
-  await page.goto(`${door.url}/#/hosts?tab=clusters`);
+  await page.goto(`${proxy.url}/#/hosts?tab=clusters`);
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog().getByRole('button', { name: 'Delete' }).click();
   await dialog().getByRole('alert').getByText('is deployed in cluster').waitFor();
@@ -198,7 +198,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
 });
 
 it("prefills the next version with the app's cluster and configuration files", async () => {
-  await page.goto(`${door.url}/#/apps/shop/cache`);
+  await page.goto(`${proxy.url}/#/apps/shop/cache`);
   await page.getByRole('link', { name: 'Deploy a version' }).click();
   expect(await page.getByLabel('Cluster').inputValue()).toBe('disks');
   await page.getByText('Configuration files').click();
@@ -209,7 +209,7 @@ it("prefills the next version with the app's cluster and configuration files", a
   await content.fill('size = 2\n');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await title().getByText('succeeded').waitFor();
-  await page.goto(`${door.url}/#/apps/shop/cache?tab=versions`);
+  await page.goto(`${proxy.url}/#/apps/shop/cache?tab=versions`);
   await region('v1 to v2').getByText('− 1 size = 1').waitFor();
   await region('v1 to v2').getByText('+ 1 size = 2').waitFor();
   await region('Configuration files').getByText('/etc/cache.conf').click();
@@ -217,10 +217,10 @@ it("prefills the next version with the app's cluster and configuration files", a
 });
 
 it('shows a pushed image being transferred to the other hosts', async () => {
-  await makeImage(cluster.host(1), `${OWN}/team/big:1`, 24 * MB);
+  await makeImage(cluster.host(1), `${MESH_REGISTRY}/team/big:1`, 24 * MB);
   for (const host of cluster.hosts) await cluster.script('limit', host.name, '20mbit');
-  await page.goto(`${door.url}/#/images`);
-  const pushed = dockerDoes(cluster, cluster.host(1), 'push', `${OWN}/team/big:1`);
+  await page.goto(`${proxy.url}/#/images`);
+  const pushed = dockerOutput(cluster, cluster.host(1), 'push', `${MESH_REGISTRY}/team/big:1`);
   const moving = region('Transfers in progress').getByRole('row').filter({ hasText: 'MiB/s' });
   await moving.first().waitFor();
   await pushed;
@@ -232,7 +232,7 @@ it('shows a pushed image being transferred to the other hosts', async () => {
 });
 
 it('sets and shows a quota, an upstream registry, a bandwidth limit and a retention policy', async () => {
-  await page.goto(`${door.url}/#/images?tab=namespaces`);
+  await page.goto(`${proxy.url}/#/images?tab=namespaces`);
   await region('Namespaces').getByRole('row').filter({ hasText: 'team' }).getByRole('button').click();
   await dialog().getByLabel('Quota').fill('1g');
   await dialog().getByRole('button', { name: 'Save' }).click();
@@ -253,11 +253,11 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await page.getByText('50 MiB/s').waitFor();
   await press('Verify');
   await title().getByText('succeeded').waitFor();
-  await page.goto(`${door.url}/#/images/team%2Fbig`);
+  await page.goto(`${proxy.url}/#/images/team%2Fbig`);
   await page.getByRole('button', { name: 'Settings' }).click();
   await dialog().getByLabel('Number of newest tags to keep').fill('3');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('keeps the newest 3 tags').waitFor();
 });
 
-it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

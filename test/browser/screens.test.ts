@@ -8,8 +8,8 @@ import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../framework/browser.ts';
 import { ADMIN_TOKEN } from '../framework/fake-platform.ts';
+import { addSampleData, anOperation } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
-import { anOperation, stock } from '../framework/synthetic-stock.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -68,7 +68,7 @@ let url: string;
 
 beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
-  stock(mesh);
+  addSampleData(mesh);
   api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
@@ -145,21 +145,21 @@ it.each<{ theme: Theme; widths: readonly [number, ...number[]] }>([
   { theme: 'light', widths: [1_280, 768, 2_560] },
   { theme: 'dark', widths: [360] },
 ])('every screen is accessible and fits the window in the $theme theme at $widths px', async ({ theme, widths }) => {
-  const { page, visit, faults } = await openSignedIn({ theme, width: widths[0] });
+  const { page, visit, errors } = await openSignedIn({ theme, width: widths[0] });
   const broken: string[] = [];
   for (const place of screens) {
     await visit(place);
     broken.push(...(await brokenRules(page, place)), ...(await tooWide(page, place, widths)));
   }
   expect(broken).toEqual([]);
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
 it.each<Theme>(['light', 'dark'])(
   'every menu, dialog and expanded section is accessible in the %s theme',
   async (theme) => {
-    const { page, visit, faults } = await openSignedIn({ theme });
+    const { page, visit, errors } = await openSignedIn({ theme });
     const broken: string[] = [];
     for (const { at, button, opens } of opened) {
       await visit(at);
@@ -175,7 +175,7 @@ it.each<Theme>(['light', 'dark'])(
     await page.getByRole('combobox', { name: 'Health check' }).selectOption('http');
     broken.push(...(await brokenRules(page, 'the form, unfolded')));
     expect(broken).toEqual([]);
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
     await page.close();
   },
 );
@@ -246,7 +246,7 @@ it('keeps the replica count and links to the deployed version when the new-app f
 });
 
 it('fills the form from CLI-style YAML, and disables the form view while the YAML is invalid', async () => {
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('deploy');
   const form = page.getByRole('button', { name: 'Form' });
   await page.getByRole('button', { name: 'YAML' }).click();
@@ -256,7 +256,7 @@ it('fills the form from CLI-style YAML, and disables the form view while the YAM
   await form.click();
   expect(await page.locator('[name=memory]').inputValue()).toBe('64m');
   expect(await page.locator('[name=ports]').inputValue()).toBe('80');
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
@@ -319,7 +319,7 @@ it('moves the focus with the skip link without reloading, even when the URL has 
 });
 
 it('keeps a dialog open while its request is in flight, and shows the error', async () => {
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('hosts/h001');
   const held = Promise.withResolvers<void>();
   await page.route('**/v1/hosts/*', async (route) => {
@@ -338,12 +338,12 @@ it('keeps a dialog open while its request is in flight, and shows the error', as
   await dialog.getByRole('alert').getByText('Could not connect.').waitFor();
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'hidden' });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
 it('keeps a dialog open that is opened just as another one closes', async () => {
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('access');
   await page.getByRole('button', { name: 'Create a join token' }).click();
   await page.getByRole('dialog').waitFor();
@@ -364,7 +364,7 @@ it('keeps a dialog open that is opened just as another one closes', async () => 
   await page.getByRole('dialog').getByRole('heading', { name: 'Create an API token' }).waitFor();
   await page.keyboard.press('Escape');
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
@@ -377,17 +377,17 @@ it('renders HTML from the API and the URL as plain text', async () => {
     message: hostile,
     source: mesh.hostId,
   });
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('events');
   await page.getByText('<img src=x').first().waitFor();
   await visit('apps/%3Cimg%20src=x%3E/web');
   expect(await page.evaluate('[window.harmed, document.querySelectorAll("main img").length]')).toEqual([undefined, 0]);
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
 it('filters events by user, time and app, and sends the selected signal to a container', async () => {
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('events');
   await page.getByRole('link', { name: 'by admin' }).first().click();
   await page.getByRole('button', { name: 'Clear user filter: admin' }).waitFor();
@@ -410,7 +410,7 @@ it('filters events by user, time and app, and sends the selected signal to a con
   await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect(mesh.commands.at(-1)?.command).toMatchObject({ kind: 'container.power', action: 'kill', signal: 'SIGHUP' });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
@@ -436,7 +436,7 @@ it('pages to older events and back', async () => {
 
 it("shows a tag's history, names the tags that deleting an image removes, and removes a single tag", async () => {
   mesh.world.do({ kind: 'image.push', repository: 'shop/web', tag: 'latest', manifest: factsOf(900) });
-  const { page, visit, faults } = await openSignedIn();
+  const { page, visit, errors } = await openSignedIn();
   await visit('images/shop%2Fweb');
   await page.getByRole('link', { name: 'latest' }).click();
   await page.getByRole('region', { name: 'Tag history' }).getByText(digestOf(102)).waitFor();
@@ -449,7 +449,7 @@ it("shows a tag's history, names the tags that deleting an image removes, and re
   await page.getByRole('dialog').getByRole('button', { name: 'Remove tag' }).click();
   await page.waitForURL(/#\/images\/shop%2Fweb$/);
   expect(mesh.commands.at(-1)?.command).toMatchObject({ kind: 'image.untag', repository: 'shop/web', tag: 'latest' });
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 
@@ -565,7 +565,7 @@ it('closes the streams of hidden tabs, so that a new tab always gets a connectio
 });
 
 it('reconnects and catches up after the browser slept for an hour', async () => {
-  const { page, faults } = await openPage(browser);
+  const { page, errors } = await openPage(browser);
   await page.clock.install();
   await signIn(page, url, ADMIN_TOKEN);
   await page.goto(`${url}/#/apps?tab=groups`);
@@ -577,7 +577,7 @@ it('reconnects and catches up after the browser slept for an hour', async () => 
   await page.context().setOffline(false);
   await page.getByText('live', { exact: true }).waitFor();
   await page.getByRole('row').filter({ hasText: 'overnight' }).waitFor();
-  expect(faults).toEqual([]);
+  expect(errors).toEqual([]);
   await page.close();
 });
 

@@ -2,9 +2,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { LogForward } from '../../protocol/schemas/log-forward.ts';
+import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { containersOf, deployed } from '../framework/deploys.ts';
-import { openDoor } from '../framework/door.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
 
 /** Tests logs, shells and metrics in the console, on two real hosts. h1 serves the page, and the shells run on h2. */
@@ -17,11 +17,11 @@ const loud = 'while true; do yes | head -n 30000; sleep 0.5; done';
 let cluster: RealCluster;
 let browser: Browser;
 let page: Page;
-let faults: string[];
-let doors: readonly Awaited<ReturnType<typeof openDoor>>[] = [];
+let errors: string[];
+let proxies: readonly Awaited<ReturnType<typeof openApiProxy>>[] = [];
 let onSecond: Container;
 
-const url = (host: number): string => doors[host - 1]?.url ?? '';
+const url = (host: number): string => proxies[host - 1]?.url ?? '';
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'v', hosts: 2, memory: '2g', cpu: '4' });
@@ -32,15 +32,15 @@ beforeAll(async () => {
   const found = (await containersOf(first, 'team/talk')).find(({ hostName }) => hostName === 'h2');
   if (found === undefined) throw new Error('no container runs on h2');
   onSecond = found;
-  doors = [await openDoor(first), await openDoor(cluster.host(2))];
+  proxies = [await openApiProxy(first), await openApiProxy(cluster.host(2))];
   browser = await openBrowser();
-  ({ page, faults } = await openPage(browser));
+  ({ page, errors } = await openPage(browser));
   await signIn(page, url(1), await first.token());
 }, 300_000);
 
 afterAll(async () => {
   await browser?.close();
-  for (const door of doors) door.close();
+  for (const proxy of proxies) proxy.close();
   await cluster?.down();
 }, 120_000);
 
@@ -184,7 +184,7 @@ it('resumes a shell after the serving agent restarts, and shows the same session
   await page.getByText('open', { exact: true }).waitFor();
   await expect.poll(() => screenText(page)).toContain('other-4');
   expect(await screenText(page)).toContain('kept-2');
-  expect(other.faults).toEqual([]);
+  expect(other.errors).toEqual([]);
   await other.page.close();
 });
 
@@ -323,4 +323,4 @@ it("shows the charts of a single-replica app after its container's charts were o
     .waitFor();
 });
 
-it('has no script errors or Content-Security-Policy violations', () => expect(faults).toEqual([]));
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

@@ -41,17 +41,17 @@ export class AgentProcess {
     };
   }
 
-  /** Proxies `target`, with overrides from `instead`. Once the process is killed, calls never resolve, except the methods in `facts`. */
-  wrap<T extends object>(target: T, instead: Partial<T> = {}, facts: readonly (keyof T)[] = []): T {
+  /** Proxies `target`, applying `overrides`. Once the process is killed, calls never resolve, except `readOnlyMethods`. */
+  wrap<T extends object>(target: T, overrides: Partial<T> = {}, readOnlyMethods: readonly (keyof T)[] = []): T {
     const never = new Promise<never>(() => {});
     return new Proxy(target, {
       get: (_, name) => {
-        const owner = Object.hasOwn(instead, name) ? instead : target;
+        const owner = Object.hasOwn(overrides, name) ? overrides : target;
         const member: unknown = Reflect.get(owner, name, owner);
         if (typeof member !== 'function') return member;
         return (...args: unknown[]) => {
           // A microtask can outlive its process. It may still call these read-only methods, which has no effect.
-          if (this.#isDead && !facts.some((fact) => fact === name)) return never;
+          if (this.#isDead && !readOnlyMethods.some((fact) => fact === name)) return never;
           const result: unknown = member.apply(owner, args);
           return result instanceof Promise ? result.finally(() => (this.#isDead ? never : undefined)) : result;
         };
@@ -65,23 +65,23 @@ export class AgentProcess {
     const trip = async (): Promise<void> => {
       if (latencyMs > 0) await new Promise<void>((resolve) => this.#clock.after(latencyMs, resolve));
     };
-    let underWay: { to: HostId; message: GossipMessage }[] = [];
+    let inFlight: { to: HostId; message: GossipMessage }[] = [];
     const deliver = (): void => {
-      const arriving = underWay;
-      underWay = [];
+      const arriving = inFlight;
+      inFlight = [];
       if (!this.#isDead) for (const { to, message } of arriving) inner.send(to, message);
     };
-    const instead: Partial<Transport> = {
+    const overrides: Partial<Transport> = {
       send: (to, message) => {
         count(message.type);
-        underWay.push({ to, message });
+        inFlight.push({ to, message });
         if (latencyMs === 0) deliver();
-        else if (underWay.length === 1) this.#clock.after(latencyMs, deliver);
+        else if (inFlight.length === 1) this.#clock.after(latencyMs, deliver);
       },
       call: async (to, method, body, options) => {
         count(`call ${method}`);
         await trip();
-        if (this.#isDead) throw new Error('nobody is left to make the call');
+        if (this.#isDead) throw new Error('the calling agent was killed');
         try {
           return await inner.call(to, method, body, options);
         } finally {
@@ -89,7 +89,7 @@ export class AgentProcess {
         }
       },
     };
-    return this.wrap(inner, instead, ['addresses']);
+    return this.wrap(inner, overrides, ['addresses']);
   }
 
   #timer(set: (run: () => void) => () => void, callback: () => void, isOnce: boolean): () => void {

@@ -20,14 +20,14 @@ export interface PageOptions {
 export async function openPage(
   browser: Browser,
   { width = 1_280, height = 900, theme = 'light', locale = 'en' }: PageOptions = {},
-): Promise<{ readonly page: Page; readonly faults: string[] }> {
+): Promise<{ readonly page: Page; readonly errors: string[] }> {
   const page = await browser.newPage({ viewport: { width, height }, colorScheme: theme, locale });
-  const faults: string[] = [];
-  page.on('pageerror', (error) => faults.push(error.message));
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => {
-    if (/Content Security Policy|Refused to/.test(message.text())) faults.push(message.text());
+    if (/Content Security Policy|Refused to/.test(message.text())) errors.push(message.text());
   });
-  return { page, faults };
+  return { page, errors };
 }
 
 /** Signs in through the login form. */

@@ -2,13 +2,13 @@ import type { Container } from '../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../protocol/schemas/operation.ts';
 import type { VersionSpec } from '../../protocol/schemas/version.ts';
 import type { RealCluster } from './real-cluster.ts';
-import type { ApiAnswer, RealHost } from './real-host.ts';
+import type { ApiResponse, RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';
 
 const MiB = 1024 ** 2;
 
 /** Options for a deploy. The spec defaults to the test image with 32 MiB; set a field to undefined to omit it. */
-export interface Wish {
+export interface DeployOptions {
   readonly spec?: { readonly [Field in keyof VersionSpec]?: VersionSpec[Field] | undefined };
   readonly replicas?: number;
   readonly version?: number;
@@ -22,28 +22,33 @@ export function pathOf(name: string): string {
 }
 
 /** Sends a deploy request and returns the response without checking it. */
-export function askDeploy(host: RealHost, name: string, wish: Wish, key?: string): Promise<ApiAnswer<AppOperation>> {
-  const { spec, version, ...others } = wish;
-  const whole = { image: 'shoal-test:1', memoryBytes: 32 * MiB, ...spec };
-  const body = { replicas: 1, ...(version === undefined ? { spec: whole } : { version }), ...others };
+export function requestDeploy(
+  host: RealHost,
+  name: string,
+  options: DeployOptions,
+  key?: string,
+): Promise<ApiResponse<AppOperation>> {
+  const { spec, version, ...others } = options;
+  const fullSpec = { image: 'shoal-test:1', memoryBytes: 32 * MiB, ...spec };
+  const body = { replicas: 1, ...(version === undefined ? { spec: fullSpec } : { version }), ...others };
   const headers = key === undefined ? {} : { 'idempotency-key': key };
   return host.api<AppOperation>('POST', `${pathOf(name)}/deployments`, { body, headers });
 }
 
 /** Deploys and waits for the operation to end, whether it succeeds or fails. */
-export async function deploy(host: RealHost, name: string, wish: Wish = {}): Promise<AppOperation> {
-  return ended(host, accepted(await askDeploy(host, name, wish)));
+export async function deploy(host: RealHost, name: string, options: DeployOptions = {}): Promise<AppOperation> {
+  return ended(host, accepted(await requestDeploy(host, name, options)));
 }
 
 /** Deploys and waits for the operation to succeed. @throws Error if it fails */
-export async function deployed(host: RealHost, name: string, wish: Wish = {}): Promise<AppOperation> {
-  return succeeded(await deploy(host, name, wish));
+export async function deployed(host: RealHost, name: string, options: DeployOptions = {}): Promise<AppOperation> {
+  return succeeded(await deploy(host, name, options));
 }
 
 /** Returns the operation from a 202 response. @throws Error with the problem for any other status */
-export function accepted(answer: ApiAnswer<AppOperation>): AppOperation {
-  if (answer.status === 202) return answer.body;
-  throw new Error(`not accepted: ${JSON.stringify(answer.body)}`);
+export function accepted(response: ApiResponse<AppOperation>): AppOperation {
+  if (response.status === 202) return response.body;
+  throw new Error(`not accepted: ${JSON.stringify(response.body)}`);
 }
 
 /** Returns the operation if it succeeded. @throws Error with its problem otherwise */
@@ -54,11 +59,11 @@ export function succeeded(operation: AppOperation): AppOperation {
 
 /** Waits until this host sees the operation as ended, and returns it. */
 export function ended(host: RealHost, { id }: Pick<AppOperation, 'id'>, deadlineMs = 60_000): Promise<AppOperation> {
-  const look = async () => {
+  const poll = async () => {
     const { body } = await host.api<AppOperation>('GET', `/v1/operations/${id}`);
     return body.state !== undefined && body.state !== 'running' && body;
   };
-  return waitFor(`operation ${id} to end`, look, deadlineMs);
+  return waitFor(`operation ${id} to end`, poll, deadlineMs);
 }
 
 /** Lists the app's containers, as this host sees them. */
@@ -76,16 +81,16 @@ export async function deleteApp(host: RealHost, name: string): Promise<void> {
 export async function shownByAll<T = Record<string, unknown>>(
   hosts: readonly RealHost[],
   path: string,
-  isSo: (answer: { readonly status: number; readonly body: T }) => boolean,
+  isMatch: (response: { readonly status: number; readonly body: T }) => boolean,
 ): Promise<void> {
   for (const host of hosts)
-    await waitFor(`${host.name} to know of ${path}`, async () => isSo(await host.api<T>('GET', path)));
+    await waitFor(`${host.name} to know of ${path}`, async () => isMatch(await host.api<T>('GET', path)));
 }
 
 /** Returns the first page of a list. */
 export async function itemsOf<T>(host: RealHost, path: string): Promise<readonly T[]> {
   const { body, status } = await host.api<{ items: readonly T[] }>('GET', path);
-  if (status !== 200) throw new Error(`${path} is answered with ${status}: ${JSON.stringify(body)}`);
+  if (status !== 200) throw new Error(`${path} returned ${status}: ${JSON.stringify(body)}`);
   return body.items;
 }
 

@@ -10,14 +10,14 @@ import type { Transport } from '../../agent/mesh/transport.ts';
 import type { MemoryMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
-import type { MemoryDisk } from './memory-disk.ts';
+import type { FakeDisk } from './disk-fake.ts';
 
 /** One host of an in-memory mesh. Its engine and disk survive when its agent is killed. */
 export class MemoryHost {
   readonly number: number;
   readonly identity: MemoryIdentity;
   readonly engine: MemoryEngine;
-  readonly disk: MemoryDisk;
+  readonly disk: FakeDisk;
   /** The blob store on its disk. */
   readonly layers: FakeBlobStore;
   /** The config files that are mounted into containers. */
@@ -32,7 +32,7 @@ export class MemoryHost {
     | {
         readonly process: AgentProcess;
         readonly services: Services;
-        readonly wires: Transport;
+        readonly transport: Transport;
         readonly blobs: FakeBlobs;
       }
     | undefined;
@@ -42,7 +42,7 @@ export class MemoryHost {
     identity: MemoryIdentity,
     engine: MemoryEngine,
     memoryBytes: number,
-    disk: MemoryDisk,
+    disk: FakeDisk,
     layers: FakeBlobStore,
     files: MemoryMountFiles,
   ) {
@@ -73,7 +73,7 @@ export class MemoryHost {
   }
 
   /** The agent's view of the mesh: its catalog on disk, the hosts and the containers. It is equal on hosts that have converged. */
-  get belief(): string {
+  get meshView(): string {
     const hosts = this.platform.hosts().map(({ isSelf: _, since: __, ...host }) => host);
     return canonicalJson([this.disk.catalog, hosts, this.platform.containers()]);
   }

@@ -26,8 +26,8 @@ import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import { AgentProcess } from './agent-process.ts';
+import { FakeDisk } from './disk-fake.ts';
 import { violations } from './invariants.ts';
-import { MemoryDisk } from './memory-disk.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const MiB = 1024 ** 2;
@@ -50,7 +50,7 @@ export interface MemoryMeshOptions {
   /** Images that the engines can pull. `test:1` and `test:2` are already on every engine. */
   readonly registry?: readonly string[];
   /** Bandwidth for layer transfers, for each host and each upstream registry. */
-  readonly lineBytesPerS?: number;
+  readonly linkBytesPerS?: number;
 }
 
 /**
@@ -78,10 +78,10 @@ export class MemoryMesh {
       seed: 1,
       latencyMs: 0,
       registry: [],
-      lineBytesPerS: 100 * MiB,
+      linkBytesPerS: 100 * MiB,
       ...options,
     };
-    const { hosts, seed, memoryBytes, registry, lineBytesPerS: bytesPerS } = this.#options;
+    const { hosts, seed, memoryBytes, registry, linkBytesPerS: bytesPerS } = this.#options;
     this.clock = new VirtualClock({ seed });
     this.network = new MemoryNetwork(this.clock, messageBytes);
     this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
@@ -101,7 +101,7 @@ export class MemoryMesh {
       });
       const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
       const identity = new MemoryIdentity(`${seed}/${index + 1}`);
-      return new MemoryHost(index + 1, identity, engine, memoryBytes, new MemoryDisk(contents), layers, files);
+      return new MemoryHost(index + 1, identity, engine, memoryBytes, new FakeDisk(contents), layers, files);
     });
   }
 
@@ -149,7 +149,7 @@ export class MemoryMesh {
   kill(number: number): void {
     const host = this.host(number);
     host.agent?.process.kill();
-    void host.agent?.wires.stop();
+    void host.agent?.transport.stop();
     host.agent?.blobs.stop();
     host.agent = undefined;
   }
@@ -167,7 +167,7 @@ export class MemoryMesh {
     const host = this.host(number);
     const { latencyMs } = this.#options;
     const process = new AgentProcess(this.clock);
-    const wires = this.network.transport(host.id);
+    const transport = this.network.transport(host.id);
     const clock = process.clock(() => host.skewMs);
     const store = process.wrap(host.disk);
     const { layers: layerStore, id: hostId } = host;
@@ -178,7 +178,7 @@ export class MemoryMesh {
       agentVersion: 'test',
       identity: host.identity,
       store,
-      transport: process.transport(wires, latencyMs, host.traffic),
+      transport: process.transport(transport, latencyMs, host.traffic),
       engine: process.wrap(host.engine),
       machine: new MemoryMachine(),
       prober: this.prober,
@@ -198,7 +198,7 @@ export class MemoryMesh {
       folders: host.folders,
       collectors: this.collectors,
     });
-    host.agent = { process, services, wires, blobs };
+    host.agent = { process, services, transport, blobs };
     await this.settle(services.start());
   }
 
@@ -254,7 +254,7 @@ export class MemoryMesh {
     const startMs = this.clock.monotonicMs();
     await this.clock.advance(0);
     while (!isDone && this.clock.monotonicMs() - startMs < 60_000) await this.advance(5);
-    if (!isDone) throw new Error(`seed ${this.#options.seed}, ${this.#at()}: no answer within 60 s`);
+    if (!isDone) throw new Error(`seed ${this.#options.seed}, ${this.#at()}: no result within 60 s`);
     return done;
   }
 

@@ -18,7 +18,7 @@ const seen = { ...container, app: 'web', replica: 0, hostId, hostName: 'h1', hos
 export function shellsOfHost() {
   const revoked = new Set<string>();
   /** The recorded events, as "KIND ACTOR". */
-  const told: string[] = [];
+  const events: string[] = [];
   const clock = new VirtualClock();
   /** `starting` counts the exec calls in progress. They block until `ready` resolves. */
   const engine = { starting: 0, ready: Promise.resolve() };
@@ -38,7 +38,7 @@ export function shellsOfHost() {
     ...{
       clock,
       log: silentLog,
-      events: { record: ({ kind, actor }: Happening) => told.push(`${kind} ${actor}`) },
+      events: { record: ({ kind, actor }: Happening) => events.push(`${kind} ${actor}`) },
       hostId,
       hostName: 'h1',
     },
@@ -55,5 +55,5 @@ export function shellsOfHost() {
   const calls = new ShellCalls(new MemoryNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
   /** The same shells, through the interface that the API uses. */
   const platform = new MeshShells(calls, () => seen);
-  return { shells, engine, open, attach, clock, revoked, told, platform, container: seen };
+  return { shells, engine, open, attach, clock, revoked, events, platform, container: seen };
 }

@@ -117,7 +117,7 @@ export const spawnInCluster = (cluster: RealCluster, ...args: string[]) => {
 };
 
 /** The exit code and output of a command. */
-export interface Ended {
+export interface CommandOutput {
   readonly exitCode: number;
   readonly out: string;
   readonly err: string;
@@ -129,7 +129,7 @@ export async function runInCluster(
   host: string,
   command: readonly string[],
   input = '',
-): Promise<Ended> {
+): Promise<CommandOutput> {
   const child = spawnInCluster(cluster, 'exec', host, '--', ...command);
   child.stdin.end(input);
   const [out, err, exitCode] = await Promise.all([

@@ -9,7 +9,7 @@ import Docker from 'dockerode';
 import { parseSse, type SseMessage } from '../../agent/cli/client/sse.ts';
 import { waitFor } from './wait.ts';
 
-export interface ApiAnswer<T> {
+export interface ApiResponse<T> {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: T;
@@ -70,7 +70,7 @@ export class RealHost {
     method: string,
     path: string,
     options: ApiOptions = {},
-  ): Promise<ApiAnswer<T>> {
+  ): Promise<ApiResponse<T>> {
     const token = options.token ?? (await this.token());
     const body = typeof options.body === 'string' ? options.body : JSON.stringify(options.body);
     const headers = {
@@ -81,7 +81,7 @@ export class RealHost {
       ...options.headers,
     };
     const socketPath = await this.tunnel(API_PORT);
-    return exchange<T>({ socketPath, method, path, headers, timeout: options.timeoutMs ?? 30_000 }, body);
+    return send<T>({ socketPath, method, path, headers, timeout: options.timeoutMs ?? 30_000 }, body);
   }
 
   /** Yields the server-sent events of a path until the agent ends the stream or the caller stops iterating. */
@@ -91,7 +91,7 @@ export class RealHost {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request({ socketPath, path, headers }, resolve).on('error', reject).end();
     });
-    if (response.statusCode !== 200) throw new Error(`${path} is answered with ${response.statusCode}`);
+    if (response.statusCode !== 200) throw new Error(`${path} returned ${response.statusCode}`);
     try {
       yield* parseSse(response, MAX_MESSAGE_CHARS);
     } finally {
@@ -111,18 +111,18 @@ export class RealHost {
     if (open !== undefined && isInside(open)) return open.path;
     if (this.#tunnels.get(port) !== known) return this.tunnel(port);
     open?.process.kill();
-    const opening = this.#dig(port);
+    const opening = this.#openTunnel(port);
     this.#tunnels.set(port, opening);
     return (await opening).path;
   }
 
-  async #dig(port: number): Promise<Tunnel> {
+  async #openTunnel(port: number): Promise<Tunnel> {
     const init = (await this.#script(['pid', this.name])).trim();
     const path = join(this.#folder, `${port}-${init}.sock`);
     rmSync(path, { force: true });
     const socat = ['socat', `UNIX-LISTEN:${path},fork,backlog=128`, `TCP:127.0.0.1:${port},nodelay`];
     const process = spawn('nsenter', ['-t', init, '-n', '--', ...socat], { stdio: 'ignore' });
-    await waitFor(`a tunnel to ${this.name}:${port}`, () => answers(path), 5_000);
+    await waitFor(`a tunnel to ${this.name}:${port}`, () => isListening(path), 5_000);
     return { process, init, path };
   }
 
@@ -142,7 +142,7 @@ export class RealHost {
 }
 
 /** Checks by connecting, because the socket file exists shortly before socat listens on it. */
-function answers(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
       socket.destroy();
@@ -163,7 +163,7 @@ function isInside({ process, init }: Tunnel): boolean {
   }
 }
 
-function exchange<T>(options: RequestOptions, body: string | undefined): Promise<ApiAnswer<T>> {
+function send<T>(options: RequestOptions, body: string | undefined): Promise<ApiResponse<T>> {
   return new Promise((resolve, reject) => {
     const sent = request(options, (response) => {
       const chunks: Buffer[] = [];
@@ -179,7 +179,7 @@ function exchange<T>(options: RequestOptions, body: string | undefined): Promise
         });
       });
     });
-    sent.on('timeout', () => sent.destroy(new Error('the agent did not answer in time')));
+    sent.on('timeout', () => sent.destroy(new Error('the agent did not respond in time')));
     sent.on('error', reject);
     sent.end(body);
   });

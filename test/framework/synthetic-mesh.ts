@@ -38,7 +38,7 @@ async function* asChunks(text: string): AsyncGenerator<Uint8Array> {
 }
 
 /** Returns a shell session that prints fixed output and discards its input. */
-function shellThatIsQuiet(): Duplex {
+function staticShell(): Duplex {
   const stream = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
   for (const frame of [
     { type: 'attached', offset: 0 },
@@ -218,7 +218,7 @@ export class SyntheticMesh extends FakePlatform {
       url: `/v1/containers/${container}/shells/${sessionId}/stream?ticket=${'t'.repeat(32)}`,
       expiresAt: new Date(Date.now() + 30_000).toISOString(),
     }),
-    attach: async () => shellThatIsQuiet(),
+    attach: async () => staticShell(),
     list: async (container: string) => [
       {
         id: `sh_${'0'.repeat(26)}`,

@@ -63,7 +63,7 @@ export const rssBytesOf = (pid: number): number =>
   Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * PAGE_BYTES;
 
 /** Returns the byte counters of the network link of the host that a process runs on. */
-export function cable(pid: number): { readonly receivedBytes: number; readonly sentBytes: number } {
+export function linkCounters(pid: number): { readonly receivedBytes: number; readonly sentBytes: number } {
   const text = readFileSync(`/proc/${pid}/net/dev`, 'utf8');
   const [receivedBytes = 0, , , , , , , , sentBytes = 0] = (/eth0:(.*)/.exec(text)?.[1] ?? '')
     .trim()
@@ -73,8 +73,8 @@ export function cable(pid: number): { readonly receivedBytes: number; readonly s
 }
 
 /** Returns the bytes sent plus the bytes received. */
-export function cableBytes(pid: number): number {
-  const { receivedBytes, sentBytes } = cable(pid);
+export function linkBytes(pid: number): number {
+  const { receivedBytes, sentBytes } = linkCounters(pid);
   return receivedBytes + sentBytes;
 }
 
@@ -86,10 +86,10 @@ export function startedAtMs(pid: number): number {
 }
 
 /** Waits until every host has seen all hosts as alive for one continuous second. */
-export async function whole(hosts: readonly RealHost[]): Promise<void> {
+export async function waitUntilAllAlive(hosts: readonly RealHost[]): Promise<void> {
   let sinceMs = Number.POSITIVE_INFINITY;
   await waitFor(
-    'all hosts to be alive in the eyes of all',
+    'all hosts to be alive on every host',
     async () => {
       const views = await Promise.all(
         hosts.map((host) => host.api<{ items: { status: string }[] }>('GET', '/v1/hosts')),

@@ -8,12 +8,12 @@ export const MEMORY_BYTES = 64 * 1024 * 1024;
 export interface Contender {
   readonly name: string;
   /** Whether it restarts a killed container. */
-  readonly heals: boolean;
+  readonly canRestart: boolean;
   prepare(): Promise<void>;
   /** Resumes the system for its turn, and resolves when it is ready and idle. */
-  wake(): Promise<void>;
+  resume(): Promise<void>;
   /** Pauses the system, so that it uses no resources during the other turns. */
-  rest(): Promise<void>;
+  pause(): Promise<void>;
   deploy(app: string, replicas: number): Promise<void>;
   scale(app: string, replicas: number): Promise<void>;
   remove(app: string): Promise<void>;

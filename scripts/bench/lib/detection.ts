@@ -1,32 +1,32 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
-import { agentPid, whole } from './agent-process.ts';
+import { agentPid, waitUntilAllAlive } from './agent-process.ts';
 import { everywhere, Observer } from './observer.ts';
-import { quiet, round } from './results.ts';
+import { round, waitForIdle } from './results.ts';
 
 /** A host failure, and how to recover from it. */
 export interface Loss {
   readonly name: string;
-  strike(cluster: RealCluster, host: RealHost): Promise<unknown>;
-  mend(cluster: RealCluster, host: RealHost): Promise<unknown>;
+  inject(cluster: RealCluster, host: RealHost): Promise<unknown>;
+  recover(cluster: RealCluster, host: RealHost): Promise<unknown>;
 }
 
 export const losses: readonly Loss[] = [
   {
     name: 'off',
-    strike: (cluster, { name }) => cluster.script('off', name),
-    mend: (cluster, { name }) => cluster.script('on', name),
+    inject: (cluster, { name }) => cluster.script('off', name),
+    recover: (cluster, { name }) => cluster.script('on', name),
   },
   {
     name: 'cut',
-    strike: (cluster, { name }) => cluster.script('cut', name),
-    mend: (cluster, { name }) => cluster.script('heal', name),
+    inject: (cluster, { name }) => cluster.script('cut', name),
+    recover: (cluster, { name }) => cluster.script('heal', name),
   },
   {
     name: 'kill',
-    strike: async (_cluster, host) => process.kill(agentPid(host), 'SIGKILL'),
-    mend: (cluster, { name }) => cluster.script('start', name, 'agent'),
+    inject: async (_cluster, host) => process.kill(agentPid(host), 'SIGKILL'),
+    recover: (cluster, { name }) => cluster.script('start', name, 'agent'),
   },
 ];
 
@@ -47,25 +47,25 @@ export async function measureDetection(cluster: RealCluster, loss: Loss, runs: n
   for (let run = 0; run < runs; run++) {
     const victim = cluster.hosts[(run + 1) % cluster.hosts.length];
     if (victim === undefined) break;
-    await whole(cluster.hosts);
+    await waitUntilAllAlive(cluster.hosts);
     const observers = await Observer.all(cluster.hosts.filter((host) => host !== victim));
-    await quiet();
+    await waitForIdle();
     const startMs = performance.now();
     const known = observers.map((observer) =>
       observer.until(`/v1/hosts/${victim.name}`, ({ text }) => (JSON.parse(text) as Host).status === 'dead'),
     );
-    const [knownMs] = await Promise.all([Promise.all(known), loss.strike(cluster, victim)]);
+    const [knownMs] = await Promise.all([Promise.all(known), loss.inject(cluster, victim)]);
     lostMs.push(round(Math.max(...knownMs) - startMs));
     for (const observer of observers) observer.close();
-    const mendMs = performance.now();
-    await loss.mend(cluster, victim);
+    const recoverMs = performance.now();
+    await loss.recover(cluster, victim);
     const all = await Observer.all(cluster.hosts);
-    backMs.push(round((await everywhere(all, '/v1/hosts', areAllAlive)) - mendMs));
+    backMs.push(round((await everywhere(all, '/v1/hosts', areAllAlive)) - recoverMs));
     for (const observer of all) observer.close();
     console.error(
       `${loss.name} of ${victim.name}: dead for all after ${lostMs.at(-1)} ms, back after ${backMs.at(-1)} ms`,
     );
   }
-  await whole(cluster.hosts);
+  await waitUntilAllAlive(cluster.hosts);
   return { lostMs, backMs };
 }

@@ -5,7 +5,7 @@ import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 /** Creates and starts all containers at once through the Docker API. This is the minimum work for any orchestrator. */
 export class Floor implements Contender {
   readonly name = 'floor';
-  readonly heals = false;
+  readonly canRestart = false;
   readonly #cluster: RealCluster;
   readonly #made = new Map<string, readonly Container[]>();
 
@@ -15,9 +15,9 @@ export class Floor implements Contender {
 
   async prepare(): Promise<void> {}
 
-  async wake(): Promise<void> {}
+  async resume(): Promise<void> {}
 
-  async rest(): Promise<void> {}
+  async pause(): Promise<void> {}
 
   deploy(app: string, replicas: number): Promise<void> {
     return this.#grow(app, 0, replicas);

@@ -6,7 +6,7 @@ const API_PORT = 7420;
 /** Pause between polls. Without it, polling would cause most of the load being measured. */
 const PAUSE_MS = 5;
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly text: string;
 }
@@ -32,7 +32,7 @@ export class Observer {
     return Promise.all(hosts.map((host) => Observer.of(host)));
   }
 
-  get(path: string, timeoutMs = 10_000): Promise<Answer> {
+  get(path: string, timeoutMs = 10_000): Promise<Reply> {
     const headers = { authorization: `Bearer ${this.#token}` };
     return new Promise((resolve, reject) => {
       const options = { agent: this.#agent, socketPath: this.#socketPath, path, headers, timeout: timeoutMs };
@@ -45,19 +45,19 @@ export class Observer {
         response.on('error', reject);
         response.on('end', () => resolve({ status: response.statusCode ?? 0, text }));
       });
-      sent.on('timeout', () => sent.destroy(new Error(`${this.host.name} did not answer ${path} in time`)));
+      sent.on('timeout', () => sent.destroy(new Error(`${this.host.name} did not respond to ${path} in time`)));
       sent.on('error', reject);
       sent.end();
     });
   }
 
   /** Polls until a response matches, and returns the monotonic time at which it arrived, in milliseconds. */
-  async until(path: string, isIt: (answer: Answer) => boolean, deadlineMs = 60_000): Promise<number> {
+  async until(path: string, isMatch: (response: Reply) => boolean, deadlineMs = 60_000): Promise<number> {
     const endMs = performance.now() + deadlineMs;
     for (;;) {
-      const answer = await this.get(path);
+      const response = await this.get(path);
       const nowMs = performance.now();
-      if (isIt(answer)) return nowMs;
+      if (isMatch(response)) return nowMs;
       if (nowMs > endMs) throw new Error(`${this.host.name} does not show it on ${path} after ${deadlineMs} ms`);
       await delay(PAUSE_MS);
     }
@@ -84,7 +84,7 @@ export class Observer {
 export async function everywhere(
   observers: readonly Observer[],
   path: string,
-  isIt: (answer: Answer) => boolean,
+  isMatch: (response: Reply) => boolean,
 ): Promise<number> {
-  return Math.max(...(await Promise.all(observers.map((observer) => observer.until(path, isIt)))));
+  return Math.max(...(await Promise.all(observers.map((observer) => observer.until(path, isMatch)))));
 }

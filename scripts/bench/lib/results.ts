@@ -96,11 +96,11 @@ const QUIET_SHARE = 0.85;
 const QUIET_TRIES = Number(process.env.BENCH_QUIET_TRIES ?? 60);
 
 /** Waits until the machine has been idle for one second, so that other work does not distort a measurement. Gives up after a minute. */
-export async function quiet(): Promise<void> {
+export async function waitForIdle(): Promise<void> {
   const share = idleShare();
   for (let tries = 0; tries < QUIET_TRIES; tries++) {
     await delay(1_000);
     if (share() >= QUIET_SHARE) return;
   }
-  console.error('the machine does not become quiet; measuring all the same');
+  console.error('the machine is still busy; measuring anyway');
 }

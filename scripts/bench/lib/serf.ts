@@ -6,7 +6,7 @@ import { type RealCluster, spawnInCluster } from '../../../test/framework/real-c
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
 import { measureIdle } from './idle.ts';
-import { quiet, round, spread } from './results.ts';
+import { round, spread, waitForIdle } from './results.ts';
 
 const APART_MS = 400;
 /** Pause between a member's recovery and the next failure. */
@@ -31,7 +31,7 @@ class SerfAgent {
   }
 
   /** Resolves when the agent logs this event for a member, with the monotonic time in milliseconds. */
-  says(event: 'EventMemberFailed' | 'EventMemberUpdate', member: string): Promise<number> {
+  logs(event: 'EventMemberFailed' | 'EventMemberUpdate', member: string): Promise<number> {
     return new Promise((resolve) => {
       const listener = (line: string) => {
         if (!`${line} `.includes(`${event}: ${member} `)) return;
@@ -69,10 +69,10 @@ export async function measureSerf(
     for (let run = 0; run < options.losses; run++) {
       const victim = cluster.hosts[(run + 1) % cluster.hosts.length];
       if (victim === undefined) break;
-      await quiet();
+      await waitForIdle();
       const others = [...agents.values()].filter(({ host }) => host !== victim);
       const startMs = performance.now();
-      const known = Promise.all(others.map((agent) => agent.says('EventMemberFailed', victim.name)));
+      const known = Promise.all(others.map((agent) => agent.logs('EventMemberFailed', victim.name)));
       await cluster.script('off', victim.name);
       offMs.push(round(Math.max(...(await known)) - startMs));
       console.error(`serf: off of ${victim.name}: failed for all after ${offMs.at(-1)} ms`);
@@ -95,7 +95,7 @@ async function tagChanges(agents: readonly SerfAgent[], changes: number): Promis
     const writer = agents[change % agents.length];
     if (writer === undefined) break;
     const others = agents.filter((agent) => agent !== writer);
-    const seen = Promise.all(others.map((agent) => agent.says('EventMemberUpdate', writer.host.name)));
+    const seen = Promise.all(others.map((agent) => agent.logs('EventMemberUpdate', writer.host.name)));
     await writer.host.exec('serf', 'tags', '-set', `change=${change}`);
     const setMs = performance.now();
     times.push(Math.max(0, Math.max(...(await seen)) - setMs));

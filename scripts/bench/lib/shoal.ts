@@ -1,13 +1,13 @@
 import type { Operation } from '../../../protocol/schemas/operation.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
-import { agentPid, cpuMs, whole } from './agent-process.ts';
+import { agentPid, cpuMs, waitUntilAllAlive } from './agent-process.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
 /** Drives Shoal through the API of one host. */
 export class Shoal implements Contender {
   readonly name = 'shoal';
-  readonly heals = true;
+  readonly canRestart = true;
   readonly #cluster: RealCluster;
   #askedAtMs = 0;
   #cpuBeforeMs = 0;
@@ -21,12 +21,12 @@ export class Shoal implements Contender {
   }
 
   /** Resumes the paused agents, which then reconnect and catch up on Docker events. */
-  async wake(): Promise<void> {
+  async resume(): Promise<void> {
     this.#signal('SIGCONT');
-    await whole(this.#cluster.hosts);
+    await waitUntilAllAlive(this.#cluster.hosts);
   }
 
-  async rest(): Promise<void> {
+  async pause(): Promise<void> {
     this.#signal('SIGSTOP');
   }
 
@@ -71,8 +71,9 @@ export class Shoal implements Contender {
   }
 
   async #send(method: string, path: string, body?: object): Promise<void> {
-    const answer = await this.#cluster.host(1).api(method, path, body === undefined ? {} : { body });
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
+    const response = await this.#cluster.host(1).api(method, path, body === undefined ? {} : { body });
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`);
   }
 
   async #items<T>(path: string): Promise<readonly T[]> {

@@ -7,7 +7,7 @@ const MANAGERS = 3;
 /** Docker Swarm with three managers. The other hosts are workers. */
 export class Swarm implements Contender {
   readonly name = 'swarm';
-  readonly heals = true;
+  readonly canRestart = true;
   readonly #cluster: RealCluster;
   readonly #ids = new Map<string, string>();
 
@@ -30,9 +30,9 @@ export class Swarm implements Contender {
   }
 
   /** Swarm is part of the engine and uses almost no resources without services, so it is never paused. */
-  async wake(): Promise<void> {}
+  async resume(): Promise<void> {}
 
-  async rest(): Promise<void> {}
+  async pause(): Promise<void> {}
 
   async deploy(app: string, replicas: number): Promise<void> {
     const ContainerSpec = { Image: IMAGE, Command: COMMAND, Init: true };

@@ -3,9 +3,9 @@ import type { Host } from '../../../protocol/schemas/host.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { COMMAND, IMAGE } from './contender.ts';
+import { EngineWatch } from './engine-watch.ts';
 import { everywhere, Observer } from './observer.ts';
-import { quiet, spread } from './results.ts';
-import { EngineWatch } from './started.ts';
+import { spread, waitForIdle } from './results.ts';
 
 /** Pause between changes. It keeps the changes on one engine further apart than the agent's minimum interval between listings. */
 const APART_MS = 400;
@@ -19,7 +19,7 @@ export async function measureVisibility(cluster: RealCluster, changes: number) {
   const observers = await Observer.all(cluster.hosts);
   const watch = await EngineWatch.open(cluster);
   try {
-    await quiet();
+    await waitForIdle();
     const periods = await Promise.all(observers.map((observer) => observer.period('/v1/hosts', PERIODS)));
     const engineMs = await engineChanges(cluster, observers, watch, changes);
     const catalogMs = await catalogChanges(cluster, observers, changes);
@@ -39,7 +39,7 @@ async function engineChanges(
 ): Promise<number[]> {
   const made = await Promise.all(
     hosts.map(async ({ docker, name: host }) => {
-      const name = `stranger-${host}`;
+      const name = `unmanaged-${host}`;
       return {
         name,
         container: await docker.createContainer({ name, Image: IMAGE, Cmd: COMMAND, HostConfig: { Init: true } }),
@@ -86,9 +86,9 @@ export async function writeSeenMs(
 ): Promise<number> {
   const path = `/v1/groups/${group}`;
   const seen = everywhere(observers, path, ({ status }) => status === 200);
-  const answer = await writer?.api('PUT', path, { body: {} });
-  const answeredMs = performance.now();
-  if (answer?.status !== 201) throw new Error(`PUT ${path} is answered ${answer?.status}`);
+  const response = await writer?.api('PUT', path, { body: {} });
+  const respondedMs = performance.now();
+  if (response?.status !== 201) throw new Error(`PUT ${path} returned ${response?.status}`);
   // The group can be visible everywhere before the response arrives.
-  return Math.max(0, (await seen) - answeredMs);
+  return Math.max(0, (await seen) - respondedMs);
 }

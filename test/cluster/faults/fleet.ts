@@ -21,14 +21,20 @@ export interface Replica {
 }
 
 /** Sends an API request and returns the body. @throws Error with the response if its status is not `status` */
-export async function ask<T>(host: RealHost, method: string, path: string, status: number, body?: unknown): Promise<T> {
-  const answer = await host.api<T>(method, path, body === undefined ? {} : { body });
-  if (answer.status !== status)
-    throw new Error(`${host.name}: ${method} ${path} is answered ${answer.status} ${JSON.stringify(answer.body)}`);
-  return answer.body;
+export async function request<T>(
+  host: RealHost,
+  method: string,
+  path: string,
+  status: number,
+  body?: unknown,
+): Promise<T> {
+  const response = await host.api<T>(method, path, body === undefined ? {} : { body });
+  if (response.status !== status)
+    throw new Error(`${host.name}: ${method} ${path} returned ${response.status} ${JSON.stringify(response.body)}`);
+  return response.body;
 }
 
-export const makeGroup = (host: RealHost) => ask(host, 'PUT', `/v1/groups/${GROUP}`, 201, {});
+export const makeGroup = (host: RealHost) => request(host, 'PUT', `/v1/groups/${GROUP}`, 201, {});
 
 /** Lists an app's containers directly from these hosts' Docker engines, independently of the agents. */
 export async function replicasOn(hosts: readonly RealHost[], app: string): Promise<readonly Replica[]> {
@@ -54,7 +60,11 @@ export async function replicasOn(hosts: readonly RealHost[], app: string): Promi
 }
 
 /** Waits until these engines run exactly one container for each wanted replica, and have no other containers of the app. */
-export async function whole(hosts: readonly RealHost[], app: string, wanted: number): Promise<readonly Replica[]> {
+export async function waitForReplicas(
+  hosts: readonly RealHost[],
+  app: string,
+  wanted: number,
+): Promise<readonly Replica[]> {
   let last: readonly Replica[] = [];
   const isWhole = async () => {
     last = await replicasOn(hosts, app);
@@ -62,7 +72,7 @@ export async function whole(hosts: readonly RealHost[], app: string, wanted: num
     return last.length === wanted && numbers.size === wanted && last.every(({ state }) => state === 'running') && last;
   };
   return waitFor(`${wanted} replicas of ${app}, each once`, isWhole, DEADLINE_MS).catch((cause) => {
-    throw new Error(`${app} is not whole: ${JSON.stringify(last)}`, { cause });
+    throw new Error(`${app} does not have the wanted replicas: ${JSON.stringify(last)}`, { cause });
   });
 }
 
@@ -112,7 +122,7 @@ async function viewOf(host: RealHost): Promise<ReadonlyMap<string, string>> {
 }
 
 /** Waits until every host shows the very same hosts, groups, apps, operations, containers and members. */
-export async function oneView(hosts: readonly RealHost[]): Promise<void> {
+export async function waitForConvergence(hosts: readonly RealHost[]): Promise<void> {
   let differing: readonly string[] = [];
   const areEqual = async () => {
     const views = await Promise.all(hosts.map(viewOf));
@@ -131,7 +141,7 @@ export async function oneView(hosts: readonly RealHost[]): Promise<void> {
 
 /** Returns the value of one of the agent's metrics. */
 export async function metric(host: RealHost, name: string): Promise<number> {
-  const text = await ask<string>(host, 'GET', '/metrics', 200);
+  const text = await request<string>(host, 'GET', '/metrics', 200);
   return Number(new RegExp(`^${name} (.+)$`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
 

@@ -5,68 +5,68 @@ import { deployed } from '../../framework/deploys.ts';
 import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, ask, makeGroup, metric, oneView, statuses, whole } from './fleet.ts';
-import type { Mischief, Verdict } from './intruder.ts';
+import type { BadMessage } from './bad-messages.ts';
+import { allSee, makeGroup, metric, request, statuses, waitForConvergence, waitForReplicas } from './fleet.ts';
+import type { Attack, AttackResult } from './intruder.ts';
 import { bareHosts } from './joiner.ts';
-import type { Lie } from './lies.ts';
 
 const script = join(import.meta.dirname, 'intruder.ts');
 
 let cluster: RealCluster;
-let stranger: RealHost;
+let nonMember: RealHost;
 let target: RealHost;
-let agent: Pick<Mischief, 'ip' | 'hostId' | 'meshId'>;
+let agent: Pick<Attack, 'ip' | 'hostId' | 'meshId'>;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'x', hosts: 3 });
   const [bare] = await bareHosts(cluster, 1);
-  if (bare === undefined) throw new Error('there is no stranger');
-  stranger = bare;
+  if (bare === undefined) throw new Error('the non-member host is missing');
+  nonMember = bare;
   target = cluster.host(1);
-  const mesh = await ask<{ hostId: HostId; meshId: MeshId }>(target, 'GET', '/v1', 200);
+  const mesh = await request<{ hostId: HostId; meshId: MeshId }>(target, 'GET', '/v1', 200);
   agent = { ip: target.ip, hostId: mesh.hostId, meshId: mesh.meshId };
   await makeGroup(target);
 });
 afterAll(async () => {
-  stranger?.close();
+  nonMember?.close();
   await cluster?.down();
 });
 
-const words = (mischief: Omit<Mischief, keyof typeof agent>) => [
+const commandFor = (attack: Omit<Attack, keyof typeof agent>) => [
   process.execPath,
   script,
-  JSON.stringify({ ...agent, ...mischief }),
+  JSON.stringify({ ...agent, ...attack }),
 ];
 
 /** Runs an attack from a host and waits until the agent has reacted. */
-const misbehave = async (from: RealHost, mischief: Omit<Mischief, keyof typeof agent>): Promise<Verdict> =>
-  JSON.parse(await from.exec(...words(mischief)));
+const runAttack = async (from: RealHost, attack: Omit<Attack, keyof typeof agent>): Promise<AttackResult> =>
+  JSON.parse(await from.exec(...commandFor(attack)));
 
 /** Checks that a deploy through the attacked agent still works and that all hosts are alive. */
 async function stillWorks(app: string): Promise<void> {
   await deployed(target, `team/${app}`, { replicas: 3 });
-  await whole(cluster.hosts, app, 3);
+  await waitForReplicas(cluster.hosts, app, 3);
   for (const host of cluster.hosts) expect(await statuses(host)).toEqual({ h1: 'alive', h2: 'alive', h3: 'alive' });
 }
 
 describe('a non-member', () => {
   it('is disconnected when it sends garbage or incomplete handshakes', async () => {
-    expect(await misbehave(stranger, { mode: 'raw' })).toMatchObject({ ended: 9, wasHeard: false });
+    expect(await runAttack(nonMember, { mode: 'raw' })).toMatchObject({ ended: 9, didReply: false });
     await stillWorks('raw');
   });
 
   it('is rejected even with a valid libp2p identity and handshake', async () => {
     const before = await metric(target, 'shoal_transport_rejected_peers_total');
-    expect(await misbehave(stranger, { mode: 'stranger' })).toMatchObject({ wasHeard: false });
+    expect(await runAttack(nonMember, { mode: 'non-member' })).toMatchObject({ didReply: false });
     expect(await metric(target, 'shoal_transport_rejected_peers_total')).toBe(before + 1);
     await stillWorks('refused');
   });
 
   it('cannot block members by flooding an agent with connections', async () => {
-    const flood = spawnInCluster(cluster, 'exec', stranger.name, '--', ...words({ mode: 'flood' }));
+    const flood = spawnInCluster(cluster, 'exec', nonMember.name, '--', ...commandFor({ mode: 'flood' }));
     const over = new Promise((resolve) => flood.once('close', resolve));
     const connections = async () => {
-      const filter = ['--tcp', '--no-header', '--numeric', 'dst', stranger.ip];
+      const filter = ['--tcp', '--no-header', '--numeric', 'dst', nonMember.ip];
       return (await target.exec('ss', ...filter)).split('\n').length - 1;
     };
     try {
@@ -85,7 +85,7 @@ describe('a non-member', () => {
 });
 
 /** For each invalid message: the metric that counts it, and whether the agent closes the connection. */
-const lies: readonly (readonly [lie: Lie, metric: string, isCutOff: boolean])[] = [
+const badMessages: readonly (readonly [badMessage: BadMessage, metric: string, isCutOff: boolean])[] = [
   ['another-hosts-record', 'shoal_mesh_quarantined_records_total', false],
   ['forged-signature', 'shoal_mesh_forged_records_total', false],
   ['record-from-the-future', 'shoal_mesh_quarantined_records_total', false],
@@ -96,22 +96,22 @@ const lies: readonly (readonly [lie: Lie, metric: string, isCutOff: boolean])[] 
 ];
 
 describe('a malicious member', () => {
-  it.each(lies)('that sends %s is counted in %s', async (lie, counter, isCutOff) => {
-    const liar = cluster.host(3);
+  it.each(badMessages)('that sends %s is counted in %s', async (badMessage, counter, isCutOff) => {
+    const attacker = cluster.host(3);
     const before = await metric(target, counter);
-    const keyPath = join(cluster.dataDirOf(liar), 'identity.key');
-    await cluster.script('kill', liar.name, 'agent').catch(() => undefined);
-    expect(await misbehave(liar, { mode: 'member', keyPath, lie })).toMatchObject({ wasHeard: !isCutOff });
-    await waitFor('the lie to be counted', async () => (await metric(target, counter)) > before);
-    const host = await ask<{ name: string; capacity: { memoryBytes: number } }>(target, 'GET', '/v1/hosts/h1', 200);
+    const keyPath = join(cluster.dataDirOf(attacker), 'identity.key');
+    await cluster.script('kill', attacker.name, 'agent').catch(() => undefined);
+    expect(await runAttack(attacker, { mode: 'member', keyPath, badMessage })).toMatchObject({ didReply: !isCutOff });
+    await waitFor('the message to be counted', async () => (await metric(target, counter)) > before);
+    const host = await request<{ name: string; capacity: { memoryBytes: number } }>(target, 'GET', '/v1/hosts/h1', 200);
     expect(host.capacity.memoryBytes).toBeGreaterThan(0);
   });
 
   it('has no lasting effect: its agent rejoins and all hosts agree', async () => {
     await cluster.script('start', 'h3', 'agent');
     await allSee(cluster.hosts, 'h3', 'alive');
-    await stillWorks('after-lies');
-    await oneView(cluster.hosts);
-    expect((await target.api('GET', '/v1/groups/team/apps/lie')).status).toBe(404);
+    await stillWorks('after-attacks');
+    await waitForConvergence(cluster.hosts);
+    expect((await target.api('GET', '/v1/groups/team/apps/forged')).status).toBe(404);
   });
 });

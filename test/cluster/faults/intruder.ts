@@ -14,24 +14,24 @@ import { createNode } from '../../../agent/mesh/libp2p/node.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { protocolString } from '../../../protocol/version.ts';
-import { type Lie, messageOf } from './lies.ts';
+import { type BadMessage, messageOf } from './bad-messages.ts';
 
 /** The attack to run. */
-export interface Mischief {
-  readonly mode: 'raw' | 'stranger' | 'member' | 'flood';
+export interface Attack {
+  readonly mode: 'raw' | 'non-member' | 'member' | 'flood';
   readonly ip: string;
   /** The id of the agent at that address. */
   readonly hostId: HostId;
   readonly meshId: MeshId;
   /** The path of a member's private key. */
   readonly keyPath?: string;
-  readonly lie?: Lie;
+  readonly badMessage?: BadMessage;
 }
 
 /** The result: how many connections the agent closed, and whether it replied to our ping. */
-export interface Verdict {
+export interface AttackResult {
   readonly ended: number;
-  readonly wasHeard: boolean;
+  readonly didReply: boolean;
 }
 
 const MESH_PORT = 7421;
@@ -42,7 +42,7 @@ const MULTISTREAM = Buffer.from('\x13/multistream/1.0.0\n');
 const NOISE = Buffer.from('\x07/noise\n');
 
 /** Invalid or incomplete handshakes. */
-const beginnings = (): readonly Buffer[] => [
+const badHandshakes = (): readonly Buffer[] => [
   Buffer.alloc(0),
   randomBytes(64),
   randomBytes(64 * 1024),
@@ -62,15 +62,15 @@ function begin(ip: string, bytes: Buffer): Socket {
   return socket;
 }
 
-async function speakRaw({ ip }: Mischief): Promise<Verdict> {
-  const sockets = beginnings().map((bytes) => begin(ip, bytes));
+async function sendRaw({ ip }: Attack): Promise<AttackResult> {
+  const sockets = badHandshakes().map((bytes) => begin(ip, bytes));
   await Promise.all(sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve))));
-  return { ended: sockets.length, wasHeard: false };
+  return { ended: sockets.length, didReply: false };
 }
 
 /** Keeps `FLOOD_SOCKETS` connections open, reconnecting whenever one is closed. */
-async function flood({ ip }: Mischief): Promise<Verdict> {
-  const kinds = beginnings();
+async function flood({ ip }: Attack): Promise<AttackResult> {
+  const kinds = badHandshakes();
   const open = (index: number): void => {
     const socket = begin(ip, kinds[index % kinds.length] ?? Buffer.alloc(0));
     socket.once('close', () => setTimeout(() => open(index + 1), 10));
@@ -81,50 +81,50 @@ async function flood({ ip }: Mischief): Promise<Verdict> {
 }
 
 /** Connects with a correct libp2p handshake, but as a non-member or with an invalid message. */
-async function speakLibp2p({ ip, hostId, meshId, keyPath, lie }: Mischief): Promise<Verdict> {
+async function sendLibp2p({ ip, hostId, meshId, keyPath, badMessage }: Attack): Promise<AttackResult> {
   const identity = keyPath === undefined ? await newIdentity() : await loadIdentity(keyPath);
   const node = await createNode(privateKeyFromProtobuf(identity.privateKey), [], {});
   const gossip = protocolString(meshId, 'gossip');
-  const answered = Promise.withResolvers<boolean>();
-  node.addEventListener('connection:close', () => answered.resolve(false));
+  const replied = Promise.withResolvers<boolean>();
+  node.addEventListener('connection:close', () => replied.resolve(false));
   // The agent replies on a new stream.
   await node.handle(gossip, (stream) => {
     const reader = new FrameReader(limits.gossipFrameBytes);
     stream.addEventListener('message', ({ data }) => {
       const messages = reader.push(data.subarray()).flatMap((frame) => decodeFrame(frame).messages);
-      if (messages.some((message) => message.type === 'ack' && message.seq === PING_SEQ)) answered.resolve(true);
+      if (messages.some((message) => message.type === 'ack' && message.seq === PING_SEQ)) replied.resolve(true);
     });
   });
   await node.start();
   try {
     const stream = await node.dialProtocol(multiaddr(`/ip4/${ip}/tcp/${MESH_PORT}/p2p/${hostId}`), gossip);
-    stream.send(withLength(await frameOf(lie, identity, hostId)));
-    const wasHeard = await answered.promise;
-    return { wasHeard, ended: wasHeard ? 0 : 1 };
+    stream.send(withLength(await frameOf(badMessage, identity, hostId)));
+    const didReply = await replied.promise;
+    return { didReply, ended: didReply ? 0 : 1 };
   } catch {
-    return { wasHeard: false, ended: 1 };
+    return { didReply: false, ended: 1 };
   } finally {
     await node.stop();
   }
 }
 
 /** Builds a frame with the invalid message and a ping. A reply to the ping shows that the agent kept the connection. */
-async function frameOf(lie: Lie | undefined, liar: Identity, victim: HostId): Promise<Uint8Array> {
-  if (lie === 'random-frame') return randomBytes(512);
-  if (lie === 'oversized-frame') return new Uint8Array(limits.gossipFrameBytes + 1);
-  const message = lie === undefined ? [] : [await messageOf(lie, liar, victim)];
+async function frameOf(badMessage: BadMessage | undefined, attacker: Identity, victim: HostId): Promise<Uint8Array> {
+  if (badMessage === 'random-frame') return randomBytes(512);
+  if (badMessage === 'oversized-frame') return new Uint8Array(limits.gossipFrameBytes + 1);
+  const message = badMessage === undefined ? [] : [await messageOf(badMessage, attacker, victim)];
   return encodeFrame([...message, { type: 'ping', seq: PING_SEQ, incarnation: 1 }]);
 }
 
-function perform(mischief: Mischief): Promise<Verdict> {
-  switch (mischief.mode) {
+function perform(attack: Attack): Promise<AttackResult> {
+  switch (attack.mode) {
     case 'raw':
-      return speakRaw(mischief);
+      return sendRaw(attack);
     case 'flood':
-      return flood(mischief);
-    case 'stranger':
+      return flood(attack);
+    case 'non-member':
     case 'member':
-      return speakLibp2p(mischief);
+      return sendLibp2p(attack);
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/token.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';
-import { ask } from './fleet.ts';
+import { request } from './fleet.ts';
 
 /** A join token as the API returns it. */
 export interface CreatedToken {
@@ -14,7 +14,7 @@ export interface CreatedToken {
 }
 
 export const createToken = (member: RealHost, maxUses = 1, expiresInMs = 600_000): Promise<CreatedToken> =>
-  ask(member, 'POST', '/v1/tokens', 201, { maxUses, expiresInMs });
+  request(member, 'POST', '/v1/tokens', 201, { maxUses, expiresInMs });
 
 /** Re-encodes a token with some fields replaced, to forge it or to point it at another address. */
 export const altered = (token: string, change: (token: JoinToken) => Partial<JoinToken>): string => {

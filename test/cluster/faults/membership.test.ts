@@ -8,7 +8,7 @@ import { deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, ask, DEADLINE_MS, makeGroup, statuses, whole } from './fleet.ts';
+import { allSee, DEADLINE_MS, makeGroup, request, statuses, waitForReplicas } from './fleet.ts';
 import { altered, bareHosts, createToken, joinWith, startJoined, through } from './joiner.ts';
 
 let cluster: RealCluster;
@@ -49,7 +49,7 @@ describe('a host without a valid token', () => {
       createToken(member),
       createToken(member, 1, 1_000),
     ]);
-    await ask(member, 'DELETE', `/v1/tokens/${revoked.id}`, 204);
+    await request(member, 'DELETE', `/v1/tokens/${revoked.id}`, 204);
     await waitFor('the token to expire', () => Date.now() > Date.parse(expired.expiresAt));
     const wrong = {
       'a wrong secret': altered(good.token, ({ secret }) => ({ secret: randomBytes(secret.length) })),
@@ -65,7 +65,7 @@ describe('a host without a valid token', () => {
     }
     const parsed = await tryToJoin(newcomer(0), 'shoal1.bm90IGEgdG9rZW4');
     expect(parsed).toMatchObject({ isIn: false });
-    await ask(member, 'DELETE', `/v1/tokens/${good.id}`, 204);
+    await request(member, 'DELETE', `/v1/tokens/${good.id}`, 204);
     // When no token is valid, agents do not accept connections from non-members at all.
     expect(await tryToJoin(newcomer(0), good.token)).toMatchObject({ isIn: false });
     for (const host of cluster.hosts) expect(await memberNames(host)).toEqual(['h1', 'h2', 'h3']);
@@ -102,14 +102,14 @@ describe('an evicted member', () => {
     const victim = newcomer(1);
     const stay = [...cluster.hosts, newcomer(0)];
     await deployed(cluster.host(1), 'team/kept', { replicas: 5 });
-    await whole([...stay, victim], 'kept', 5);
-    const { id } = await ask<Host>(cluster.host(1), 'GET', `/v1/hosts/${victim.name}`, 200);
-    await ask(cluster.host(2), 'DELETE', `/v1/members/${id}`, 204, { reason: 'a test' });
+    await waitForReplicas([...stay, victim], 'kept', 5);
+    const { id } = await request<Host>(cluster.host(1), 'GET', `/v1/hosts/${victim.name}`, 200);
+    await request(cluster.host(2), 'DELETE', `/v1/members/${id}`, 204, { reason: 'a test' });
     const isOut = async (host: RealHost) =>
       (await itemsOf<Member>(host, '/v1/members')).find(({ hostId }) => hostId === id)?.status === 'evicted' &&
       !Object.hasOwn(await statuses(host), victim.name);
     for (const host of stay) await waitFor(`${host.name} to shut ${victim.name} out`, () => isOut(host), DEADLINE_MS);
-    await whole(stay, 'kept', 5);
+    await waitForReplicas(stay, 'kept', 5);
 
     await cluster.script('restart', victim.name, 'agent');
     const { token } = await createToken(cluster.host(1));
@@ -119,7 +119,7 @@ describe('an evicted member', () => {
     expect(await joinWith(cluster, victim, token, dataDir)).toMatchObject({ isIn: false, why: /was evicted/ });
     for (const host of stay) expect(await isOut(host)).toBe(true);
     // The evicted host was notified, so it removed its containers and does not replace those it can no longer see.
-    await whole([...stay, victim], 'kept', 5);
+    await waitForReplicas([...stay, victim], 'kept', 5);
   });
 });
 
@@ -133,7 +133,7 @@ describe('a mesh that has permanently lost its first member', () => {
     await startJoined(cluster, newcomer(2));
     await allSee(stay, newcomer(2).name, 'alive');
     await deployed(newcomer(2), 'team/after', { replicas: 4 });
-    const replicas = await whole([...stay, newcomer(2)], 'after', 4);
+    const replicas = await waitForReplicas([...stay, newcomer(2)], 'after', 4);
     expect(new Set(replicas.map(({ host }) => host))).toEqual(new Set(['h2', 'h3', 'h4', 'h6']));
   });
 });

@@ -13,11 +13,11 @@ import {
   eventsAfter,
   lastEventId,
   makeGroup,
-  oneView,
   replicasOn,
   report,
   statuses,
-  whole,
+  waitForConvergence,
+  waitForReplicas,
 } from './fleet.ts';
 
 let cluster: RealCluster;
@@ -61,13 +61,13 @@ describe('a network partition', () => {
     const majority = all.slice(2);
     const [left, right] = [cluster.host(1), cluster.host(3)];
     await deployed(left, 'team/web', { replicas: 5 });
-    const before = await whole(all, 'web', 5);
+    const before = await waitForReplicas(all, 'web', 5);
     expect(new Set(before.map(({ host }) => host)).size).toBe(5);
     const since = await lastEventId(left);
 
     for (const a of minority) for (const b of majority) await cluster.script('cut', a.name, b.name);
     const cutMs = performance.now();
-    const replaced = whole(majority, 'web', 5).then(() =>
+    const replaced = waitForReplicas(majority, 'web', 5).then(() =>
       report('replaced by the larger side', performance.now() - cutMs),
     );
     await Promise.all([
@@ -88,15 +88,15 @@ describe('a network partition', () => {
     const healedMs = performance.now();
     await Promise.all(all.map((host) => allSee(all, host.name, 'alive')));
     report('all alive for all after the cut', performance.now() - healedMs);
-    await oneView(all);
+    await waitForConvergence(all);
     report('one view after the cut', performance.now() - healedMs);
 
     await Promise.all(all.map((host) => ended(host, later)));
-    await whole(all, 'web', 4);
-    await whole(all, 'left', 2);
-    await whole(all, 'right', 3);
+    await waitForReplicas(all, 'web', 4);
+    await waitForReplicas(all, 'left', 2);
+    await waitForReplicas(all, 'right', 3);
     report('each replica once after the cut', performance.now() - healedMs);
-    await oneView(all);
+    await waitForConvergence(all);
     for (const host of all) {
       const apps = await itemsOf<App>(host, '/v1/apps');
       expect(apps.map(({ name, deployments }) => [name, deployments[0]?.replicas])).toEqual([
@@ -131,11 +131,11 @@ describe('two hosts that cannot reach each other', () => {
     await deployed(a, 'team/pair', { replicas: 6 });
     await ended(b, await scale(b, 'pair', 3));
     await ended(a, await scale(a, 'pair', 6));
-    await whole(all, 'pair', 6);
+    await waitForReplicas(all, 'pair', 6);
     for (const host of all) expect(Object.values(await statuses(host))).not.toContain('dead');
     await cluster.script('heal', a.name, b.name);
     await connected(a, b, true);
-    await oneView(all);
+    await waitForConvergence(all);
     expect((await eventsAfter(a, since)).filter(({ kind }) => kind === 'host.dead')).toEqual([]);
   });
 });
@@ -149,11 +149,11 @@ describe('a network that loses a quarter of its packets', () => {
     for (const { name } of all) await cluster.script('loss', name, '0');
     const startMs = performance.now();
     await Promise.all(all.map((host) => allSee(all, host.name, 'alive')));
-    await oneView(all);
+    await waitForConvergence(all);
     report('one view after the loss', performance.now() - startMs);
-    for (const { name } of all) await whole(all, `lossy-${name}`, 3);
-    await oneView(all);
-    const wronged = (await eventsAfter(cluster.host(1), since)).filter(({ kind }) => kind === 'host.dead');
-    console.info(`measured: under loss somebody was declared dead ${wronged.length} times`);
+    for (const { name } of all) await waitForReplicas(all, `lossy-${name}`, 3);
+    await waitForConvergence(all);
+    const falseDeaths = (await eventsAfter(cluster.host(1), since)).filter(({ kind }) => kind === 'host.dead');
+    console.info(`measured: under packet loss, a host was declared dead ${falseDeaths.length} times`);
   });
 });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { deployed } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
-import { allSee, makeGroup, oneView, replicasOn, report, whole } from './fleet.ts';
+import { allSee, makeGroup, replicasOn, report, waitForConvergence, waitForReplicas } from './fleet.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -26,12 +26,12 @@ describe.each(faults)('$what', ({ begin, end, victim: number }) => {
     const victim = cluster.host(number);
     const app = `web-${begin}`;
     await deployed(cluster.host(1), `team/${app}`, { replicas: 5 });
-    const before = await whole(all, app, 5);
+    const before = await waitForReplicas(all, app, 5);
     const startMs = performance.now();
     await cluster.script(begin, victim.name);
     await allSee(others(victim), victim.name, 'dead');
     report(`${begin}: dead for all others`, performance.now() - startMs);
-    await whole(others(victim), app, 5);
+    await waitForReplicas(others(victim), app, 5);
     report(`${begin}: replaced`, performance.now() - startMs);
     const untouched = before.filter(({ host }) => host !== victim.name);
     expect(await replicasOn(others(victim), app)).toEqual(expect.arrayContaining(untouched));
@@ -39,9 +39,9 @@ describe.each(faults)('$what', ({ begin, end, victim: number }) => {
     await cluster.script(end, victim.name);
     const endMs = performance.now();
     await allSee(all, victim.name, 'alive');
-    await whole(all, app, 5);
+    await waitForReplicas(all, app, 5);
     report(`${end}: alive for all, each replica once`, performance.now() - endMs);
-    await oneView(all);
-    await whole(all, app, 5);
+    await waitForConvergence(all);
+    await waitForReplicas(all, app, 5);
   });
 });

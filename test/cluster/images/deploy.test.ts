@@ -4,15 +4,24 @@ import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { accepted, askDeploy, deployed, ended, itemsOf, pathOf, succeeded, tracesOf } from '../../framework/deploys.ts';
+import {
+  accepted,
+  deployed,
+  ended,
+  itemsOf,
+  pathOf,
+  requestDeploy,
+  succeeded,
+  tracesOf,
+} from '../../framework/deploys.ts';
 import { type Image, randomLayer } from '../../framework/random-image.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { RegistryClient } from '../../framework/registry-client.ts';
 import { runnableImage, Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { ask, makeGroup, replicasOn, whole } from '../faults/fleet.ts';
-import { MB, OWN, REGISTRY_PORT, reachable } from './engines.ts';
+import { makeGroup, replicasOn, request, waitForReplicas } from '../faults/fleet.ts';
+import { MB, MESH_REGISTRY, REGISTRY_PORT, reachable } from './engines.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -51,23 +60,23 @@ async function imagesOf(app: string): Promise<readonly string[]> {
 }
 
 const version = (app: string, number: number) =>
-  ask<Version>(h2, 'GET', `${pathOf(`team/${app}`)}/versions/${number}`, 200);
+  request<Version>(h2, 'GET', `${pathOf(`team/${app}`)}/versions/${number}`, 200);
 
 describe('a deploy of an image that no engine has', () => {
   it('from an upstream registry is pulled by all hosts together, reports progress and runs by digest', async () => {
     const image = await runnableImage(1, [randomLayer('bulk', 30 * MB)]);
     await upstream.client.push('x/web', '1', image);
     const spec = { image: 'registry.test/x/web:1' };
-    const { id } = accepted(await askDeploy(h1, 'team/web', { spec, replicas: 3 }));
-    const pulling = await waitFor('a step that tells how far the pull is, and from whom', async () => {
-      const { steps } = await ask<AppOperation>(h2, 'GET', `/v1/operations/${id}`, 200);
+    const { id } = accepted(await requestDeploy(h1, 'team/web', { spec, replicas: 3 }));
+    const pulling = await waitFor('a step with pull progress and peers', async () => {
+      const { steps } = await request<AppOperation>(h2, 'GET', `/v1/operations/${id}`, 200);
       return steps.find(({ pull }) => pull !== undefined && pull.bytes > 0 && (pull.peers ?? 0) > 0);
     });
     expect(pulling.pull?.totalBytes).toBeGreaterThan(30 * MB);
     succeeded(await ended(h2, { id }));
-    await whole(all, 'web', 3);
+    await waitForReplicas(all, 'web', 3);
     const resolved = `registry.test/x/web@${image.manifest.digest}`;
-    expect(await imagesOf('web')).toEqual([`${OWN}/${resolved}`]);
+    expect(await imagesOf('web')).toEqual([`${MESH_REGISTRY}/${resolved}`]);
     expect(await version('web', 1)).toMatchObject({ spec, resolvedImage: resolved });
   });
 
@@ -75,7 +84,7 @@ describe('a deploy of an image that no engine has', () => {
     const image = await runnableImage(2, [randomLayer('own', 2 * MB)]);
     await push(h2, 'team/app', '1', image);
     await deployed(h1, 'team/own', { spec: { image: 'team/app:1' }, replicas: 3 });
-    expect(await imagesOf('own')).toEqual([`${OWN}/team/app@${image.manifest.digest}`]);
+    expect(await imagesOf('own')).toEqual([`${MESH_REGISTRY}/team/app@${image.manifest.digest}`]);
     expect(await version('own', 1)).toMatchObject({ resolvedImage: `team/app@${image.manifest.digest}` });
   });
 
@@ -88,16 +97,16 @@ describe('a deploy of an image that no engine has', () => {
       body: { replicas: 3 },
     });
     succeeded(await ended(h1, accepted(scaled)));
-    await whole(all, 'moved', 3);
-    expect(await imagesOf('moved')).toEqual([`${OWN}/team/moved@${old.manifest.digest}`]);
+    await waitForReplicas(all, 'moved', 3);
+    expect(await imagesOf('moved')).toEqual([`${MESH_REGISTRY}/team/moved@${old.manifest.digest}`]);
   });
 
   it.each(['registry.test/x/none:1', 'team/app:none', `registry.test/x/web@sha256:${'0'.repeat(64)}`])(
     'is rejected immediately and leaves nothing behind if the image does not exist: %s',
     async (image) => {
       const before = await tracesOf(cluster);
-      const answer = await askDeploy(h1, 'team/nothing', { spec: { image }, replicas: 2 });
-      expect([answer.status, answer.body]).toMatchObject([422, { code: 'image-not-found' }]);
+      const response = await requestDeploy(h1, 'team/nothing', { spec: { image }, replicas: 2 });
+      expect([response.status, response.body]).toMatchObject([422, { code: 'image-not-found' }]);
       expect(await tracesOf(cluster)).toEqual(before);
     },
   );
@@ -115,13 +124,13 @@ describe('a deploy right after the steward of the upstream repository loses powe
   it('has its image resolved by the successor', async () => {
     const hosts = await itemsOf<Host>(h1, '/v1/hosts');
     const ids = hosts.map(({ id }) => id);
-    const steward = hosts.find(({ id }) => id === stewardOf(keys.repository('registry.test/x/heir'), ids));
+    const steward = hosts.find(({ id }) => id === stewardOf(keys.repository('registry.test/x/successor'), ids));
     const via = steward?.name === h1.name ? h2 : h1;
     const image = await runnableImage(1);
-    await upstream.client.push('x/heir', '1', image);
+    await upstream.client.push('x/successor', '1', image);
     await cluster.script('off', steward?.name ?? '');
     const { id } = accepted(
-      await askDeploy(via, 'team/heir', { spec: { image: 'registry.test/x/heir:1' }, replicas: 1 }),
+      await requestDeploy(via, 'team/successor', { spec: { image: 'registry.test/x/successor:1' }, replicas: 1 }),
     );
     succeeded(await ended(via, { id }));
   });

@@ -3,29 +3,29 @@ import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import type { Upstream as Registry } from '../../../protocol/schemas/image.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, randomLayer } from '../../framework/random-image.ts';
-import { type Ended, hasNewEngine, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { type CommandOutput, hasNewEngine, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 /** The address of the mesh's registry, as seen from a host's Docker engine. */
-export const OWN = '127.0.0.1:5000';
+export const MESH_REGISTRY = '127.0.0.1:5000';
 export const REGISTRY_PORT = 5_000;
 export const MB = 1_000_000;
 
 /** Runs the docker client in a host. Does not throw on a non-zero exit code. */
-export const docker = (cluster: RealCluster, host: RealHost, ...words: string[]): Promise<Ended> =>
-  runInCluster(cluster, host.name, ['docker', ...words]);
+export const docker = (cluster: RealCluster, host: RealHost, ...args: string[]): Promise<CommandOutput> =>
+  runInCluster(cluster, host.name, ['docker', ...args]);
 
 /** Runs the docker client in a host and returns its standard output. @throws Error with its output if it fails */
-export async function dockerDoes(cluster: RealCluster, host: RealHost, ...words: string[]): Promise<string> {
-  const { exitCode, out, err } = await docker(cluster, host, ...words);
-  if (exitCode !== 0) throw new Error(`docker ${words.join(' ')} on ${host.name} ended with ${exitCode}: ${out}${err}`);
+export async function dockerOutput(cluster: RealCluster, host: RealHost, ...args: string[]): Promise<string> {
+  const { exitCode, out, err } = await docker(cluster, host, ...args);
+  if (exitCode !== 0) throw new Error(`docker ${args.join(' ')} on ${host.name} ended with ${exitCode}: ${out}${err}`);
   return out;
 }
 
 /** Pulls an image and returns its id in that engine. */
 export async function pulled(cluster: RealCluster, host: RealHost, reference: string): Promise<string> {
-  await dockerDoes(cluster, host, 'pull', '--quiet', reference);
+  await dockerOutput(cluster, host, 'pull', '--quiet', reference);
   return imageId(host, reference);
 }
 
@@ -40,7 +40,7 @@ export async function pulledOnAll(
 
 /** Pushes an image and returns its digest. */
 export async function pushed(cluster: RealCluster, host: RealHost, reference: string): Promise<Digest> {
-  const out = await dockerDoes(cluster, host, 'push', reference);
+  const out = await dockerOutput(cluster, host, 'push', reference);
   const digest = /digest: (\S+) size/.exec(out)?.[1] ?? '';
   if (!isDigest(digest)) throw new Error(`docker push names no digest: ${out}`);
   return digest;
@@ -64,9 +64,9 @@ export async function makeImage(host: RealHost, name: string, sizeBytes: number)
   const at = name.lastIndexOf(':');
   const stream = Readable.from(randomLayer(name, sizeBytes).chunks());
   const options = { repo: name.slice(0, at), tag: name.slice(at + 1) };
-  const told = await host.docker.importImage(stream, options);
+  const progress = await host.docker.importImage(stream, options);
   await new Promise<void>((resolve, reject) => {
-    host.docker.modem.followProgress(told, (error) => (error === null ? resolve() : reject(error)));
+    host.docker.modem.followProgress(progress, (error) => (error === null ? resolve() : reject(error)));
   });
   return imageId(host, name);
 }

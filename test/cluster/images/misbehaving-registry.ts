@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ScriptedRegistry } from '../../conformance/upstream/scripted-registry.ts';
+import { exposeOnHost, type PortForward } from '../../framework/port-forward.ts';
 import { type Blob, IMAGE_TYPE, type Image } from '../../framework/random-image.ts';
-import { offer, type Reach } from '../../framework/reach.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 
@@ -16,12 +16,12 @@ export class MisbehavingRegistry {
   /** May be changed while it runs. */
   misbehave: Misbehave;
   readonly #registry: ScriptedRegistry;
-  readonly #reach: Reach;
+  readonly #forward: PortForward;
 
-  private constructor(registry: ScriptedRegistry, reach: Reach, misbehave: Misbehave) {
+  private constructor(registry: ScriptedRegistry, forward: PortForward, misbehave: Misbehave) {
     this.#registry = registry;
-    this.#reach = reach;
-    this.url = reach.baseUrl;
+    this.#forward = forward;
+    this.url = forward.baseUrl;
     this.misbehave = misbehave;
   }
 
@@ -38,7 +38,7 @@ export class MisbehavingRegistry {
       if (!self.misbehave(request, response)) serve(request, response);
     });
     const port = Number(new URL(registry.url).port);
-    const self = new MisbehavingRegistry(registry, await offer(cluster, on.host, on.port, port), misbehave);
+    const self = new MisbehavingRegistry(registry, await exposeOnHost(cluster, on.host, on.port, port), misbehave);
     return self;
   }
 
@@ -48,7 +48,7 @@ export class MisbehavingRegistry {
   }
 
   async stop(): Promise<void> {
-    await this.#reach.close();
+    await this.#forward.close();
     await this.#registry.stop();
   }
 }

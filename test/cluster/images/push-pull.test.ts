@@ -8,8 +8,8 @@ import { itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { ask } from '../faults/fleet.ts';
-import { docker, dockerDoes, imageId, MB, makeImage, OWN, pulled, pulledOnAll, pushed } from './engines.ts';
+import { request } from '../faults/fleet.ts';
+import { docker, dockerOutput, imageId, MB, MESH_REGISTRY, makeImage, pulled, pulledOnAll, pushed } from './engines.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -36,11 +36,11 @@ const tagOn = async (host: RealHost, repository: string, tag: string) => {
 
 describe('docker', () => {
   it('pushes on one host and pulls the same image on all others', async () => {
-    const name = `${OWN}/team/app:1`;
+    const name = `${MESH_REGISTRY}/team/app:1`;
     const id = await makeImage(h1, name, 12 * MB);
     const digest = await pushed(cluster, h1, name);
     expect(await pulledOnAll(cluster, others(h1), name)).toEqual([id]);
-    expect(await pulled(cluster, h2, `${OWN}/team/app@${digest}`)).toBe(id);
+    expect(await pulled(cluster, h2, `${MESH_REGISTRY}/team/app@${digest}`)).toBe(id);
     await waitFor('every host to list it', async () =>
       (await Promise.all(all.map((host) => itemsOf<Repository>(host, '/v1/repositories')))).every((repositories) =>
         repositories.some((repository) => repository.name === 'team/app' && repository.tags === 1),
@@ -49,28 +49,30 @@ describe('docker', () => {
   });
 
   it('does not upload layers that the registry already has', async () => {
-    await dockerDoes(cluster, h1, 'tag', `${OWN}/team/app:1`, `${OWN}/other/copy:1`);
-    const out = await dockerDoes(cluster, h1, 'push', `${OWN}/other/copy:1`);
+    await dockerOutput(cluster, h1, 'tag', `${MESH_REGISTRY}/team/app:1`, `${MESH_REGISTRY}/other/copy:1`);
+    const out = await dockerOutput(cluster, h1, 'push', `${MESH_REGISTRY}/other/copy:1`);
     expect(out).toMatch(/Mounted from team\/app|Layer already exists/);
-    expect(await pulled(cluster, h3, `${OWN}/other/copy:1`)).toBe(await imageId(h1, `${OWN}/team/app:1`));
+    expect(await pulled(cluster, h3, `${MESH_REGISTRY}/other/copy:1`)).toBe(
+      await imageId(h1, `${MESH_REGISTRY}/team/app:1`),
+    );
   });
 
   it('gets a readable error when a push exceeds the namespace quota', async () => {
-    await ask(h3, 'PUT', '/v1/namespaces/small', 201, { quotaBytes: 4 * MB });
+    await request(h3, 'PUT', '/v1/namespaces/small', 201, { quotaBytes: 4 * MB });
     await waitFor('the host to know of it', async () =>
       (await itemsOf<{ name: string }>(h1, '/v1/namespaces')).some(({ name }) => name === 'small'),
     );
-    await makeImage(h1, `${OWN}/small/app:1`, 8 * MB);
-    const { exitCode, err } = await docker(cluster, h1, 'push', `${OWN}/small/app:1`);
+    await makeImage(h1, `${MESH_REGISTRY}/small/app:1`, 8 * MB);
+    const { exitCode, err } = await docker(cluster, h1, 'push', `${MESH_REGISTRY}/small/app:1`);
     expect(exitCode).not.toBe(0);
     expect(err).toMatch(/Namespace "small" uses 0 B of its quota of 3\.8 MiB; [\d.]+ MiB more do not fit/);
     expect(await tagOn(h1, 'small/app', '1')).toBeUndefined();
   });
 
   it("pushes two images to one tag at once: one wins on all hosts, and the other is in the tag's history", async () => {
-    const name = `${OWN}/team/race:1`;
-    await Promise.all([makeImage(h2, name, 3 * MB), makeImage(h3, `${OWN}/team/race:other`, 3 * MB)]);
-    await dockerDoes(cluster, h3, 'tag', `${OWN}/team/race:other`, name);
+    const name = `${MESH_REGISTRY}/team/race:1`;
+    await Promise.all([makeImage(h2, name, 3 * MB), makeImage(h3, `${MESH_REGISTRY}/team/race:other`, 3 * MB)]);
+    await dockerOutput(cluster, h3, 'tag', `${MESH_REGISTRY}/team/race:other`, name);
     const digests = await Promise.all([pushed(cluster, h2, name), pushed(cluster, h3, name)]);
     expect(new Set(digests).size).toBe(2);
     const tags = () => Promise.all(all.map((host) => tagOn(host, 'team/race', '1')));
@@ -82,15 +84,15 @@ describe('docker', () => {
     const loser = digests.find((digest) => digest !== tag?.digest);
     expect(tag?.history.map(({ digest }) => digest)).toEqual([loser]);
     expect(await pulledOnAll(cluster, all, name)).toHaveLength(1);
-    await pulled(cluster, cluster.host(4), `${OWN}/team/race@${loser}`);
+    await pulled(cluster, cluster.host(4), `${MESH_REGISTRY}/team/race@${loser}`);
   });
 
   it('leaves no visible image after an interrupted push, and the leftover blobs are garbage-collected', async () => {
-    const name = `${OWN}/team/half:1`;
-    await makeImage(h1, `${OWN}/team/base:1`, 60 * MB);
-    await dockerDoes(cluster, h1, 'create', '--name', 'half', `${OWN}/team/base:1`, 'none');
-    await dockerDoes(cluster, h1, 'cp', '/etc/hostname', 'half:/more');
-    await dockerDoes(cluster, h1, 'commit', 'half', name);
+    const name = `${MESH_REGISTRY}/team/half:1`;
+    await makeImage(h1, `${MESH_REGISTRY}/team/base:1`, 60 * MB);
+    await dockerOutput(cluster, h1, 'create', '--name', 'half', `${MESH_REGISTRY}/team/base:1`, 'none');
+    await dockerOutput(cluster, h1, 'cp', '/etc/hostname', 'half:/more');
+    await dockerOutput(cluster, h1, 'commit', 'half', name);
     await collectGarbage();
     const before = await blobsOnDisk(h1);
     const push = await h1.docker.getImage(name).push({ authconfig: {} });
@@ -108,14 +110,14 @@ describe('docker', () => {
 });
 
 describe('skopeo', () => {
-  const skopeo = async (host: RealHost, ...words: string[]): Promise<string> => {
-    const { exitCode, out, err } = await runInCluster(cluster, host.name, ['skopeo', '--insecure-policy', ...words]);
-    if (exitCode !== 0) throw new Error(`skopeo ${words.join(' ')} ended with ${exitCode}: ${err}`);
+  const skopeo = async (host: RealHost, ...args: string[]): Promise<string> => {
+    const { exitCode, out, err } = await runInCluster(cluster, host.name, ['skopeo', '--insecure-policy', ...args]);
+    if (exitCode !== 0) throw new Error(`skopeo ${args.join(' ')} ended with ${exitCode}: ${err}`);
     return out;
   };
 
   it('copies an image in, inspects and lists it on another host, and deletes it from all hosts', async () => {
-    const name = `${OWN}/tools/web:1`;
+    const name = `${MESH_REGISTRY}/tools/web:1`;
     await skopeo(
       h2,
       'copy',
@@ -127,7 +129,7 @@ describe('skopeo', () => {
     const shown: unknown = JSON.parse(await skopeo(h3, 'inspect', '--tls-verify=false', `docker://${name}`));
     expect(shown).toMatchObject({ Digest: detail.digest, Labels: { version: '2' }, RepoTags: ['1'] });
     const listed: unknown = JSON.parse(
-      await skopeo(h3, 'list-tags', '--tls-verify=false', `docker://${OWN}/tools/web`),
+      await skopeo(h3, 'list-tags', '--tls-verify=false', `docker://${MESH_REGISTRY}/tools/web`),
     );
     expect(listed).toMatchObject({ Tags: ['1'] });
     expect(await pulled(cluster, h3, name)).toMatch(/^sha256:/);
@@ -141,19 +143,19 @@ describe('skopeo', () => {
 
 describe('an acknowledged push', () => {
   it('survives the loss of the host that received it: all other hosts pull it by tag and by digest', async () => {
-    const name = `${OWN}/team/safe:1`;
+    const name = `${MESH_REGISTRY}/team/safe:1`;
     const id = await makeImage(h1, name, 10 * MB);
     const digest = await pushed(cluster, h1, name);
     await cluster.script('off', h1.name);
     expect(await pulledOnAll(cluster, others(h1), name)).toEqual([id]);
-    expect(await pulledOnAll(cluster, others(h1), `${OWN}/team/safe@${digest}`)).toEqual([id]);
+    expect(await pulledOnAll(cluster, others(h1), `${MESH_REGISTRY}/team/safe@${digest}`)).toEqual([id]);
   });
 });
 
 async function collectGarbage(): Promise<void> {
-  const { id } = await ask<Operation>(h1, 'POST', '/v1/images/collect', 202, { graceMs: 0 });
+  const { id } = await request<Operation>(h1, 'POST', '/v1/images/collect', 202, { graceMs: 0 });
   await waitFor('the collection to end', async () => {
-    const { state } = await ask<Operation>(h1, 'GET', `/v1/operations/${id}`, 200);
+    const { state } = await request<Operation>(h1, 'GET', `/v1/operations/${id}`, 200);
     return state !== 'running';
   });
 }

@@ -9,8 +9,8 @@ import { hasNewEngine, RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, ask, metric } from '../faults/fleet.ts';
-import { docker, idOf, MB, OWN, pulled, reachable } from './engines.ts';
+import { allSee, metric, request } from '../faults/fleet.ts';
+import { docker, idOf, MB, MESH_REGISTRY, pulled, reachable } from './engines.ts';
 
 const LAYER_BYTES = 48 * MB;
 
@@ -38,7 +38,7 @@ async function put(
   const layer = randomLayer(name, LAYER_BYTES);
   const image = imageOf([layer]);
   await upstream.client.push(`x/${name}`, '1', image);
-  return { image, reference: `${OWN}/registry.test/x/${name}:1`, layer: layer.digest };
+  return { image, reference: `${MESH_REGISTRY}/registry.test/x/${name}:1`, layer: layer.digest };
 }
 
 const others = (...except: readonly RealHost[]): readonly RealHost[] => all.filter((host) => !except.includes(host));
@@ -81,7 +81,7 @@ describe('while all hosts pull one layer at the same time', () => {
     );
     await kill(fetching);
     const [observer] = others(fetching);
-    if (observer === undefined) throw new Error('nobody is left');
+    if (observer === undefined) throw new Error('no host is left');
     const nearly = await transferTo(
       observer,
       'a host to have nearly all',
@@ -162,13 +162,13 @@ describe('while all hosts pull one layer at the same time', () => {
     const { image, reference, layer } = await put('evicted');
     const victim = cluster.host(5);
     const h1 = cluster.host(1);
-    const { id } = await ask<Host>(h1, 'GET', `/v1/hosts/${victim.name}`, 200);
+    const { id } = await request<Host>(h1, 'GET', `/v1/hosts/${victim.name}`, 200);
     const pulls = others(victim).map((host) => pulled(cluster, host, reference));
     const own = docker(cluster, victim, 'pull', reference);
     const isBegun = ({ hostName, doneBytes }: Transfer) => hostName === victim.name && doneBytes > 0.1 * LAYER_BYTES;
     await transferTo(h1, 'it to begin', layer, isBegun);
     const taken = () => metric(victim, 'shoal_images_downloaded_bytes_total');
-    await ask(h1, 'DELETE', `/v1/members/${id}`, 204);
+    await request(h1, 'DELETE', `/v1/members/${id}`, 204);
     const before = await taken();
     expect(new Set(await Promise.all(pulls))).toEqual(new Set([idOf(image)]));
     // The evicted host may still get the rest directly from the upstream registry, which is public.
@@ -178,9 +178,9 @@ describe('while all hosts pull one layer at the same time', () => {
 
   it('no blob is corrupt after these faults', async () => {
     const h1 = cluster.host(1);
-    const { id } = await ask<Operation>(h1, 'POST', '/v1/images/verify', 202, {});
+    const { id } = await request<Operation>(h1, 'POST', '/v1/images/verify', 202, {});
     const ended = await waitFor('the check to end', async () => {
-      const operation = await ask<Operation>(h1, 'GET', `/v1/operations/${id}`, 200);
+      const operation = await request<Operation>(h1, 'GET', `/v1/operations/${id}`, 200);
       return operation.state !== 'running' && operation;
     });
     expect(ended).toMatchObject({ state: 'succeeded' });

@@ -3,8 +3,8 @@ import { type Image, imageBytes, imageOf, randomLayer } from '../../framework/ra
 import { hasNewEngine, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { blobTraffic, Upstream } from '../../framework/upstream.ts';
-import { ask } from '../faults/fleet.ts';
-import { docker, idOf, MB, OWN, pulled, pulledOnAll, reachable } from './engines.ts';
+import { request } from '../faults/fleet.ts';
+import { docker, idOf, MB, MESH_REGISTRY, pulled, pulledOnAll, reachable } from './engines.ts';
 import { isBlob, MisbehavingRegistry, trickle } from './misbehaving-registry.ts';
 
 let cluster: RealCluster;
@@ -30,7 +30,7 @@ const imageOfLayers = (seed: string, ...sizes: readonly number[]): Image =>
   imageOf(sizes.map((size, index) => randomLayer(`${seed}/${index}`, size)));
 
 /** Returns the name under which an engine pulls an upstream repository through the mesh. */
-const nameOf = (repository: string): string => `${OWN}/registry.test/${repository}`;
+const nameOf = (repository: string): string => `${MESH_REGISTRY}/registry.test/${repository}`;
 
 describe('an upstream registry', () => {
   it('sends one copy of each blob when all hosts pull at the same time', async () => {
@@ -47,7 +47,7 @@ describe('an upstream registry', () => {
   it('can stand in for Docker Hub: plain pulls use the mesh after shoal doctor configures the engine', async () => {
     const image = imageOfLayers('hub', 2 * MB);
     await upstream.client.push('x/hub', '1', image);
-    await ask(h1, 'PUT', '/v1/upstreams/docker.io', 201, { url: `http://${upstream.address}` });
+    await request(h1, 'PUT', '/v1/upstreams/docker.io', 201, { url: `http://${upstream.address}` });
     await reachable(all, 'docker.io');
     const h2 = cluster.host(2);
     expect((await docker(cluster, h2, 'pull', 'x/hub:1')).exitCode).not.toBe(0);
@@ -64,7 +64,7 @@ describe('an upstream registry', () => {
     expect(await pulled(cluster, h2, 'x/hub:1')).toBe(idOf(image));
     // A direct pull fails, because that registry has no TLS.
     expect((await docker(cluster, h2, 'pull', 'registry.test/x/hub:1')).exitCode).toBe(hasNewEngine ? 0 : 1);
-    await ask(h1, 'DELETE', '/v1/upstreams/docker.io', 204);
+    await request(h1, 'DELETE', '/v1/upstreams/docker.io', 204);
   });
 
   it('is not needed for an image that one host has already pulled', async () => {
@@ -93,7 +93,7 @@ describe('an upstream registry', () => {
     await reachable(all, 'registry.test', true);
     expect(await pulledOnAll(cluster, all, `${nameOf('x/private')}:1`)).toEqual([idOf(image)]);
     for (const host of all) {
-      const shown = await ask(host, 'GET', '/v1/upstreams', 200);
+      const shown = await request(host, 'GET', '/v1/upstreams', 200);
       expect(shown).toMatchObject({ items: [{ host: 'registry.test', username: 'bot', hasLogin: true }] });
       expect(JSON.stringify(shown)).not.toContain('secret');
     }
@@ -109,9 +109,9 @@ describe('a faulty upstream registry', () => {
   async function introduce(name: string, image: Image, misbehave: MisbehavingRegistry['misbehave']): Promise<string> {
     port += 1;
     registry = await MisbehavingRegistry.start(cluster, { host: cluster.host(4), port }, image, misbehave);
-    await ask(h1, 'PUT', `/v1/upstreams/${name}.test`, 201, { url: registry.url });
+    await request(h1, 'PUT', `/v1/upstreams/${name}.test`, 201, { url: registry.url });
     await reachable(all, `${name}.test`);
-    return `${OWN}/${name}.test/app:1`;
+    return `${MESH_REGISTRY}/${name}.test/app:1`;
   }
 
   it('that returns an error and drops a connection is retried until the pull succeeds', async () => {

@@ -11,9 +11,9 @@ const ADMIN_TOKEN = '/var/lib/shoal/admin.token';
 const SECRET = 'shoal1.c2VjcmV0';
 
 /** Extracts the command or value that follows `label` in the output of install.sh. */
-function printed(said: string, label: string): string {
-  const command = new RegExp(`^ +${label} +(.*?)( {3}|$)`, 'm').exec(said)?.[1];
-  if (command === undefined) throw new Error(`install.sh printed no "${label}"`, { cause: said });
+function printed(output: string, label: string): string {
+  const command = new RegExp(`^ +${label} +(.*?)( {3}|$)`, 'm').exec(output)?.[1];
+  if (command === undefined) throw new Error(`install.sh printed no "${label}"`, { cause: output });
   return command;
 }
 
@@ -31,7 +31,7 @@ describe('install.sh', () => {
   let first: Machine;
   let second: Machine;
   /** The output of the first installation. */
-  let said = '';
+  let output = '';
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'i', hosts: 2, agents: false });
     [first, second] = await Promise.all([Machine.of(cluster, 1), Machine.of(cluster, 2)]);
@@ -48,8 +48,8 @@ describe('install.sh', () => {
 
   it.for([`--join ${SECRET}`, `--join=${SECRET}`, `--token=${SECRET}`, `--token ${SECRET}`])(
     'rejects a token on the command line without printing it: %s',
-    async (words) => {
-      const { code, stderr } = await first.fails(`./install.sh ${words}`);
+    async (args) => {
+      const { code, stderr } = await first.fails(`./install.sh ${args}`);
       expect(code).toBe(2);
       expect(stderr).toContain('Set SHOAL_TOKEN_FILE, or pass the token on standard input');
       expect(stderr).not.toContain(SECRET);
@@ -75,9 +75,9 @@ describe('install.sh', () => {
   });
 
   it('creates a new mesh on a fresh machine and prints the next steps', async () => {
-    said = await first.run('./install.sh');
-    expect(printed(said, 'API')).toBe('http://127.0.0.1:7420');
-    expect(printed(said, 'admin token')).toBe(ADMIN_TOKEN);
+    output = await first.run('./install.sh');
+    expect(printed(output, 'API')).toBe('http://127.0.0.1:7420');
+    expect(printed(output, 'admin token')).toBe(ADMIN_TOKEN);
     expect(await membersSeenBy(first)).toEqual(['h1 alive']);
     for (const secret of [ADMIN_TOKEN, '/etc/shoal/env'])
       expect((await stat(first.path(secret))).mode & 0o077, secret).toBe(0);
@@ -92,7 +92,7 @@ describe('install.sh', () => {
 
   it('prints a first deploy command that works', async () => {
     await first.run('docker', 'load', '--input', '/srv/shoal-test.tar');
-    await first.sh(printed(said, 'first app').replace('nginx:alpine', 'shoal-test:1'));
+    await first.sh(printed(output, 'first app').replace('nginx:alpine', 'shoal-test:1'));
     expect((await first.running()).containers).toHaveLength(2);
   });
 
@@ -105,7 +105,7 @@ describe('install.sh', () => {
   it('restarts the agent after it is killed', async () => {
     const { agents: killed, ...others } = await first.running();
     await first.sh(`kill -KILL ${killed.join(' ')}`);
-    await waitFor('an agent that answers', async () => (await membersSeenBy(first)).includes('h1 alive'));
+    await waitFor('the agent to respond', async () => (await membersSeenBy(first)).includes('h1 alive'));
     expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${killed[0]}$`)] });
   });
 
@@ -134,7 +134,7 @@ describe('install.sh', () => {
   it('keeps containers and data on uninstall, and reuses them on reinstall', async () => {
     const before = await first.running();
     const [self] = await first.hosts();
-    const uninstall = printed(said, 'uninstall');
+    const uninstall = printed(output, 'uninstall');
     const refusal = await first.fails(`${uninstall} </dev/null`);
     expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('run it again with --yes') });
     expect(await first.running()).toEqual(before);
@@ -149,12 +149,12 @@ describe('install.sh', () => {
   });
 
   it('joins a second host with the printed commands, even after an invalid token', async () => {
-    await first.sh(printed(said, 'next host +here:'));
+    await first.sh(printed(output, 'next host +here:'));
     await copyFile(first.path('/srv/shoal/join.token'), second.path('/srv/shoal/join.token'));
     const refusal = await second.fails(`echo ${SECRET} | ./install.sh --join`);
     expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot join the mesh') });
 
-    expect(await second.sh(printed(said, 'there:'))).toContain(`copy it to ${ADMIN_TOKEN}`);
+    expect(await second.sh(printed(output, 'there:'))).toContain(`copy it to ${ADMIN_TOKEN}`);
     await copyFile(first.path(ADMIN_TOKEN), second.path(ADMIN_TOKEN));
     for (const machine of [first, second]) {
       await waitFor(
@@ -168,10 +168,10 @@ describe('install.sh', () => {
   });
 
   it('lets a host that lost its data join again', async () => {
-    await first.sh('shoal member evict h2 --yes --reason test && shoal token create --out anew.token');
-    await copyFile(first.path('/srv/shoal/anew.token'), second.path('/srv/shoal/anew.token'));
+    await first.sh('shoal member evict h2 --yes --reason test && shoal token create --out rejoin.token');
+    await copyFile(first.path('/srv/shoal/rejoin.token'), second.path('/srv/shoal/rejoin.token'));
     await second.sh('./install.sh uninstall --yes && rm -r /var/lib/shoal');
-    await second.sh('SHOAL_TOKEN_FILE=anew.token ./install.sh --join');
+    await second.sh('SHOAL_TOKEN_FILE=rejoin.token ./install.sh --join');
     await copyFile(first.path(ADMIN_TOKEN), second.path(ADMIN_TOKEN));
     await waitFor('both to see each other', async () => {
       const members = await membersSeenBy(first);

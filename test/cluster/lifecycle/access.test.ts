@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CreatedCredential, Me } from '../../../protocol/schemas/credential.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
+import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
-import { openDoor } from '../../framework/door.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -49,8 +49,8 @@ describe('an API token in a mesh of three hosts', () => {
         ['POST', `/v1/containers/${container?.id}/shells`, {}],
         ['POST', `/v1/containers/${container?.id}/stop`, {}],
       ] as const) {
-        const answer = await host.api(method, path, { token, ...(body === undefined ? {} : { body }) });
-        expect([answer.status, answer.body], `${method} ${path}`).toMatchObject([403, { code: 'forbidden' }]);
+        const response = await host.api(method, path, { token, ...(body === undefined ? {} : { body }) });
+        expect([response.status, response.body], `${method} ${path}`).toMatchObject([403, { code: 'forbidden' }]);
       }
     }
     expect((await cluster.host(1).api('GET', APP)).body).toMatchObject({ deployments: [{ replicas: 3 }] });
@@ -113,8 +113,8 @@ describe('an API token in a mesh of three hosts', () => {
     for (const { name } of hosts) await cluster.script('kill', name, 'agent');
     for (const { name } of hosts) await cluster.script('start', name, 'agent');
     await waitFor('every host to let both in', async () => {
-      const answers = await Promise.allSettled([statuses(token), itemsOf(cluster.host(2), '/v1/credentials')]);
-      const [allowed, listed] = answers;
+      const responses = await Promise.allSettled([statuses(token), itemsOf(cluster.host(2), '/v1/credentials')]);
+      const [allowed, listed] = responses;
       if (allowed.status === 'rejected' || listed.status === 'rejected') return false;
       return allowed.value.every((one) => one === 200) && listed.value.length === 3;
     });
@@ -123,9 +123,9 @@ describe('an API token in a mesh of three hosts', () => {
 
 /** Connects to a shell over a WebSocket, as a browser does. */
 async function viewing(host: RealHost, path: string): Promise<WebSocket> {
-  const door = await openDoor(host);
-  const socket = new WebSocket(`${door.url.replace(/^http/, 'ws')}${path}&offset=0`);
-  socket.addEventListener('close', () => door.close());
+  const proxy = await openApiProxy(host);
+  const socket = new WebSocket(`${proxy.url.replace(/^http/, 'ws')}${path}&offset=0`);
+  socket.addEventListener('close', () => proxy.close());
   await new Promise((resolve, reject) => {
     socket.addEventListener('open', resolve);
     socket.addEventListener('error', reject);

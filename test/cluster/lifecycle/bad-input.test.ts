@@ -32,19 +32,19 @@ const badSpec = (name: string, change: object, pointer: string): BadRequest =>
 const deploys: readonly BadRequest[] = [
   badDeploy('an unknown field', { replica: 3 }, '/replica'),
   badDeploy('a number as text', { replicas: '3' }, '/replicas'),
-  badDeploy('half a replica', { replicas: 1.5 }, '/replicas'),
-  badDeploy('fewer than no replicas', { replicas: -1 }, '/replicas'),
+  badDeploy('a fractional replica count', { replicas: 1.5 }, '/replicas'),
+  badDeploy('a negative replica count', { replicas: -1 }, '/replicas'),
   badDeploy('10,000 replicas', { replicas: 10_000 }, '/replicas'),
-  badDeploy('a batch of nothing', { rollout: { batch: 0 } }, '/rollout/batch'),
+  badDeploy('a batch size of 0', { rollout: { batch: 0 } }, '/rollout/batch'),
   badDeploy('canaries where nothing runs', { canary: { count: 1 } }, '/canary', 'conflict'),
   badDeploy('a version and a spec', { version: 1 }, '/version'),
   badDeploy('a cluster that is a path', { cluster: '../default' }, '/cluster'),
-  badDeploy('a cluster that is not there', { cluster: 'nowhere' }, '/cluster', 'not-found'),
+  badDeploy('a cluster that does not exist', { cluster: 'nowhere' }, '/cluster', 'not-found'),
   badDeploy('a spec that is a list', { spec: [] }, '/spec'),
   badSpec('an unknown field of the spec', { memory: '64m' }, '/memory'),
   badSpec('negative memory', { memoryBytes: -64 * MiB }, '/memoryBytes'),
   badSpec('memory as text', { memoryBytes: '64m' }, '/memoryBytes'),
-  badSpec('less memory than an engine takes', { memoryBytes: 1 }, '/memoryBytes'),
+  badSpec('less memory than Docker allows', { memoryBytes: 1 }, '/memoryBytes'),
   badSpec('no memory, and none in the group', { memoryBytes: undefined }, '/memoryBytes'),
   badSpec('negative CPU', { cpuMilli: -1 }, '/cpuMilli'),
   badSpec('an image with a space', { image: 'shoal-test:1 --privileged' }, '/image'),
@@ -67,7 +67,7 @@ const deploys: readonly BadRequest[] = [
   badSpec('port 0', { ports: [{ container: 0 }] }, '/ports/0/container'),
   badSpec('port 65536', { ports: [{ container: 80, host: 65_536 }] }, '/ports/0/host'),
   badSpec('another protocol', { ports: [{ container: 80, protocol: 'sctp' }] }, '/ports/0/protocol'),
-  badSpec('a volume that climbs out', { volumes: [{ name: '../../etc', target: '/host' }] }, '/volumes/0/name'),
+  badSpec('a volume with path traversal', { volumes: [{ name: '../../etc', target: '/host' }] }, '/volumes/0/name'),
   badSpec('a volume that is a path of the host', { volumes: [{ name: '/etc', target: '/host' }] }, '/volumes/0/name'),
   badSpec('a volume without an absolute target', { volumes: [{ name: 'data', target: 'data' }] }, '/volumes/0/target'),
   badSpec(
@@ -84,11 +84,11 @@ const deploys: readonly BadRequest[] = [
   badSpec('a NUL in the command', { command: ['sh\u0000'] }, '/command/0'),
   badSpec('an environment name with =', { env: { 'A=B': 'c' } }, '/env/A=B'),
   badSpec('an environment value that is a number', { env: { A: 1 } }, '/env/A'),
-  badSpec("a label of the agent's own", { labels: { 'shoal.app': 'other' } }, '/labels/shoal.app'),
+  badSpec('a reserved label', { labels: { 'shoal.app': 'other' } }, '/labels/shoal.app'),
   badSpec('an unknown restart policy', { restart: 'sometimes' }, '/restart'),
   badSpec('a signal that is a command', { stopSignal: 'TERM; rm' }, '/stopSignal'),
   badSpec('a health check without a command', { health: { command: [] } }, '/health/command'),
-  badSpec('at most no replica per host', { maxPerHost: 0 }, '/maxPerHost'),
+  badSpec('maxPerHost 0', { maxPerHost: 0 }, '/maxPerHost'),
   badSpec('an unknown operator', { constraints: [{ label: 'disk', op: '~', values: ['ssd'] }] }, '/constraints/0/op'),
 ];
 
@@ -107,14 +107,14 @@ const others: readonly BadRequest[] = [
   { name: 'no token', token: '', body: { replicas: 1, spec }, code: 'unauthenticated' },
   { name: 'a wrong token', token: 'wrong', body: { replicas: 1, spec }, code: 'unauthenticated' },
   {
-    name: 'a group that climbs out',
+    name: 'a group with path traversal',
     path: `/v1/groups/${encodeURIComponent('../../etc')}/apps/web/deployments`,
     body: { replicas: 1, spec },
     code: 'invalid-request',
     pointer: '/group',
   },
   {
-    name: 'an app that climbs out',
+    name: 'an app with path traversal',
     path: `/v1/groups/team/apps/${encodeURIComponent('../web')}/deployments`,
     body: { replicas: 1, spec },
     code: 'invalid-request',
@@ -128,14 +128,14 @@ const others: readonly BadRequest[] = [
     pointer: '/app',
   },
   {
-    name: 'a path that climbs out',
+    name: 'a path with path traversal',
     path: '/v1/groups/team/apps/../../../../etc/passwd',
     body: { replicas: 1, spec },
     code: 'not-found',
   },
   {
-    name: 'a group that is not there',
-    path: '/v1/groups/nobody/apps/web/deployments',
+    name: 'a group that does not exist',
+    path: '/v1/groups/missing/apps/web/deployments',
     body: { replicas: 1, spec },
     code: 'not-found',
     pointer: '/group',
@@ -167,7 +167,7 @@ const others: readonly BadRequest[] = [
     pointer: '/memory',
   },
   {
-    name: 'a scale of what is not there',
+    name: 'scaling an app that does not exist',
     method: 'PATCH',
     path: `${deployments}/default`,
     body: { replicas: 2 },
@@ -178,7 +178,7 @@ const others: readonly BadRequest[] = [
   { name: 'an unknown filter', method: 'GET', path: '/v1/apps?gruop=team', code: 'invalid-request', pointer: '/gruop' },
   { name: 'a made-up cursor', method: 'GET', path: '/v1/apps?cursor=a', code: 'invalid-request', pointer: '/cursor' },
   {
-    name: 'an operation that is none',
+    name: 'a malformed operation id',
     method: 'GET',
     path: '/v1/operations/op_1',
     code: 'invalid-request',
@@ -204,7 +204,7 @@ describe('bad input', () => {
     expect(body).toMatchObject({ code, status, type: `urn:shoal:error:${code}` });
     expect(headers['content-type']).toMatch(/^application\/problem\+json/);
     expect(body.detail).not.toMatch(/node_modules|\.ts\b|\n *at /);
-    if (pointer !== undefined) expect(body.errors?.map((fault) => fault.pointer)).toContain(pointer);
+    if (pointer !== undefined) expect(body.errors?.map((error) => error.pointer)).toContain(pointer);
   });
 
   it('leaves nothing behind: no container, reservation, app, version, operation or group', async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseJoinToken } from '../../../protocol/token.ts';
-import { type Ended, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { type CommandOutput, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 describe('the command line client on a host', () => {
@@ -19,12 +19,12 @@ describe('the command line client on a host', () => {
   });
 
   /** Runs the CLI on h1. Contexts are stored in this test's temporary folder. */
-  const shoal = (...args: string[]): Promise<Ended> => on('h1', args);
-  const on = (host: string, args: readonly string[], input = ''): Promise<Ended> =>
+  const shoal = (...args: string[]): Promise<CommandOutput> => on('h1', args);
+  const on = (host: string, args: readonly string[], input = ''): Promise<CommandOutput> =>
     runInCluster(cluster, host, ['env', `XDG_CONFIG_HOME=${home}`, 'shoal', ...args], input);
   const image = ['--image', 'shoal-test:1', '--memory', '32m'];
 
-  const rows = ({ out }: Ended): string[][] =>
+  const rows = ({ out }: CommandOutput): string[][] =>
     out
       .trim()
       .split('\n')
@@ -117,17 +117,17 @@ describe('the command line client on a host', () => {
   });
 
   const wrong: readonly { name: string; args: readonly string[]; exitCode: number; err: RegExp }[] = [
-    { name: 'a flag that is not there', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
-    { name: 'a replica count that is none', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
-    { name: 'an app that is not there', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
+    { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
+    { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
+    { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
     {
-      name: 'a group that is not there',
+      name: 'a group that does not exist',
       args: ['deploy', 'none/web', ...image],
       exitCode: 3,
       err: /group create none/,
     },
     { name: 'a group in use', args: ['group', 'rm', 'team', '--yes'], exitCode: 4, err: /Conflict/ },
-    { name: 'nobody to ask', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
+    { name: 'an unreachable agent', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
     {
       name: 'a token that is wrong',
       args: ['--token-file', '/etc/hostname', 'ps'],

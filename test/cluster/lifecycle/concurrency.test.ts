@@ -3,14 +3,14 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import {
   accepted,
-  askDeploy,
   containersOf,
+  type DeployOptions,
   ended,
   itemsOf,
   pathOf,
+  requestDeploy,
   shownByAll,
   succeeded,
-  type Wish,
 } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
@@ -21,7 +21,7 @@ const HOSTS = 3;
 const ALLOCATABLE_BYTES = 256 * MiB;
 /** Three of these fit on a host. */
 const APP_BYTES = 80 * MiB;
-const ROOM = HOSTS * Math.floor(ALLOCATABLE_BYTES / APP_BYTES);
+const SLOTS = HOSTS * Math.floor(ALLOCATABLE_BYTES / APP_BYTES);
 
 /** The containers on one host, as its Docker engine reports them. */
 interface Load {
@@ -64,34 +64,36 @@ describe('deploys through several hosts at once', () => {
   afterEach(clear);
 
   /** Starts all deploys at once, rotating through the hosts, and checks the engines until the last one ends. */
-  async function rush(wishes: readonly (Wish & { readonly name: string })[]): Promise<readonly AppOperation[]> {
+  async function deployAll(
+    requests: readonly (DeployOptions & { readonly name: string })[],
+  ): Promise<readonly AppOperation[]> {
     let isOver = false;
     const ends = Promise.all(
-      wishes.map(async ({ name, ...wish }, index) => {
+      requests.map(async ({ name, ...options }, index) => {
         const host = cluster.host(1 + (index % HOSTS));
-        return ended(host, accepted(await askDeploy(host, name, wish)), 120_000);
+        return ended(host, accepted(await requestDeploy(host, name, options)), 120_000);
       }),
     ).finally(() => {
       isOver = true;
     });
     const watched = waitFor(
-      'the end of the rush',
+      'all deploys to end',
       async () => {
-        await checkPromises();
+        await checkCapacity();
         return isOver;
       },
       150_000,
     );
     const [operations] = await Promise.all([ends, watched]);
-    await checkPromises();
+    await checkCapacity();
     return operations;
   }
 
   /** Checks that no host's memory limits exceed its capacity, and that no port is published twice. */
-  async function checkPromises(): Promise<readonly Load[]> {
+  async function checkCapacity(): Promise<readonly Load[]> {
     const loads = await Promise.all(cluster.hosts.map(loadOf));
     for (const { limitBytes, ports } of loads) {
-      if (limitBytes > ALLOCATABLE_BYTES) throw new Error(`limits of ${limitBytes} bytes are promised`);
+      if (limitBytes > ALLOCATABLE_BYTES) throw new Error(`limits of ${limitBytes} bytes exceed the capacity`);
       if (new Set(ports).size !== ports.length) throw new Error(`a port is published twice: ${ports}`);
     }
     return loads;
@@ -103,8 +105,8 @@ describe('deploys through several hosts at once', () => {
     await Promise.all(
       apps.map(async ({ group, name }) => {
         // A failed first deploy deletes its app, and h1 may still list it.
-        const answer = await cluster.host(2).api<AppOperation>('DELETE', pathOf(`${group}/${name}`));
-        if (answer.status !== 404) succeeded(await ended(cluster.host(2), accepted(answer)));
+        const response = await cluster.host(2).api<AppOperation>('DELETE', pathOf(`${group}/${name}`));
+        if (response.status !== 404) succeeded(await ended(cluster.host(2), accepted(response)));
       }),
     );
     await waitFor('empty hosts', async () => {
@@ -120,11 +122,11 @@ describe('deploys through several hosts at once', () => {
   const succeededOf = (operations: readonly AppOperation[]) => operations.filter(({ state }) => state === 'succeeded');
 
   it('place exactly as many replicas as fit, and publish no port twice on a host', async () => {
-    const wishes = Array.from({ length: ROOM + 6 }, (_, index) => ({
+    const requests = Array.from({ length: SLOTS + 6 }, (_, index) => ({
       name: `team/small-${index}`,
       spec: { memoryBytes: APP_BYTES, ports: [{ container: 80 }] },
     }));
-    const operations = await rush(wishes);
+    const operations = await deployAll(requests);
     const refused = operations.filter(({ state }) => state !== 'succeeded').map(({ problem }) => problem);
     const reasons = refused.map((problem) => problem?.detail).join('\n');
     expect(
@@ -132,14 +134,14 @@ describe('deploys through several hosts at once', () => {
       reasons,
     ).toEqual(Array(6).fill('unplaceable'));
     for (const problem of refused) expect(problem?.detail).toMatch(/needs 80 MiB, 16 MiB free of 256 MiB/);
-    expect((await checkPromises()).map(({ containers }) => containers)).toEqual(Array(HOSTS).fill(ROOM / HOSTS));
+    expect((await checkCapacity()).map(({ containers }) => containers)).toEqual(Array(HOSTS).fill(SLOTS / HOSTS));
   });
 
   it('place one app completely and the other not at all when only one fits', async () => {
-    const most = Math.ceil((ROOM * 2) / 3);
-    const wish = { replicas: most, spec: { memoryBytes: APP_BYTES } };
+    const most = Math.ceil((SLOTS * 2) / 3);
+    const options = { replicas: most, spec: { memoryBytes: APP_BYTES } };
     const names = ['team/big-1', 'team/big-2'];
-    const operations = await rush(names.map((name) => ({ name, ...wish })));
+    const operations = await deployAll(names.map((name) => ({ name, ...options })));
     expect(succeededOf(operations)).toHaveLength(1);
     expect(operations.find(({ state }) => state === 'failed')?.problem?.code).toBe('unplaceable');
     const placed = await Promise.all(names.map((name) => containersOf(cluster.host(3), name)));
@@ -148,7 +150,7 @@ describe('deploys through several hosts at once', () => {
 
   it('give a fixed port to one app per host, and fail the others because the port is taken', async () => {
     const spec = { ports: [{ container: 80, host: 9_000 }] };
-    const operations = await rush(
+    const operations = await deployAll(
       Array.from({ length: HOSTS + 2 }, (_, index) => ({ name: `team/port-${index}`, spec })),
     );
     expect(succeededOf(operations)).toHaveLength(HOSTS);
@@ -159,7 +161,7 @@ describe('deploys through several hosts at once', () => {
   });
 
   it('of the same app with different specs end with the containers of only one', async () => {
-    const [red, blue] = await rush(
+    const [red, blue] = await deployAll(
       ['red', 'blue'].map((color) => ({ name: 'team/torn', replicas: 3, spec: { env: { COLOR: color } } })),
     );
     const winner = [red, blue].find((operation) => operation?.state === 'succeeded');
@@ -170,6 +172,6 @@ describe('deploys through several hosts at once', () => {
       const containers = await containersOf(cluster.host(3), 'team/torn');
       return containers.length === 3 && containers.every(isSettled);
     });
-    expect((await checkPromises()).map(({ containers }) => containers)).toEqual([1, 1, 1]);
+    expect((await checkCapacity()).map(({ containers }) => containers)).toEqual([1, 1, 1]);
   });
 });

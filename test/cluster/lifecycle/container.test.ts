@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { containersOf, deleteApp, deployed, itemsOf, type Wish } from '../../framework/deploys.ts';
+import { containersOf, type DeployOptions, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -22,7 +22,7 @@ describe('a container', () => {
   const inspect = (container: Container) => hostOf(container).docker.getContainer(container.name).inspect();
 
   /** Deploys one replica and returns its container. */
-  async function one(name: string, spec: Wish['spec']): Promise<Container> {
+  async function one(name: string, spec: DeployOptions['spec']): Promise<Container> {
     await deployed(cluster.host(1), name, { spec: { ...spec } });
     return until(name, 'ready', ({ ready }) => ready);
   }
@@ -78,14 +78,14 @@ describe('a container', () => {
   it('is reachable from other hosts through an automatically assigned port per replica', async () => {
     await deployed(cluster.host(1), 'team/auto', { replicas: 4, spec: { ports: [{ container: 80 }] } });
     const containers = await containersOf(cluster.host(1), 'team/auto');
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       containers.map(async (container) => {
         const { Id } = await inspect(container);
         expect(await page(container, cluster.host(3), '/cgi-bin/version')).toBe(`1 ${Id.slice(0, 12)}\n`);
         return `${container.hostName}:${container.ports[0]?.host}`;
       }),
     );
-    expect(new Set(answers).size).toBe(4);
+    expect(new Set(responses).size).toBe(4);
     for (const { ports } of containers) expect(ports[0]?.host).toBeGreaterThanOrEqual(20_000);
     await deleteApp(cluster.host(2), 'team/auto');
   });
@@ -105,7 +105,7 @@ describe('a container', () => {
     const echo = ['socat', '-T', '30', 'UDP4-RECVFROM:53,fork', 'EXEC:cat'];
     const responder = spawnInCluster(cluster, 'exec', container.hostName, '--', 'nsenter', '-t', pid, '-n', ...echo);
     const ask = `echo over udp | socat -t 1 - UDP4:${hostOf(container).ip}:5353`;
-    await waitFor('an answer over UDP', async () => (await other.exec('sh', '-c', ask)) === 'over udp\n');
+    await waitFor('a UDP response', async () => (await other.exec('sh', '-c', ask)) === 'over udp\n');
     responder.kill();
     await deleteApp(cluster.host(1), 'team/fixed');
   });
@@ -119,14 +119,14 @@ describe('a container', () => {
       constraints: [onHost('h2')],
     };
     const reader = cluster.host(1);
-    expect(await page(await one('team/keeper', spec), reader, '/data/log')).toBe('started\n');
-    await deleteApp(cluster.host(3), 'team/keeper');
-    expect(await page(await one('team/keeper', spec), reader, '/data/log')).toBe('started\nstarted\n');
-    expect(await page(await one('others/keeper', spec), reader, '/data/log')).toBe('started\n');
+    expect(await page(await one('team/writer', spec), reader, '/data/log')).toBe('started\n');
+    await deleteApp(cluster.host(3), 'team/writer');
+    expect(await page(await one('team/writer', spec), reader, '/data/log')).toBe('started\nstarted\n');
+    expect(await page(await one('others/writer', spec), reader, '/data/log')).toBe('started\n');
     const readOnly = { ...spec, command: ['serve'], volumes: [{ name: 'data', target: '/www/data', readOnly: true }] };
     const { Mounts } = await inspect(await one('team/reader', readOnly));
     expect(Mounts).toMatchObject([{ Type: 'volume', Destination: '/www/data', RW: false }]);
-    for (const name of ['team/keeper', 'others/keeper', 'team/reader']) await deleteApp(cluster.host(1), name);
+    for (const name of ['team/writer', 'others/writer', 'team/reader']) await deleteApp(cluster.host(1), name);
   });
 
   it('with restart policy never is completed when it exits with 0', async () => {

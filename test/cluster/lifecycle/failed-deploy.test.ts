@@ -6,6 +6,7 @@ import type { Operation, RefusalRule } from '../../../protocol/schemas/operation
 import type { Version } from '../../../protocol/schemas/version.ts';
 import {
   containersOf,
+  type DeployOptions,
   deleteApp,
   deploy,
   deployed,
@@ -13,16 +14,15 @@ import {
   pathOf,
   type Traces,
   tracesOf,
-  type Wish,
 } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const MiB = 1024 ** 2;
 
-interface BadWish {
+interface BadDeploy {
   readonly name: string;
-  readonly wish: Wish;
+  readonly options: DeployOptions;
   readonly code: ErrorCode;
   readonly detail: RegExp;
 }
@@ -30,47 +30,47 @@ interface BadWish {
 /** A deploy that cannot be placed. Each host reports the rule it failed, the reason and the numbers. */
 interface Unplaceable {
   readonly name: string;
-  readonly wish: Wish;
+  readonly options: DeployOptions;
   readonly problem: RegExp;
   readonly rule: RefusalRule;
   readonly detail: RegExp;
   readonly numbers: Readonly<Record<string, number>>;
 }
 
-const broken: readonly BadWish[] = [
+const broken: readonly BadDeploy[] = [
   {
     name: 'a command that exits at once',
-    wish: { spec: { command: ['sh', '-c', 'echo the disk is missing; exit 3'] }, replicas: 3 },
+    options: { spec: { command: ['sh', '-c', 'echo the disk is missing; exit 3'] }, replicas: 3 },
     code: 'container-exited',
     detail: /exited with code 3 three times .*last output: .*the disk is missing/s,
   },
   {
     name: 'a one-shot that fails',
-    wish: { spec: { command: ['sh', '-c', 'exit 4'], restart: 'never' } },
+    options: { spec: { command: ['sh', '-c', 'exit 4'], restart: 'never' } },
     code: 'container-exited',
     detail: /exited with code 4 within/,
   },
   {
     name: 'a command that is not in the image',
-    wish: { spec: { command: ['no-such-program'] }, replicas: 2 },
+    options: { spec: { command: ['no-such-program'] }, replicas: 2 },
     code: 'container-exited',
     detail: /no-such-program.*No such file/s,
   },
   {
     name: 'more memory than its limit',
-    wish: { spec: { memoryBytes: 8 * MiB, command: ['sh', '-c', 'x=xxxxxxxx; while true; do x=$x$x; done'] } },
+    options: { spec: { memoryBytes: 8 * MiB, command: ['sh', '-c', 'x=xxxxxxxx; while true; do x=$x$x; done'] } },
     code: 'container-exited',
     detail: /killed for using more than its 8 MiB of memory three times/,
   },
   {
     name: 'a health check that never passes',
-    wish: { spec: { health: { command: ['false'], intervalMs: 200, retries: 2 } }, replicas: 2 },
+    options: { spec: { health: { command: ['false'], intervalMs: 200, retries: 2 } }, replicas: 2 },
     code: 'container-unhealthy',
     detail: /health check/,
   },
   {
     name: 'a signal that no engine knows',
-    wish: { spec: { stopSignal: 'SIGNONE' } },
+    options: { spec: { stopSignal: 'SIGNONE' } },
     code: 'create-failed',
     detail: /SIGNONE/,
   },
@@ -79,7 +79,7 @@ const broken: readonly BadWish[] = [
 const unplaceable: readonly Unplaceable[] = [
   {
     name: 'an app too big for every host',
-    wish: { spec: { memoryBytes: 2048 * MiB } },
+    options: { spec: { memoryBytes: 2048 * MiB } },
     problem: /^1 of 1 replicas/,
     rule: 'insufficient-memory',
     detail: /needs 2 GiB, 512 MiB free of 512 MiB/,
@@ -87,7 +87,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'more replicas than fit',
-    wish: { spec: { memoryBytes: 200 * MiB }, replicas: 8 },
+    options: { spec: { memoryBytes: 200 * MiB }, replicas: 8 },
     problem: /^2 of 8 replicas/,
     rule: 'insufficient-memory',
     detail: /needs 200 MiB, .* of 512 MiB/,
@@ -95,7 +95,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'more CPU than a host has',
-    wish: { spec: { cpuMilli: 3_000 } },
+    options: { spec: { cpuMilli: 3_000 } },
     problem: /^1 of 1 replicas/,
     rule: 'insufficient-cpu',
     detail: /needs 3 cores, the host has 2 cores/,
@@ -103,7 +103,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'a fixed port for more replicas than hosts',
-    wish: { spec: { ports: [{ container: 80, host: 8_080 }] }, replicas: 5 },
+    options: { spec: { ports: [{ container: 80, host: 8_080 }] }, replicas: 5 },
     problem: /^2 of 5 replicas/,
     rule: 'port-taken',
     detail: /port tcp\/8080 can be published once per host/,
@@ -111,7 +111,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'a port that the host itself uses',
-    wish: { spec: { ports: [{ container: 80, host: 7_421 }] } },
+    options: { spec: { ports: [{ container: 80, host: 7_421 }] } },
     problem: /^1 of 1 replicas/,
     rule: 'port-taken',
     detail: /port tcp\/7421 is taken by something that Shoal does not run/,
@@ -119,7 +119,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'a constraint that no host meets',
-    wish: { spec: { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] } },
+    options: { spec: { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] } },
     problem: /^1 of 1 replicas/,
     rule: 'constraint',
     detail: /disk/,
@@ -127,7 +127,7 @@ const unplaceable: readonly Unplaceable[] = [
   },
   {
     name: 'more replicas than maxPerHost allows',
-    wish: { spec: { maxPerHost: 1 }, replicas: 4 },
+    options: { spec: { maxPerHost: 1 }, replicas: 4 },
     problem: /^1 of 4 replicas/,
     rule: 'max-per-host',
     detail: /at most 1 replica of the app per host/,
@@ -163,8 +163,8 @@ describe('a deploy that fails', () => {
     });
     afterEach(() => isAgain(before));
 
-    it.for(broken)('with $name ends with $code and leaves nothing behind', async ({ wish, code, detail }) => {
-      const { state, problem, failures, steps } = await deploy(cluster.host(1), 'team/new', wish);
+    it.for(broken)('with $name ends with $code and leaves nothing behind', async ({ options, code, detail }) => {
+      const { state, problem, failures, steps } = await deploy(cluster.host(1), 'team/new', options);
       expect({ state, code: problem?.code }).toEqual({ state: 'failed', code });
       expect(problem?.detail).toMatch(detail);
       expect(failures[0]).toMatchObject({ code, detail: expect.stringMatching(detail) });
@@ -179,8 +179,8 @@ describe('a deploy that fails', () => {
       expect(body.detail).toContain('docker.io');
     });
 
-    it.for(unplaceable)('with $name names the rule and the numbers of every host', async ({ wish, ...wanted }) => {
-      const { state, problem, decisions } = await deploy(cluster.host(2), 'team/new', wish);
+    it.for(unplaceable)('with $name names the rule and the numbers of every host', async ({ options, ...wanted }) => {
+      const { state, problem, decisions } = await deploy(cluster.host(2), 'team/new', options);
       expect({ state, code: problem?.code }).toEqual({ state: 'failed', code: 'unplaceable' });
       expect(problem?.detail).toMatch(wanted.problem);
       expect(problem?.detail).toMatch(wanted.detail);
@@ -213,9 +213,9 @@ describe('a deploy that fails', () => {
     it.for([
       ...broken.filter(({ name: what }) => /at once|never passes/.test(what)),
       ...unplaceable.filter(({ name: what }) => /too big|constraint/.test(what)),
-    ])('with $name leaves the app unchanged', async ({ wish }) => {
+    ])('with $name leaves the app unchanged', async ({ options }) => {
       const runningBefore = await running();
-      const { state } = await deploy(cluster.host(1), name, { ...wish, replicas: 3 });
+      const { state } = await deploy(cluster.host(1), name, { ...options, replicas: 3 });
       expect(state).toBe('failed');
       await isAgain(before);
       expect(await running()).toEqual(runningBefore);

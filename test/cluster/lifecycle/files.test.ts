@@ -69,7 +69,7 @@ describe('configuration files on real hosts', () => {
     expect(await Promise.all(contents)).toEqual(['two\n', 'two\n']);
     const { body } = await cluster.host(3).api<Version>('GET', '/v1/groups/team/apps/web/versions/2');
     expect(body.spec.files).toEqual([{ path, sha256: sha256('two\n'), sizeBytes: 4, mode: '0440', gid: 7 }]);
-    const show = (...words: string[]) => runInCluster(cluster, 'h3', ['shoal', 'version', ...words]);
+    const show = (...args: string[]) => runInCluster(cluster, 'h3', ['shoal', 'version', ...args]);
     expect(await show('diff', 'team/web', '1', '2')).toMatchObject({
       exitCode: 0,
       out: expect.stringContaining('    -one\n    +two\n'),

@@ -8,7 +8,6 @@ import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import {
   accepted,
-  askDeploy,
   containersOf,
   deleteApp,
   deploy,
@@ -16,6 +15,7 @@ import {
   ended,
   itemsOf,
   pathOf,
+  requestDeploy,
   shownByAll,
   succeeded,
   tracesOf,
@@ -110,7 +110,7 @@ describe('an app', () => {
     const name = 'team/fresh';
     const before = await deployed(h1, name, { replicas: 3, spec: { env: { COLOR: 'red' } } });
     const old = await settled(name, 3);
-    const operation = accepted(await askDeploy(h2, name, { replicas: 3, spec: { env: { COLOR: 'blue' } } }));
+    const operation = accepted(await requestDeploy(h2, name, { replicas: 3, spec: { env: { COLOR: 'blue' } } }));
     const counts: number[] = [];
     await waitFor('the end of the deploy', async () => {
       counts.push((await containersOf(h3, name)).filter(({ ready }) => ready).length);
@@ -147,9 +147,9 @@ describe('an app', () => {
     });
     for (const host of cluster.hosts) expect((await host.api('GET', pathOf(name))).status).toBe(404);
     await deployed(h3, name, { replicas: 1 });
-    const { body: anew } = await h2.api<App>('GET', pathOf(name));
-    expect(anew).toMatchObject({ latestVersion: 1 });
-    expect(anew.uid).not.toBe(uid);
+    const { body: recreated } = await h2.api<App>('GET', pathOf(name));
+    expect(recreated).toMatchObject({ latestVersion: 1 });
+    expect(recreated.uid).not.toBe(uid);
     await deleteApp(h1, name);
   });
 
@@ -208,15 +208,15 @@ describe('an app', () => {
 
   it('is deployed once when a request with the same idempotency key is repeated through any host', async () => {
     const name = 'team/once';
-    const answers = await Promise.all([h1, h2].map((host) => askDeploy(host, name, { replicas: 2 }, 'key-1')));
-    answers.push(await askDeploy(h3, name, { replicas: 2 }, 'key-1'));
-    const ids = new Set(answers.map((answer) => accepted(answer).id));
+    const responses = await Promise.all([h1, h2].map((host) => requestDeploy(host, name, { replicas: 2 }, 'key-1')));
+    responses.push(await requestDeploy(h3, name, { replicas: 2 }, 'key-1'));
+    const ids = new Set(responses.map((response) => accepted(response).id));
     expect(ids.size).toBe(1);
-    expect(answers.filter(({ headers }) => headers['idempotency-replayed'] === 'true')).toHaveLength(2);
-    succeeded(await ended(h3, accepted(answers[0] as (typeof answers)[number])));
+    expect(responses.filter(({ headers }) => headers['idempotency-replayed'] === 'true')).toHaveLength(2);
+    succeeded(await ended(h3, accepted(responses[0] as (typeof responses)[number])));
     await settled(name, 2);
     expect(await itemsOf(h2, '/v1/operations?group=team&app=once')).toHaveLength(1);
-    const other = await askDeploy(h3, name, { replicas: 3 }, 'key-1');
+    const other = await requestDeploy(h3, name, { replicas: 3 }, 'key-1');
     expect(other).toMatchObject({ status: 422, body: { code: 'idempotency-mismatch' } });
     await deleteApp(h1, name);
   });
@@ -238,7 +238,7 @@ describe('an app', () => {
   it('streams its operation and its events through any host', async () => {
     const name = 'team/watched';
     const messages = h3.watch('/v1/events/stream?group=team&app=watched');
-    const told = (async () => {
+    const received = (async () => {
       const kinds: string[] = [];
       for await (const { event, data, id } of messages) {
         const parsed: Event = JSON.parse(data);
@@ -248,7 +248,7 @@ describe('an app', () => {
       }
       return kinds;
     })();
-    const operation = accepted(await askDeploy(h1, name, { replicas: 2 }));
+    const operation = accepted(await requestDeploy(h1, name, { replicas: 2 }));
     const seen: AppOperation[] = [];
     let last = '';
     await waitFor('h2 to know of it', async () => {
@@ -262,7 +262,7 @@ describe('an app', () => {
     expect(seen.at(-1)).toMatchObject({ state: 'succeeded', done: 2, total: 2 });
     const steps = new Set(seen.flatMap((state) => state.steps.map(({ step }) => step)));
     expect([...steps]).toEqual(expect.arrayContaining(['started', 'healthy']));
-    expect((await told).filter((kind) => kind === 'container.started')).toHaveLength(2);
+    expect((await received).filter((kind) => kind === 'container.started')).toHaveLength(2);
     await deleteApp(h1, name);
   });
 

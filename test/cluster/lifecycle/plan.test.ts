@@ -18,9 +18,9 @@ describe('a deployment plan', () => {
 
   const path = '/v1/groups/team/apps/web/deployments';
   const planOf = async (host: number, body: object): Promise<DeploymentPlan> => {
-    const answer = await cluster.host(host).api<DeploymentPlan>('POST', `${path}/plan`, { body });
-    expect(answer.status).toBe(200);
-    return answer.body;
+    const response = await cluster.host(host).api<DeploymentPlan>('POST', `${path}/plan`, { body });
+    expect(response.status).toBe(200);
+    return response.body;
   };
   const shoal = (...args: string[]) => runInCluster(cluster, 'h2', ['shoal', ...args], '');
   const places = (all: readonly { readonly replica: number; readonly hostName: string }[]): string[] =>
@@ -59,8 +59,8 @@ describe('a deployment plan', () => {
   });
 
   it('is printed by the CLI with its rollout steps, and exits with 1 if the replicas do not fit', async () => {
-    const words = ['deploy', 'team/web', '--from', 'latest', '--dry-run'];
-    const rollout = await shoal(...words, '--memory', '32m', '--strategy', 'blue-green', '--max-unavailable', '1');
+    const args = ['deploy', 'team/web', '--from', 'latest', '--dry-run'];
+    const rollout = await shoal(...args, '--memory', '32m', '--strategy', 'blue-green', '--max-unavailable', '1');
     expect(rollout).toMatchObject({ exitCode: 0, out: expect.stringMatching(/rolls out v1 -> v2.*order: 0,1/) });
     expect(rollout.out).toMatch(/blue-green: all 2 new replicas/);
     const large = await shoal('deploy', 'team/big', '--image', 'shoal-test:1', '--memory', '2g', '--dry-run');

@@ -22,17 +22,17 @@ const hostOf = async (observer: RealHost, name: string): Promise<Host> =>
   (await observer.api<Host>('GET', `/v1/hosts/${name}`)).body;
 const uncordon = (name: string) => one.api('PATCH', `/v1/hosts/${name}`, { body: { cordoned: false } });
 const drain = async (via: RealHost, name: string, body: object = {}): Promise<MoveOperation> => {
-  const answer = await via.api<MoveOperation>('POST', `/v1/hosts/${name}/drain`, { body });
-  if (answer.status !== 202) throw new Error(JSON.stringify(answer.body));
-  return answer.body;
+  const response = await via.api<MoveOperation>('POST', `/v1/hosts/${name}/drain`, { body });
+  if (response.status !== 202) throw new Error(JSON.stringify(response.body));
+  return response.body;
 };
-const look = async (via: RealHost, { id }: MoveOperation): Promise<MoveOperation> =>
+const fetchOperation = async (via: RealHost, { id }: MoveOperation): Promise<MoveOperation> =>
   (await via.api<MoveOperation>('GET', `/v1/operations/${id}`)).body;
 const ended = (via: RealHost, operation: MoveOperation): Promise<MoveOperation> =>
   waitFor(
     'the drain to end',
     async () => {
-      const now = await look(via, operation);
+      const now = await fetchOperation(via, operation);
       return now.state !== undefined && now.state !== 'running' && now;
     },
     90_000,
@@ -59,7 +59,9 @@ describe('a drain', () => {
     const home = (await containersOf(one, 'team/db'))[0]?.hostName ?? '';
     const operation = await drain(two, home, { deadlineMs: 8_000 });
     await waitFor('the blocker', async () =>
-      (await look(one, operation)).steps.some(({ step, detail }) => step === 'blocked' && /volume/.test(detail ?? '')),
+      (await fetchOperation(one, operation)).steps.some(
+        ({ step, detail }) => step === 'blocked' && /volume/.test(detail ?? ''),
+      ),
     );
     const last = await ended(one, operation);
     expect(last).toMatchObject({ state: 'failed', problem: { code: 'drain-incomplete' } });
@@ -117,7 +119,7 @@ describe('a drain before a host leaves', () => {
     const { exitCode } = await runInCluster(cluster, 'h1', ['shoal', 'host', 'rm', 'h4', '--yes']);
     expect(exitCode).toBe(0);
     await waitFor('three hosts', async () => (await itemsOf<Host>(two, '/v1/hosts')).length === 3);
-    expect(await look(two, operation)).toMatchObject({ hostName: 'h4' });
+    expect(await fetchOperation(two, operation)).toMatchObject({ hostName: 'h4' });
     await cluster.script('off', 'h4');
     await two.exec('docker', 'pull', '127.0.0.1:5000/team/kept:1');
     await waitFor(

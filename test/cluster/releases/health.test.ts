@@ -17,7 +17,7 @@ afterAll(() => cluster?.down());
 
 const quick = { intervalMs: 300, retries: 2 };
 /** For containers that should become healthy. On a busy machine they take a while to start listening. */
-const patient = { ...quick, startPeriodMs: 60_000 };
+const withStartPeriod = { ...quick, startPeriodMs: 60_000 };
 const hostNamed = (name: string | undefined) => cluster.hosts.find((host) => host.name === name);
 
 const shows = (app: string, wanted: string) =>
@@ -32,7 +32,7 @@ describe('a health check', () => {
     ['TCP', { tcp: { port: 80 } }],
   ])('over %s must pass before a deploy succeeds', async (name, way) => {
     const app = `team/${name.toLowerCase()}`;
-    await deployed(one, app, { replicas: 2, spec: { health: { ...way, ...patient } } });
+    await deployed(one, app, { replicas: 2, spec: { health: { ...way, ...withStartPeriod } } });
     await waitFor('both to be healthy', async () => {
       const containers = await containersOf(two, app);
       return containers.length === 2 && containers.every(({ health, ready }) => health === 'healthy' && ready);
@@ -40,9 +40,9 @@ describe('a health check', () => {
   });
 
   it.each([
-    ['a status that is not wanted', { http: { port: 80, path: '/nowhere' } }, /status 404/],
+    ['an unexpected status', { http: { port: 80, path: '/nowhere' } }, /status 404/],
     ['a body without the text', { http: { port: 80, bodyIncludes: 'another world' } }, /body lacks/],
-    ['a port where nobody listens', { tcp: { port: 81 } }, /ECONNREFUSED/],
+    ['a closed port', { tcp: { port: 81 } }, /ECONNREFUSED/],
   ])('fails a deploy on %s and reports the result', async (_, way, says) => {
     const operation = await deploy(one, 'team/fails', { spec: { health: { ...way, ...quick } } });
     expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
@@ -74,7 +74,7 @@ describe('a container that becomes unhealthy', () => {
     await host?.exec('docker', 'exec', before?.name ?? '', 'rm', '/www/index.html');
     await waitFor('a restart', async () => (await containersOf(two, 'team/sick')).some(({ restarts }) => restarts > 0));
     const next = await waitFor(
-      'another container that works',
+      'another ready container',
       async () => (await containersOf(two, 'team/sick')).find(({ id, ready }) => id !== before?.id && ready),
       60_000,
     );

@@ -86,11 +86,11 @@ describe('an upgrade', () => {
 
   it('to an image that does not exist changes nothing and names the image', async () => {
     await deployed(one, 'team/typo', { replicas: 2 });
-    const answer = await two.api<Problem>('POST', `${pathOf('team/typo')}/deployments`, {
+    const response = await two.api<Problem>('POST', `${pathOf('team/typo')}/deployments`, {
       body: { image: 'shoal-test:no-such-tag' },
     });
-    expect(answer.status).toBeGreaterThanOrEqual(400);
-    expect(answer.body.detail).toMatch(/shoal-test:no-such-tag/);
+    expect(response.status).toBeGreaterThanOrEqual(400);
+    expect(response.body.detail).toMatch(/shoal-test:no-such-tag/);
     await runs('team/typo', [1, 1]);
   });
 
@@ -108,9 +108,9 @@ describe('an upgrade', () => {
   });
 
   it('is finished by the successor when its steward is killed', async () => {
-    await deployed(one, 'team/heir', { replicas: 4 });
-    const operation = await upgrade(one, 'team/heir', { image: 'shoal-test:2', rollout: { batch: 1 } });
-    await waitFor('the first new replica', async () => (await versionsOf(two, 'team/heir')).includes(2));
+    await deployed(one, 'team/successor', { replicas: 4 });
+    const operation = await upgrade(one, 'team/successor', { image: 'shoal-test:2', rollout: { batch: 1 } });
+    await waitFor('the first new replica', async () => (await versionsOf(two, 'team/successor')).includes(2));
     const { steward } = (await two.api<AppOperation>('GET', `/v1/operations/${operation.id}`)).body;
     const { name } = (await two.api<Host>('GET', `/v1/hosts/${steward}`)).body;
     const observer = cluster.hosts.find((host) => host.name !== name) ?? one;
@@ -121,7 +121,7 @@ describe('an upgrade', () => {
       await cluster.script('start', name, 'agent');
     }
     await waitFor('exactly four of version 2', async () => {
-      const all = await containersOf(observer, 'team/heir');
+      const all = await containersOf(observer, 'team/successor');
       return all.length === 4 && all.every(({ version, ready }) => version === 2 && ready);
     });
   });

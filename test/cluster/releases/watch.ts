@@ -3,10 +3,10 @@ import { containersOf } from '../../framework/deploys.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 /** Counts the ready replicas of any version on live hosts. */
-const working = (containers: readonly Container[]): number =>
+const countReady = (containers: readonly Container[]): number =>
   new Set(containers.filter(({ ready, hostStatus }) => ready && hostStatus === 'alive').map(({ replica }) => replica))
     .size;
 
@@ -15,18 +15,18 @@ const working = (containers: readonly Container[]): number =>
  * lowest number of ready replicas that was seen.
  */
 export async function watchApp(host: RealHost, name: string, replicas: number): Promise<() => Promise<number>> {
-  await waitFor(`${replicas} replicas of ${name}`, async () => working(await containersOf(host, name)) === replicas);
+  await waitFor(`${replicas} replicas of ${name}`, async () => countReady(await containersOf(host, name)) === replicas);
   let isOver = false;
   let least = Number.POSITIVE_INFINITY;
-  const looking = (async () => {
+  const polling = (async () => {
     while (!isOver) {
-      least = Math.min(least, working(await containersOf(host, name)));
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+      least = Math.min(least, countReady(await containersOf(host, name)));
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
   })();
   return async () => {
     isOver = true;
-    await looking;
+    await polling;
     return least;
   };
 }

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/usage.ts';
+import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
-import { openDoor } from '../../framework/door.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 
@@ -98,13 +98,13 @@ describe('logs, shells and usage', () => {
   it('reattaches to the same shell through another member when the connected one dies', async () => {
     const containers = await containersOf(cluster.host(1), 'team/shell');
     const there = containers.find(({ hostName }) => hostName === 'h2');
-    const doors = await Promise.all([3, 1].map((number) => openDoor(cluster.host(number))));
+    const proxies = await Promise.all([3, 1].map((number) => openApiProxy(cluster.host(number))));
     const folder = mkdtempSync(join(tmpdir(), 'shoal-streams-'));
     const tokenFile = join(folder, 'token');
     writeFileSync(tokenFile, await cluster.host(1).token());
-    const apis = doors.map(({ url }) => url).join(',');
+    const apis = proxies.map(({ url }) => url).join(',');
     const script = 'while read line; do echo "got $line"; done; exit 5';
-    const words = [
+    const args = [
       '--api',
       apis,
       '--token-file',
@@ -117,7 +117,7 @@ describe('logs, shells and usage', () => {
       '-c',
       script,
     ];
-    const child = spawn(process.execPath, [resolve('agent/cli/main.ts'), ...words], { stdio: 'pipe' });
+    const child = spawn(process.execPath, [resolve('agent/cli/main.ts'), ...args], { stdio: 'pipe' });
     let out = '';
     child.stderr.resume();
     child.stdout.on('data', (chunk) => {
@@ -125,9 +125,9 @@ describe('logs, shells and usage', () => {
     });
     const exit = new Promise<number | null>((resolve) => child.once('close', resolve));
     child.stdin.write('one\n');
-    await waitFor('the first answer', () => out.includes('got one'));
+    await waitFor('the first response', () => out.includes('got one'));
     await cluster.script('kill', 'h3', 'agent');
-    await waitFor('an answer through another member', () => {
+    await waitFor('a response through another member', () => {
       child.stdin.write('two\n');
       return out.includes('got two');
     });
@@ -135,7 +135,7 @@ describe('logs, shells and usage', () => {
     expect(await exit).toBe(5);
     expect(out.match(/got one/g)).toHaveLength(1);
     await cluster.script('start', 'h3', 'agent');
-    for (const { close } of doors) close();
+    for (const { close } of proxies) close();
     rmSync(folder, { recursive: true });
   });
 

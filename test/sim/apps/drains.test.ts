@@ -34,7 +34,7 @@ describe('a drain', () => {
         const id = await drain(mesh, 2, 3);
         const seen = await watching(mesh, 'web', 'the end of the drain', isOver(mesh, 1, id));
         expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({ state: 'succeeded', unmoved: [] });
-        expect(seen.leastWorking).toBe(10);
+        expect(seen.minReady).toBe(10);
         expect(mesh.host(3).engine.containers).toEqual([]);
         const targets = operation(mesh, 2, id)?.steps.map(({ toHostName }) => toHostName) ?? [];
         expect(targets.length).toBeGreaterThan(0);
@@ -70,7 +70,7 @@ describe('a drain', () => {
       const number = mesh.hosts.find(({ engine }) => engine.containers.length > 0)?.number ?? 1;
       const id = await drain(mesh, 1, number);
       const seen = await watching(mesh, 'one', 'the end', isOver(mesh, 1, id));
-      expect(seen.leastWorking).toBe(1);
+      expect(seen.minReady).toBe(1);
       expect(replicasOn(mesh, 'one')).toEqual([0]);
     });
   });
@@ -102,11 +102,11 @@ describe('a drain', () => {
       await deployed(mesh, 1, deployOf('web', 3, { memoryBytes: 100 * MiB }));
       await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout: { maxSurge: 0 } });
       const first = await drain(mesh, 1, 2);
-      expect((await watching(mesh, 'web', 'the end', isOver(mesh, 1, first))).leastWorking).toBe(3);
+      expect((await watching(mesh, 'web', 'the end', isOver(mesh, 1, first))).minReady).toBe(3);
       expect(operation(mesh, 1, first)?.state).toBe('succeeded');
       const second = await drain(mesh, 1, 3);
       const isBlocked = () => operation(mesh, 1, second)?.steps.some(({ step }) => step === 'blocked') ?? false;
-      expect((await watching(mesh, 'web', 'blocked', isBlocked)).leastWorking).toBe(3);
+      expect((await watching(mesh, 'web', 'blocked', isBlocked)).minReady).toBe(3);
       await mesh.advance(20_000);
       expect(replicasOn(mesh, 'web')).toEqual([0, 1, 2]);
     });
@@ -256,7 +256,7 @@ describe('a drain', () => {
   });
 
   it('that left images on that host alone does not let it go yet', async () => {
-    await onMesh({ hosts: 2, lineBytesPerS: 1 * MiB }, async (mesh) => {
+    await onMesh({ hosts: 2, linkBytesPerS: 1 * MiB }, async (mesh) => {
       mesh.kill(2);
       await mesh.advance(10_000);
       await push(mesh, 1, testImage('large', 40 * MiB), 'team/large', '1');
@@ -368,7 +368,7 @@ describe('a rebalance', () => {
         const id = await begin(mesh, 1, { kind: 'rebalance.start', moves });
         const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
         expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({ state: 'succeeded', unmoved: [] });
-        expect(seen.leastWorking).toBe(5);
+        expect(seen.minReady).toBe(5);
         await settledAt(mesh, 'web', 5);
         const perHost = mesh.hosts.map(({ engine }) => engine.containers.length);
         expect(Math.max(...perHost) - Math.min(...perHost)).toBeLessThanOrEqual(1);

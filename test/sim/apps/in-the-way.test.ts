@@ -68,7 +68,7 @@ describe('a cordoned host', () => {
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
       expect(operation(mesh, 1, id).problem?.detail).toMatch(/cordoned/);
-      expect(seen.leastWorking).toBeGreaterThanOrEqual(2);
+      expect(seen.minReady).toBeGreaterThanOrEqual(2);
       await mesh.advance(10_000);
       expect(onEngines(mesh, 'web')).toEqual(before);
     });
@@ -157,7 +157,7 @@ describe('a replica that waits for its lost host', () => {
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 900_000);
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
       expect(operation(mesh, 1, id).problem?.detail).toMatch(/wait for a lost host: 1\..*Rolled back to version 1/);
-      expect(seen.leastWorking).toBe(2);
+      expect(seen.minReady).toBe(2);
     });
   });
 
@@ -302,7 +302,7 @@ describe('a drain in a rollout', () => {
       await drain(mesh, 1, hostOf(mesh, first));
       const seen = await watching(mesh, 'web', 'the end of the rollout', isOver(mesh, 1, id), 300_000);
       expect(operation(mesh, 1, id).state).toBe('succeeded');
-      expect(seen.leastWorking).toBeGreaterThanOrEqual(3);
+      expect(seen.minReady).toBeGreaterThanOrEqual(3);
       expect(versions(mesh)).toEqual(Array(4).fill('v2'));
     });
   });

@@ -20,7 +20,7 @@ const sideOf = (mesh: MemoryMesh, numbers: readonly number[]) => numbers.map((nu
 
 async function healed(mesh: MemoryMesh): Promise<void> {
   mesh.heal();
-  const views = () => new Set(mesh.running.map(({ belief }) => belief));
+  const views = () => new Set(mesh.running.map(({ meshView }) => meshView));
   await mesh.until('one view of all members', () => views().size === 1, 10_000);
 }
 

@@ -44,7 +44,7 @@ describe('a rollout', () => {
         const id = await begin(mesh, 2, upgradeOf(10, { rollout: { batch: 2 } }));
         const seen = await watching(mesh, 'web', 'the end of the rollout', isOver(mesh, 3, id));
         expect(operation(mesh, 3, id), `seed ${seed}`).toMatchObject({ kind: 'upgrade', state: 'succeeded' });
-        expect(seen).toEqual({ leastWorking: 10, mostExisting: 12 });
+        expect(seen).toEqual({ minReady: 10, maxContainers: 12 });
         await settledAt(mesh, 'web', 10);
         expect(versions(mesh)).toEqual(all(10, 'v2'));
         expect(mesh.host(4).platform.app('team', 'web')?.item.deployments[0]).toMatchObject({
@@ -74,8 +74,8 @@ describe('a rollout', () => {
       const id = await begin(mesh, 1, upgradeOf(6, { rollout: { maxSurge: 0, maxUnavailable: 2, batch: 2 } }));
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id).state).toBe('succeeded');
-      expect(seen.leastWorking).toBe(4);
-      expect(seen.mostExisting).toBeLessThanOrEqual(6);
+      expect(seen.minReady).toBe(4);
+      expect(seen.maxContainers).toBeLessThanOrEqual(6);
     });
   });
 
@@ -88,7 +88,7 @@ describe('a rollout', () => {
       expect(operation(mesh, 1, id).rollout?.stopFirst).toMatch(/8080/);
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id).state).toBe('succeeded');
-      expect(seen.leastWorking).toBe(2);
+      expect(seen.minReady).toBe(2);
     });
   });
 
@@ -100,7 +100,7 @@ describe('a rollout', () => {
       const id = await begin(mesh, 1, upgradeOf(3, { rollout: { maxUnavailable: 0 } }, { ports }));
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
-      expect(seen.leastWorking).toBe(3);
+      expect(seen.minReady).toBe(3);
       expect(onEngines(mesh, 'web')).toEqual(before);
     });
   });
@@ -110,7 +110,7 @@ describe('a rollout', () => {
       await deployed(mesh, 1, deployOf('web', 3));
       const id = await begin(mesh, 1, upgradeOf(6, { rollout: { batch: 1 } }));
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
-      expect(seen.leastWorking).toBe(3);
+      expect(seen.minReady).toBe(3);
       await settledAt(mesh, 'web', 6);
       expect(versions(mesh)).toEqual(all(6, 'v2'));
     });
@@ -189,7 +189,7 @@ describe('a version that does not work', () => {
           const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 400_000);
           expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({ state: 'failed', problem: { code } });
           expect(operation(mesh, 1, id).problem?.detail).toMatch(/Rolled back to version 1/);
-          expect(seen.leastWorking).toBe(6);
+          expect(seen.minReady).toBe(6);
           await mesh.advance(15_000);
           expect(onEngines(mesh, 'web')).toEqual(before);
           expect(mesh.host(2).platform.versions('team', 'web')).toHaveLength(2);
@@ -205,7 +205,7 @@ describe('a version that does not work', () => {
       const id = await begin(mesh, 1, upgradeOf(8, {}, { command: ['sh', '-c', 'sleep 5; exit 1'] }));
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 400_000);
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'container-exited' } });
-      expect(seen.leastWorking).toBeGreaterThanOrEqual(6);
+      expect(seen.minReady).toBeGreaterThanOrEqual(6);
       await mesh.advance(15_000);
       expect(onEngines(mesh, 'web')).toHaveLength(before.length);
       expect(versions(mesh)).toEqual(all(8, 'v1'));
@@ -279,7 +279,7 @@ describe('people in a rollout', () => {
       await mesh.until('superseded', isOver(mesh, 2, first));
       expect(operation(mesh, 2, first)).toMatchObject({ state: 'failed', problem: { code: 'superseded' } });
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, second));
-      expect(seen.leastWorking).toBe(4);
+      expect(seen.minReady).toBe(4);
       expect(versions(mesh)).toEqual(all(4, 'v3'));
     });
   });
@@ -349,7 +349,7 @@ describe('when hosts die in a rollout', () => {
         mesh.host(victim).engine.crash();
         const via = mesh.running[0]?.number ?? 1;
         const seen = await watching(mesh, 'web', 'the end', isOver(mesh, via, id));
-        expect(seen.leastWorking, `seed ${seed}`).toBeGreaterThanOrEqual(10 - onVictim);
+        expect(seen.minReady, `seed ${seed}`).toBeGreaterThanOrEqual(10 - onVictim);
         await settledAt(mesh, 'web', 10, mesh.running);
       });
     }

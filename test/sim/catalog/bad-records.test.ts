@@ -14,8 +14,8 @@ function recordOf(mesh: MemoryMesh, key: string, value: string): CatalogRecord {
 }
 
 async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
-  const { wires } = mesh.host(1).agent ?? {};
-  await wires
+  const { transport } = mesh.host(1).agent ?? {};
+  await transport
     ?.call(mesh.host(3).id, 'catalog.store', encodeRecords([record]), { timeoutMs: 1_000 })
     .catch(() => undefined);
   await mesh.advance(2_000);

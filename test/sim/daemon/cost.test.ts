@@ -45,7 +45,7 @@ describe('a crowd', () => {
         mesh.host(number).engine.crash();
       }
       for (const app of names) await settledAt(mesh, app, 3, mesh.running);
-      await mesh.until('one view', () => new Set(mesh.running.map(({ belief }) => belief)).size === 1, 15_000);
+      await mesh.until('one view', () => new Set(mesh.running.map(({ meshView }) => meshView)).size === 1, 15_000);
     });
   });
 });

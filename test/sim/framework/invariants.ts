@@ -12,7 +12,7 @@ export function invariant(holds: boolean, rule: string, detail: () => string): v
 }
 
 /** Checks that each named value never decreases. */
-export class NeverFalls {
+export class NeverDecreases {
   readonly #rule: string;
   readonly #seen = new Map<string, number>();
 

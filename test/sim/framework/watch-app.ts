@@ -5,7 +5,7 @@ import type { MemoryMesh } from '../../framework/memory-mesh.ts';
  * Counts the app's ready replicas of any version, which is what a client could reach. It reads each running host's own record,
  * so gossip delay does not affect the result.
  */
-function working(mesh: MemoryMesh, app: string, hosts: readonly MemoryHost[] = mesh.running): number {
+function countReady(mesh: MemoryMesh, app: string, hosts: readonly MemoryHost[] = mesh.running): number {
   const replicas = new Set<number>();
   for (const { number, id } of hosts) {
     for (const c of mesh.host(number).platform.containers({ app, host: id })) if (c.ready) replicas.add(c.replica);
@@ -14,15 +14,15 @@ function working(mesh: MemoryMesh, app: string, hosts: readonly MemoryHost[] = m
 }
 
 /** Counts the app's containers on running hosts, except those that failed or are being removed. */
-const existing = (mesh: MemoryMesh, app: string): number =>
+const countContainers = (mesh: MemoryMesh, app: string): number =>
   mesh.running
     .flatMap(({ number, id }) => mesh.host(number).platform.containers({ app, host: id }))
     .filter(({ phase }) => phase !== 'failed' && phase !== 'removing').length;
 
 /** The minimum number of ready replicas and the maximum number of containers during a period. */
 interface Extremes {
-  leastWorking: number;
-  mostExisting: number;
+  minReady: number;
+  maxContainers: number;
 }
 
 /** Advances time until the condition holds, and returns the extremes of the app during that period. */
@@ -33,12 +33,12 @@ export async function watching(
   condition: () => boolean,
   deadlineMs = 120_000,
 ): Promise<Extremes> {
-  const extremes = { leastWorking: Number.POSITIVE_INFINITY, mostExisting: 0 };
+  const extremes = { minReady: Number.POSITIVE_INFINITY, maxContainers: 0 };
   await mesh.until(
     what,
     () => {
-      extremes.leastWorking = Math.min(extremes.leastWorking, working(mesh, app));
-      extremes.mostExisting = Math.max(extremes.mostExisting, existing(mesh, app));
+      extremes.minReady = Math.min(extremes.minReady, countReady(mesh, app));
+      extremes.maxContainers = Math.max(extremes.maxContainers, countContainers(mesh, app));
       return condition();
     },
     deadlineMs,

@@ -19,14 +19,14 @@ export interface WorldOptions {
   readonly clockSkewMsMax: number;
 }
 
-interface Place<Message> {
+interface Slot<Message> {
   readonly id: string;
   readonly rng: Rng;
   /** The error of its wall clock. */
   skewMs: number;
   process: Process<Message> | undefined;
   /** Incremented on every start and crash, so that ticks scheduled for an earlier process are ignored. */
-  life: number;
+  generation: number;
   /** The event loop is blocked until this time. */
   stalledUntilMs: number;
 }
@@ -45,7 +45,7 @@ export class World<Message> {
   onSend: (from: string, to: string, message: Message) => void = () => {};
   readonly #options: WorldOptions;
   readonly #queue = new DueQueue<() => void>();
-  readonly #places = new Map<string, Place<Message>>();
+  readonly #slots = new Map<string, Slot<Message>>();
   #nowMs = 0;
 
   constructor(options: WorldOptions) {
@@ -61,39 +61,39 @@ export class World<Message> {
 
   /** Starts a member for the first time, or again after a crash; its skew and random stream stay the same. */
   start(id: string, boot: (context: Context) => Process<Message>): void {
-    const place = this.#places.get(id) ?? this.#newPlace(id);
-    place.life += 1;
-    place.stalledUntilMs = 0;
-    place.process = boot(this.contextOf(id));
+    const slot = this.#slots.get(id) ?? this.#newSlot(id);
+    slot.generation += 1;
+    slot.stalledUntilMs = 0;
+    slot.process = boot(this.contextOf(id));
     this.note(() => `${id} starts`);
-    this.#scheduleTick(place, place.life, this.#nowMs + place.rng() * this.#options.tickMs);
+    this.#scheduleTick(slot, slot.generation, this.#nowMs + slot.rng() * this.#options.tickMs);
   }
 
   /** Kills a member instantly, like `kill -9`. The caller is responsible for any state that should survive on disk. */
   crash(id: string): void {
-    const place = this.#places.get(id);
-    if (place === undefined) return;
-    place.life += 1;
-    place.process = undefined;
+    const slot = this.#slots.get(id);
+    if (slot === undefined) return;
+    slot.generation += 1;
+    slot.process = undefined;
     this.note(() => `${id} crashes`);
   }
 
   /** Blocks the member's event loop. Its ticks and messages are delayed. */
   stall(id: string, forMs: number): void {
-    const place = this.#places.get(id);
-    if (place !== undefined) place.stalledUntilMs = this.#nowMs + forMs;
+    const slot = this.#slots.get(id);
+    if (slot !== undefined) slot.stalledUntilMs = this.#nowMs + forMs;
     this.note(() => `${id} stalls for ${forMs} ms`);
   }
 
   /** Moves the member's wall clock by `byMs`. */
   setClock(id: string, byMs: number): void {
-    const place = this.#places.get(id);
-    if (place !== undefined) place.skewMs += byMs;
+    const slot = this.#slots.get(id);
+    if (slot !== undefined) slot.skewMs += byMs;
     this.note(() => `${id} has its clock set by ${byMs} ms`);
   }
 
   isUp(id: string): boolean {
-    return this.#places.get(id)?.process !== undefined;
+    return this.#slots.get(id)?.process !== undefined;
   }
 
   send(from: string, to: string, message: Message): void {
@@ -132,9 +132,9 @@ export class World<Message> {
 
   /** Returns the context for a member's core: its own skewed clock and its own random generator. */
   contextOf(id: string): Context {
-    const place = this.#places.get(id);
-    if (place === undefined) throw new Error(`no member ${id}`);
-    return { nowMs: EPOCH_MS + this.#nowMs + place.skewMs, rng: place.rng };
+    const slot = this.#slots.get(id);
+    if (slot === undefined) throw new Error(`no member ${id}`);
+    return { nowMs: EPOCH_MS + this.#nowMs + slot.skewMs, rng: slot.rng };
   }
 
   note(line: () => string): void {
@@ -142,35 +142,35 @@ export class World<Message> {
     this.trace.add(() => `${atMs.toFixed(1)} ${line()}`);
   }
 
-  #newPlace(id: string): Place<Message> {
+  #newSlot(id: string): Slot<Message> {
     const skewMs = (2 * this.rng() - 1) * this.#options.clockSkewMsMax;
-    const place = { id, rng: forkRng(this.rng), skewMs, process: undefined, life: 0, stalledUntilMs: 0 };
-    this.#places.set(id, place);
-    return place;
+    const slot = { id, rng: forkRng(this.rng), skewMs, process: undefined, generation: 0, stalledUntilMs: 0 };
+    this.#slots.set(id, slot);
+    return slot;
   }
 
-  #scheduleTick(place: Place<Message>, life: number, atMs: number): void {
+  #scheduleTick(slot: Slot<Message>, generation: number, atMs: number): void {
     this.#queue.push(atMs, () => {
-      if (place.life !== life || place.process === undefined) return;
-      if (place.stalledUntilMs > this.#nowMs) {
-        this.#scheduleTick(place, life, place.stalledUntilMs);
+      if (slot.generation !== generation || slot.process === undefined) return;
+      if (slot.stalledUntilMs > this.#nowMs) {
+        this.#scheduleTick(slot, generation, slot.stalledUntilMs);
         return;
       }
-      place.process.tick(this.contextOf(place.id));
-      this.onEvent(place.id);
-      this.#scheduleTick(place, life, this.#nowMs + this.#options.tickMs);
+      slot.process.tick(this.contextOf(slot.id));
+      this.onEvent(slot.id);
+      this.#scheduleTick(slot, generation, this.#nowMs + this.#options.tickMs);
     });
   }
 
   #deliver(from: string, to: string, message: Message): void {
-    const place = this.#places.get(to);
-    if (place?.process === undefined) return;
-    if (place.stalledUntilMs > this.#nowMs) {
-      this.#queue.push(place.stalledUntilMs, () => this.#deliver(from, to, message));
+    const slot = this.#slots.get(to);
+    if (slot?.process === undefined) return;
+    if (slot.stalledUntilMs > this.#nowMs) {
+      this.#queue.push(slot.stalledUntilMs, () => this.#deliver(from, to, message));
       return;
     }
     this.note(() => `${from} -> ${to} ${JSON.stringify(message).slice(0, 200)}`);
-    place.process.receive(from, message, this.contextOf(to));
+    slot.process.receive(from, message, this.contextOf(to));
     this.onEvent(to);
   }
 }

@@ -12,7 +12,7 @@ const NAME = 'library/thing';
 const REPOSITORY = `registry.test/${NAME}`;
 const MB = 1_000_000;
 /** 50 Mbit/s; messages wait behind pieces on a full line. */
-const LINES = { lineBytesPerS: 6.25 * MB, latencyMs: 30 };
+const LINES = { linkBytesPerS: 6.25 * MB, latencyMs: 30 };
 /** Trackers that have just started wait for others to say what they have. */
 const SETTLE_MS = 5_000;
 
@@ -23,7 +23,7 @@ async function overBound(mesh: MemoryMesh, image: TestImage, firstNew = 0): Prom
   const startMs = mesh.clock.monotonicMs();
   await mesh.settle(Promise.all(mesh.hosts.map((host) => pullingAsEngine(host, REPOSITORY, image, firstNew))));
   const newBytes = image.layers.slice(firstNew).reduce((sum, { length }) => sum + length, 0);
-  return (mesh.clock.monotonicMs() - startMs) / ((1_000 * newBytes) / LINES.lineBytesPerS);
+  return (mesh.clock.monotonicMs() - startMs) / ((1_000 * newBytes) / LINES.linkBytesPerS);
 }
 
 /** How often the upstream was asked for each layer. */

@@ -20,7 +20,7 @@ async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: 
 }
 
 it('of small layers above the one that is read a few begin at once, and more as pieces come', async () => {
-  await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
+  await onMesh({ hosts: 1, linkBytesPerS: MiB }, async (mesh) => {
     const stored = await readBottom(mesh, new AbortController().signal, ...new Array<number>(8).fill(MiB));
     const begun = () => stored().filter((layer) => layer !== undefined);
     await mesh.advance(100);
@@ -31,7 +31,7 @@ it('of small layers above the one that is read a few begin at once, and more as 
 });
 
 it('large layers leave the cable to the bottom one, and the next begins before that ends', async () => {
-  await onMesh({ hosts: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+  await onMesh({ hosts: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
     const stored = await readBottom(mesh, new AbortController().signal, 24 * MiB, 24 * MiB, MiB);
     await mesh.until('the second layer to begin', () => stored()[1] !== undefined);
     const [bottom, , top] = stored();
@@ -43,7 +43,7 @@ it('large layers leave the cable to the bottom one, and the next begins before t
 });
 
 it('a layer of which all has come is not given up when its reader leaves before the disk has it', async () => {
-  await onMesh({ hosts: 3, lineBytesPerS: MiB }, async (mesh) => {
+  await onMesh({ hosts: 3, linkBytesPerS: MiB }, async (mesh) => {
     const { layers } = mesh.host(1);
     const reader = new AbortController();
     const stored = await readBottom(mesh, reader.signal, 2 * MiB);

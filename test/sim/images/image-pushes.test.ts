@@ -51,7 +51,7 @@ describe('a push of an image whose base layer only another host has', () => {
   });
 
   it('learns at once that the layer need not be sent, however long copies of it take', async () => {
-    await onMesh({ hosts: 3, lineBytesPerS: MiB / 2 }, async (mesh) => {
+    await onMesh({ hosts: 3, linkBytesPerS: MiB / 2 }, async (mesh) => {
       await mesh.host(2).layers.write(base);
       await mesh.advance(500);
       const holders = () => mesh.hosts.filter(({ layers }) => layers.stat(sha256(base))?.isComplete).length;

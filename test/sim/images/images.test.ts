@@ -42,7 +42,7 @@ describe('a pushed image', () => {
   });
 
   it('comes at the pace that people set, also when it is on its way already', async () => {
-    await onMesh({ hosts: 6, lineBytesPerS: 2 * MiB }, async (mesh) => {
+    await onMesh({ hosts: 6, linkBytesPerS: 2 * MiB }, async (mesh) => {
       await push(mesh, 1, image, 'team/app', '1');
       const layer = sha256(image.layers[1] ?? new Uint8Array());
       const has = ({ layers }: (typeof mesh.hosts)[number]) => layers.stat(layer)?.isComplete === true;
@@ -302,7 +302,7 @@ describe('an image of another registry', () => {
   });
 
   it('comes while sixteen large layers of another one are on their way', async () => {
-    await onMesh({ hosts: 1, lineBytesPerS: MiB }, async (mesh) => {
+    await onMesh({ hosts: 1, linkBytesPerS: MiB }, async (mesh) => {
       const large = testImage('large', ...Array.from({ length: 16 }, () => 2 * MiB));
       putUpstream(mesh, large, 'library/large', '1');
       putUpstream(mesh, testImage('small', 1_000), 'library/thing', '1');
@@ -316,7 +316,7 @@ describe('an image of another registry', () => {
   });
 
   it('comes without a halt when its layers are small and the lines slow', async () => {
-    await onMesh({ hosts: 6, latencyMs: 1, lineBytesPerS: MiB / 4 }, async (mesh) => {
+    await onMesh({ hosts: 6, latencyMs: 1, linkBytesPerS: MiB / 4 }, async (mesh) => {
       const small = testImage('b', ...Array.from({ length: 30 }, () => 200_000));
       putUpstream(mesh, small, 'library/thing', '1');
       const startMs = mesh.clock.nowMs();
@@ -367,7 +367,7 @@ describe('an image of another registry', () => {
 
   it.each(seeds(4))('comes to all although the host that fetches it dies half-way (seed %i)', async (seed) => {
     const large = testImage('large', 24 * MiB);
-    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+    await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { layer, tracker } = offered(mesh, large);
       const others = mesh.hosts.filter(({ number }) => number !== tracker);
       const pulls = Promise.all(others.map((host) => pulling(host, name, '1')));
@@ -383,7 +383,7 @@ describe('an image of another registry', () => {
     'is not fetched twice when the host that fetches it is back after %i ms, just as its heir has begun',
     async (awayMs) => {
       const large = testImage('large', 24 * MiB);
-      await onMesh({ hosts: 5, latencyMs: 1, lineBytesPerS: 5 * MiB }, async (mesh) => {
+      await onMesh({ hosts: 5, latencyMs: 1, linkBytesPerS: 5 * MiB }, async (mesh) => {
         const { layer, tracker } = offered(mesh, large);
         for (const host of mesh.hosts) pulling(host, name, '1').catch(() => undefined);
         await mesh.until('half of it', () => mesh.upstream.sentBytes > layer.length / 2);
@@ -398,7 +398,7 @@ describe('an image of another registry', () => {
 
   it.each(seeds(6))('goes on to all when the host that fetches it is evicted (seed %i)', async (seed) => {
     const large = testImage('large', 24 * MiB);
-    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+    await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { layer, tracker } = offered(mesh, large);
       const others = mesh.hosts.filter(({ number }) => number !== tracker);
       const pulls = Promise.all(others.map((host) => pulling(host, name, '1')));
@@ -431,7 +431,7 @@ describe('a layer that an image of the mesh shares with one of another registry'
 
 describe('a blob that no manifest names', () => {
   it.each(seeds(3))('is nowhere once it was deleted, right after it was pushed (seed %i)', async (seed) => {
-    await onMesh({ hosts: 5, seed, latencyMs: 1, lineBytesPerS: 8 * MiB }, async (mesh) => {
+    await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { registry } = mesh.host(1).services;
       const [layer = new Uint8Array()] = image.layers;
       const digest = sha256(layer);

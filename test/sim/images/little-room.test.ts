@@ -26,7 +26,7 @@ it.each(seeds(3))(
 );
 
 it('layers that do not fit together come one after the other; one that never fits is refused at once', async () => {
-  await onMesh({ hosts: 3, lineBytesPerS: 2 * MiB }, async (mesh) => {
+  await onMesh({ hosts: 3, linkBytesPerS: 2 * MiB }, async (mesh) => {
     const small = mesh.host(3);
     small.layers.setQuota(5 * MiB);
     const many = testImage('many', 2 * MiB, 2 * MiB, 2 * MiB, 2 * MiB, 2 * MiB, 2 * MiB);

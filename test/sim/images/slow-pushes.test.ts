@@ -18,7 +18,7 @@ import {
 
 /** What takes longer than anything stays that nobody needs. */
 const LARGE_BYTES = 80 * MiB;
-const SLOW = { hosts: 3, lineBytesPerS: MiB / 8 } as const;
+const SLOW = { hosts: 3, linkBytesPerS: MiB / 8 } as const;
 
 const minutes = (count: number): number => count * 60_000;
 

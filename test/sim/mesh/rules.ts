@@ -3,7 +3,7 @@ import { timing } from '../../../agent/mesh/core/membership/timing.ts';
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { MeshState } from '../../../agent/mesh/core/state.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { invariant, NeverFalls } from '../framework/invariants.ts';
+import { invariant, NeverDecreases } from '../framework/invariants.ts';
 import type { Member, MeshWorld } from './mesh-world.ts';
 
 /** Incarnations are wall clock milliseconds of this century's twenties; both numbers fit into one that is exact. */
@@ -12,8 +12,8 @@ const versionNumber = (incarnation: number, sequence: number): number =>
 
 /** Checks after every event, at the member that it reached, what must hold at any time. */
 export function watchRules(mesh: MeshWorld): void {
-  const incarnations = new NeverFalls('own incarnation never falls while the agent runs');
-  const records = new NeverFalls("a host's record version never falls at any member");
+  const incarnations = new NeverDecreases('own incarnation never falls while the agent runs');
+  const records = new NeverDecreases("a host's record version never falls at any member");
   mesh.onEffect = ({ hostId, disk }, effect) => {
     if (effect.type !== 'deliver-host') return;
     const { hostId: owner, incarnation, sequence } = effect.record;

@@ -76,10 +76,10 @@ describe('a shell in which nothing happens', () => {
 
 describe('a shell that somebody else joins', () => {
   it('is told of once, whoever comes how often', async () => {
-    const { shells, open, attach, told } = shellsOfHost();
+    const { shells, open, attach, events } = shellsOfHost();
     const { id } = await open('bob');
     for (const who of ['bob', 'ann', 'ann']) attach(id, who);
-    expect(told).toEqual(['shell.opened bob', 'shell.joined ann']);
+    expect(events).toEqual(['shell.opened bob', 'shell.joined ann']);
     await shells.stop();
   });
 });

@@ -7,7 +7,7 @@ import { bytesByHolder } from './holders.ts';
 
 const THREADS = ['main', 'images'] as const;
 /** Holders that changed by less than this are only counted in the total. */
-const TOLD_BYTES = 32 * 1024;
+const REPORT_MIN_BYTES = 32 * 1024;
 
 /** Kibibytes. */
 type Change = Readonly<Record<'before' | 'after' | 'more', number>>;
@@ -29,7 +29,7 @@ function changes(before: ReadonlyMap<string, number>, after: ReadonlyMap<string,
   const sum = (bytes: ReadonlyMap<string, number>) => bytes.values().reduce((all, each) => all + each, 0);
   const changed = [...new Set([...before.keys(), ...after.keys()])]
     .map((holder) => [holder, change(before.get(holder) ?? 0, after.get(holder) ?? 0)] as const)
-    .filter(([, { more }]) => Math.abs(more) * 1024 >= TOLD_BYTES)
+    .filter(([, { more }]) => Math.abs(more) * 1024 >= REPORT_MIN_BYTES)
     .sort(([, a], [, b]) => b.more - a.more);
   return { all: change(sum(before), sum(after)), ...Object.fromEntries(changed) };
 }

@@ -9,7 +9,7 @@ import { waitFor } from '../../../../test/framework/wait.ts';
  * agent has opened its inspector. It uses the Chrome DevTools Protocol with the `NodeWorker` domain.
  */
 const INSPECTOR = 'http://127.0.0.1:9229/json/list';
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const WRITTEN = 1;
 
 interface Message {
@@ -37,10 +37,10 @@ const url = await waitFor('the inspector to listen', async () => {
   return targets?.[0]?.webSocketDebuggerUrl;
 });
 const socket = new WebSocket(url);
-const heard: Message[] = [];
+const received: Message[] = [];
 socket.onmessage = ({ data }) => {
   const message = JSON.parse(data) as Message;
-  heard.push(message.params?.message === undefined ? message : JSON.parse(message.params.message));
+  received.push(message.params?.message === undefined ? message : JSON.parse(message.params.message));
 };
 const send = (method: string, params: object) => socket.send(JSON.stringify({ id: 0, method, params }));
 await once(socket, 'open');
@@ -48,12 +48,12 @@ await once(socket, 'open');
 send('NodeWorker.enable', { waitForDebuggerOnStart: false });
 const sessionId = await waitFor(
   'the image thread to be named',
-  () => heard.find(({ params }) => params?.workerInfo?.title.endsWith('images'))?.params?.sessionId,
+  () => received.find(({ params }) => params?.workerInfo?.title.endsWith('images'))?.params?.sessionId,
 );
 send('NodeWorker.sendMessageToWorker', { sessionId, message: write('images') });
 socket.send(write('main'));
-const answers = () => heard.filter(({ id }) => id === WRITTEN);
-await waitFor('both threads to write their heaps', () => answers().length === 2, PATIENCE_MS);
+const replies = () => received.filter(({ id }) => id === WRITTEN);
+await waitFor('both threads to write their heaps', () => replies().length === 2, TIMEOUT_MS);
 socket.close();
-const failed = answers().find(({ result }) => result === undefined || result.exceptionDetails !== undefined);
+const failed = replies().find(({ result }) => result === undefined || result.exceptionDetails !== undefined);
 if (failed !== undefined) throw new Error(`a heap was not written: ${JSON.stringify(failed)}`);

@@ -4,12 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Image, imageBytes } from '../../../../test/framework/random-image.ts';
 import { blobTraffic } from '../../../../test/framework/upstream.ts';
-import { cable, cpuMs } from '../agent-process.ts';
-import { idleShare, median, quiet, round, stolenShare } from '../results.ts';
-import type { Arena } from './arena.ts';
+import { cpuMs, linkCounters } from '../agent-process.ts';
+import { idleShare, median, round, stolenShare, waitForIdle } from '../results.ts';
 import { boundsOf, type Links } from './bounds.ts';
 import type { Contestant } from './contestant.ts';
 import { type PullTimes, pullWithEngine } from './engine-pull.ts';
+import type { Testbed } from './testbed.ts';
 
 /** The parameters of a round. They are the same for every contestant. */
 export interface Plan {
@@ -23,16 +23,16 @@ export interface Plan {
 }
 
 /** Pulls the plan's image on all hosts. Times are in milliseconds since the first pull started. */
-export async function playRound(arena: Arena, contestant: Contestant, plan: Plan) {
-  const { hosts } = arena.cluster;
-  const reference = `${contestant.reference(arena.upstream, plan.repository)}:1`;
+export async function playRound(testbed: Testbed, contestant: Contestant, plan: Plan) {
+  const { hosts } = testbed.cluster;
+  const reference = `${contestant.reference(testbed.upstream, plan.repository)}:1`;
   // All hosts share one disk, so unwritten data from the previous round would slow this one down.
   await promisify(execFile)('sync');
-  await quiet();
-  const known = (await arena.upstream.requests()).length;
-  const before = arena.pids.map(cable);
-  const originBefore = cable(arena.originPid);
-  const agentsBeforeMs = agentsCpuMs(arena);
+  await waitForIdle();
+  const known = (await testbed.upstream.requests()).length;
+  const before = testbed.pids.map(linkCounters);
+  const originBefore = linkCounters(testbed.originPid);
+  const agentsBeforeMs = agentsCpuMs(testbed);
   const idle = idleShare();
   const stolen = stolenShare();
   const pulls = await Promise.all(
@@ -41,25 +41,25 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
       return pullWithEngine(host, reference);
     }),
   );
-  const agentsMs = agentsCpuMs(arena) - agentsBeforeMs;
+  const agentsMs = agentsCpuMs(testbed) - agentsBeforeMs;
   const idlePercent = round(idle() * 100);
   const stolenPercent = round(stolen() * 100);
-  const cables = arena.pids.map(cable).map((after, index) => ({
+  const hostTraffic = testbed.pids.map(linkCounters).map((after, index) => ({
     sentBytes: after.sentBytes - (before[index]?.sentBytes ?? 0),
     receivedBytes: after.receivedBytes - (before[index]?.receivedBytes ?? 0),
   }));
-  const traffic = [...blobTraffic((await arena.upstream.requests()).slice(known)).values()];
+  const traffic = [...blobTraffic((await testbed.upstream.requests()).slice(known)).values()];
   const times = timesOf(pulls, plan);
   return {
     ...times,
     ...originOf(traffic, plan),
-    originWireBytes: cable(arena.originPid).sentBytes - originBefore.sentBytes,
-    ...spentOf(cables, plan.newBytes),
+    originWireBytes: linkCounters(testbed.originPid).sentBytes - originBefore.sentBytes,
+    ...spentOf(hostTraffic, plan.newBytes),
     agentsCpuMs: agentsMs,
     agentsOverBound: round(agentsMs / availableParallelism() / times.boundMs, 2),
     idlePercent,
     stolenPercent,
-    cables,
+    hostTraffic,
     pulls: pulls.map(({ startedMs, downloadedMs, pulledMs }) => ({
       waitedMs: round(startedMs - startOf(pulls)),
       downloadMs: round(downloadedMs - startedMs),
@@ -70,7 +70,7 @@ export async function playRound(arena: Arena, contestant: Contestant, plan: Plan
 
 export type Round = Awaited<ReturnType<typeof playRound>>;
 
-const agentsCpuMs = ({ agentPids }: Arena): number => agentPids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+const agentsCpuMs = ({ agentPids }: Testbed): number => agentPids.reduce((sum, pid) => sum + cpuMs(pid), 0);
 
 const startOf = (pulls: readonly PullTimes[]): number => Math.min(...pulls.map(({ startedMs }) => startedMs));
 
@@ -107,13 +107,13 @@ function originOf(traffic: readonly { gets: number; bytes: number }[], { newByte
 }
 
 /** Summarizes the traffic on the hosts' links, which includes headers, acknowledgements and gossip. */
-function spentOf(cables: readonly { sentBytes: number; receivedBytes: number }[], newBytes: number) {
-  const sent = cables.map(({ sentBytes }) => sentBytes);
+function spentOf(hostTraffic: readonly { sentBytes: number; receivedBytes: number }[], newBytes: number) {
+  const sent = hostTraffic.map(({ sentBytes }) => sentBytes);
   const mean = sent.reduce((sum, bytes) => sum + bytes, 0) / sent.length;
-  const received = cables.reduce((sum, { receivedBytes }) => sum + receivedBytes, 0);
+  const received = hostTraffic.reduce((sum, { receivedBytes }) => sum + receivedBytes, 0);
   return {
     /** The minimum is 1. The excess is headers, control messages and duplicates. */
-    receivedCopies: round(received / (cables.length * newBytes), 3),
+    receivedCopies: round(received / (hostTraffic.length * newBytes), 3),
     uploadMaxOverMean: round(Math.max(...sent) / mean, 2),
   };
 }

@@ -46,18 +46,18 @@ export class Clients {
   async #follow(host: RealHost): Promise<void> {
     const stream = await host.docker.getEvents({ filters: { type: ['container'], event: ['start', 'die'] } });
     this.#streams.push(stream);
-    stream.on('data', () => void this.#look(host));
+    stream.on('data', () => void this.#refresh(host));
     // The event stream ends when the host fails, so its endpoints are removed.
     const lost = () => {
       this.#places.delete(host.name);
-      this.#tell();
+      this.#publishEndpoints();
     };
     stream.on('error', lost);
     stream.on('end', lost);
-    await this.#look(host);
+    await this.#refresh(host);
   }
 
-  async #look(host: RealHost): Promise<void> {
+  async #refresh(host: RealHost): Promise<void> {
     const containers = await host.docker.listContainers().catch(() => []);
     const found: Record<string, string[]> = {};
     for (const app of this.#apps) {
@@ -68,10 +68,10 @@ export class Clients {
         );
     }
     this.#places.set(host.name, found);
-    this.#tell();
+    this.#publishEndpoints();
   }
 
-  #tell(): void {
+  #publishEndpoints(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       const all = Object.fromEntries(

@@ -17,10 +17,10 @@ interface Tally {
 let places: Readonly<Record<string, readonly string[]>> = {};
 const tallies: Record<string, Tally> = {};
 let turn = 0;
-let underWay = 0;
+let inFlight = 0;
 let isOver = false;
 
-function answers(endpoint: string): Promise<boolean> {
+function isOk(endpoint: string): Promise<boolean> {
   return new Promise((resolve) => {
     const request = get(`http://${endpoint}/`, { agent: false, timeout: TIMEOUT_MS }, (response) => {
       response.resume();
@@ -37,13 +37,12 @@ async function ask(app: string, endpoints: readonly string[]): Promise<void> {
   const [first, second] = [endpoints[turn % endpoints.length], endpoints[(turn + 1) % endpoints.length]];
   tally.requests += 1;
   const isGood =
-    (first !== undefined && (await answers(first))) ||
-    (second !== undefined && second !== first && (await answers(second)));
+    (first !== undefined && (await isOk(first))) || (second !== undefined && second !== first && (await isOk(second)));
   if (!isGood) tally.failed += 1;
 }
 
 function finish(): void {
-  if (!isOver || underWay > 0) return;
+  if (!isOver || inFlight > 0) return;
   clearInterval(timer);
   console.log(JSON.stringify(tallies));
 }
@@ -52,9 +51,9 @@ const timer = setInterval(() => {
   if (isOver) return finish();
   turn += 1;
   for (const [app, endpoints] of Object.entries(places)) {
-    underWay += 1;
+    inFlight += 1;
     void ask(app, endpoints).finally(() => {
-      underWay -= 1;
+      inFlight -= 1;
       finish();
     });
   }

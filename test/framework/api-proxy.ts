@@ -5,7 +5,7 @@ import type { RealHost } from './real-host.ts';
 const API_PORT = 7420;
 
 /** Forwards a local TCP port to a host's API, for clients such as browsers that cannot use a Unix socket. */
-export async function openDoor(host: RealHost): Promise<{ readonly url: string; close(): void }> {
+export async function openApiProxy(host: RealHost): Promise<{ readonly url: string; close(): void }> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, async (socket) => {
     sockets.add(socket);
@@ -20,7 +20,7 @@ export async function openDoor(host: RealHost): Promise<{ readonly url: string; 
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('the door has no port');
+  if (address === null || typeof address === 'string') throw new Error('the proxy has no port');
   return {
     url: `http://127.0.0.1:${address.port}`,
     close: () => {

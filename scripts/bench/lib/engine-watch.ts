@@ -42,14 +42,18 @@ export class EngineWatch {
     for (const stream of this.#streams) (stream as NodeJS.ReadableStream & { destroy?: () => void }).destroy?.();
   }
 
-  #first(isIt: (action: string, name: string) => boolean, what: () => string, deadlineMs = 120_000): Promise<number> {
+  #first(
+    isMatch: (action: string, name: string) => boolean,
+    what: () => string,
+    deadlineMs = 120_000,
+  ): Promise<number> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#listeners.delete(listener);
         reject(new Error(`${what()} after ${deadlineMs} ms`));
       }, deadlineMs).unref();
       const listener = (action: string, name: string) => {
-        if (!isIt(action, name)) return;
+        if (!isMatch(action, name)) return;
         clearTimeout(timer);
         this.#listeners.delete(listener);
         resolve(performance.now());

@@ -2,13 +2,13 @@ import type { Container, Host } from '../../../../protocol/schemas/host.ts';
 import type { Operation } from '../../../../protocol/schemas/operation.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { agentPid, whole } from '../agent-process.ts';
-import { IMAGES, MEMORY_BYTES, PORT, type Rival } from './rival.ts';
+import { agentPid, waitUntilAllAlive } from '../agent-process.ts';
+import { IMAGES, MEMORY_BYTES, type Orchestrator, PORT } from './orchestrator.ts';
 
 const DEADLINE_MS = 180_000;
 
 /** Drives Shoal through the API of one host. */
-export class ShoalRival implements Rival {
+export class ShoalOrchestrator implements Orchestrator {
   readonly name = 'shoal';
   readonly #cluster: RealCluster;
   #drain = '';
@@ -23,12 +23,12 @@ export class ShoalRival implements Rival {
     await this.#send('PUT', '/v1/groups/bench', {});
   }
 
-  async wake(): Promise<void> {
+  async resume(): Promise<void> {
     for (const host of this.#cluster.hosts) process.kill(agentPid(host), 'SIGCONT');
-    await whole(this.#cluster.hosts);
+    await waitUntilAllAlive(this.#cluster.hosts);
   }
 
-  async rest(): Promise<void> {
+  async pause(): Promise<void> {
     for (const host of this.#cluster.hosts) process.kill(agentPid(host), 'SIGSTOP');
   }
 
@@ -57,7 +57,7 @@ export class ShoalRival implements Rival {
     return (await this.#get<Host>(`/v1/hosts/${steward}`)).name;
   }
 
-  async whole(app: string, replicas: number): Promise<void> {
+  async waitForReplicas(app: string, replicas: number): Promise<void> {
     await waitFor(
       `${replicas} replicas of ${app}`,
       async () => {
@@ -97,8 +97,9 @@ export class ShoalRival implements Rival {
   #get = <T>(path: string): Promise<T> => this.#send<T>('GET', path);
 
   async #send<T>(method: string, path: string, body?: object): Promise<T> {
-    const answer = await this.#host.api<T>(method, path, body === undefined ? {} : { body });
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
-    return answer.body;
+    const response = await this.#host.api<T>(method, path, body === undefined ? {} : { body });
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`);
+    return response.body;
   }
 }

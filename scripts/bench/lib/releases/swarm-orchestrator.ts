@@ -1,7 +1,7 @@
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 import { Swarm } from '../swarm.ts';
-import { IMAGES, MEMORY_BYTES, PORT, type Rival } from './rival.ts';
+import { IMAGES, MEMORY_BYTES, type Orchestrator, PORT } from './orchestrator.ts';
 
 const DEADLINE_MS = 180_000;
 
@@ -18,7 +18,7 @@ interface SwarmNode {
 }
 
 /** Docker Swarm with its defaults: three managers, ports published on the host of each task. */
-export class SwarmRival implements Rival {
+export class SwarmOrchestrator implements Orchestrator {
   readonly name = 'swarm';
   readonly #cluster: RealCluster;
   readonly #ids = new Map<string, string>();
@@ -29,9 +29,9 @@ export class SwarmRival implements Rival {
 
   prepare = (): Promise<void> => new Swarm(this.#cluster).prepare();
 
-  async wake(): Promise<void> {}
+  async resume(): Promise<void> {}
 
-  async rest(): Promise<void> {}
+  async pause(): Promise<void> {}
 
   async deploy(app: string, replicas: number): Promise<void> {
     const made = await this.#docker.createService({
@@ -44,7 +44,7 @@ export class SwarmRival implements Rival {
       Mode: { Replicated: { Replicas: replicas } },
     });
     this.#ids.set(app, made.id);
-    await this.whole(app, replicas);
+    await this.waitForReplicas(app, replicas);
   }
 
   async upgrade(app: string, image: string, isAtOnce: boolean): Promise<void> {
@@ -73,7 +73,7 @@ export class SwarmRival implements Rival {
     return nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader === true)?.Description.Hostname ?? '';
   }
 
-  async whole(app: string, replicas: number): Promise<void> {
+  async waitForReplicas(app: string, replicas: number): Promise<void> {
     await waitFor(
       `${replicas} tasks of ${app}`,
       async () => {

@@ -4,7 +4,7 @@ import { MemoryStore } from '../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
 /** An in-memory store that counts writes, can simulate a full disk, and can be compared with another. */
-export class MemoryDisk extends MemoryStore {
+export class FakeDisk extends MemoryStore {
   writes = 0;
   isFull = false;
   readonly #hashes = new Map<string, string>();

@@ -3,7 +3,7 @@ import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { Upstream } from '../../../../test/framework/upstream.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { agentPid, whole } from '../agent-process.ts';
+import { agentPid, waitUntilAllAlive } from '../agent-process.ts';
 import type { Links } from './bounds.ts';
 import { contestants } from './contestant.ts';
 import { allowPlainHttp, pullWithEngine } from './engine-pull.ts';
@@ -12,7 +12,7 @@ const TAG = '1';
 const isMesh = contestants.some(({ name }) => name === 'shoal');
 
 /** A cluster of hosts with Docker engines, plus the upstream registry that all contestants pull from. */
-export class Arena {
+export class Testbed {
   readonly cluster: RealCluster;
   readonly upstream: Upstream;
   /** The init pid of each host, used to read the byte counters of its link. `originPid` is the same for the registry. */
@@ -26,19 +26,19 @@ export class Arena {
     this.originPid = originPid;
   }
 
-  static async up(hosts: number): Promise<Arena> {
+  static async up(hosts: number): Promise<Testbed> {
     const cluster = await RealCluster.up({ purpose: 'i', hosts, agents: isMesh });
     try {
       const upstream = await Upstream.start(cluster);
       const pidOf = async (name: string) => Number(await cluster.script('pid', name));
       const pids = await Promise.all(cluster.hosts.map(({ name }) => pidOf(name)));
-      const arena = new Arena(cluster, upstream, pids, await pidOf('registry'));
-      await Promise.all(cluster.hosts.map((host) => arena.#prepareEngine(host)));
+      const testbed = new Testbed(cluster, upstream, pids, await pidOf('registry'));
+      await Promise.all(cluster.hosts.map((host) => testbed.#prepareEngine(host)));
       if (isMesh) {
-        await whole(cluster.hosts);
+        await waitUntilAllAlive(cluster.hosts);
         await upstream.introduceTo(cluster.host(1));
       }
-      return arena;
+      return testbed;
     } catch (error) {
       await cluster.down();
       throw error;

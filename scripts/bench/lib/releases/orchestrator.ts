@@ -1,10 +1,10 @@
 /** A system that keeps apps running on the cluster's engines during updates, drains and host failures. */
-export interface Rival {
+export interface Orchestrator {
   readonly name: string;
   prepare(): Promise<void>;
-  /** `wake` resumes the system for its turn, and `rest` pauses it between turns. */
-  wake(): Promise<void>;
-  rest(): Promise<void>;
+  /** `resume` resumes the system for its turn, and `pause` suspends it between turns. */
+  resume(): Promise<void>;
+  pause(): Promise<void>;
   /** Deploys replicas that each serve HTTP on their own host port. Resolves when all are ready. */
   deploy(app: string, replicas: number): Promise<void>;
   /** Rolls out another image, with the default settings or in a single batch. Resolves when the system reports completion. */
@@ -15,7 +15,7 @@ export interface Rival {
   /** Returns the name of the host that currently manages the app. */
   deciderOf(app: string): Promise<string>;
   /** Resolves when the system reports this many running replicas. */
-  whole(app: string, replicas: number): Promise<void>;
+  waitForReplicas(app: string, replicas: number): Promise<void>;
   remove(app: string): Promise<void>;
 }
 

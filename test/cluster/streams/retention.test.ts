@@ -6,8 +6,8 @@ import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';
 import type { Recording } from '../../../protocol/schemas/recording.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
+import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';
-import { openDoor } from '../../framework/door.ts';
 import { RealCluster, runInCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import { viewShell } from '../../framework/shell-viewer.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -22,15 +22,15 @@ require('node:http').createServer((q, r) => q.on('data', (d) => process.stdout.w
 
 describe('shell sessions, recordings and log retention', () => {
   let cluster: RealCluster;
-  let door: Awaited<ReturnType<typeof openDoor>>;
+  let proxy: Awaited<ReturnType<typeof openApiProxy>>;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'k', hosts: 3 });
-    door = await openDoor(cluster.host(1));
+    proxy = await openApiProxy(cluster.host(1));
     await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
     await deployed(cluster.host(1), 'team/shell', { replicas: 3, spec: sh('exec sleep 1000') });
   });
   afterAll(async () => {
-    door?.close();
+    proxy?.close();
     await cluster?.down();
   });
 
@@ -43,12 +43,12 @@ describe('shell sessions, recordings and log retention', () => {
     );
   const openShell = async (container: Container, command: readonly string[]): Promise<ShellTicket> => {
     const body = { command, tty: true };
-    const answer = await cluster.host(1).api<ShellTicket>('POST', `/v1/containers/${container.id}/shells`, { body });
-    if (answer.status !== 201) throw new Error(JSON.stringify(answer.body));
-    return answer.body;
+    const response = await cluster.host(1).api<ShellTicket>('POST', `/v1/containers/${container.id}/shells`, { body });
+    if (response.status !== 201) throw new Error(JSON.stringify(response.body));
+    return response.body;
   };
   /** Attaches to a shell through h1. */
-  const look = (ticket: ShellTicket) => viewShell(door.url, ticket);
+  const attach = (ticket: ShellTicket) => viewShell(proxy.url, ticket);
   /** Counts the processes on a host that have this argument. */
   const processes = async (host: number, word: string): Promise<number> => {
     const count = `grep -lz '^${word}$' /proc/[0-9]*/cmdline 2>/dev/null | wc -l`;
@@ -62,7 +62,7 @@ describe('shell sessions, recordings and log retention', () => {
       const ticket = await openShell(container, ['sh', '-c', 'echo "caf\u00e9 \u2713"; exit 7']);
       return ticket.isRecorded === true && ticket;
     });
-    const viewer = await look(shell);
+    const viewer = await attach(shell);
     await waitFor('its end', () => viewer.exitCode() !== undefined);
     expect(viewer.text()).toMatch(/^\[this shell is recorded\]\r\ncaf\u00e9 \u2713/);
     const recording = await waitFor('the recording', async () => {
@@ -102,7 +102,7 @@ describe('shell sessions, recordings and log retention', () => {
     const opened = await Promise.all(
       Array.from({ length: 100 }, async () => {
         const ticket = await openShell(container, command);
-        return { ticket, viewer: await look(ticket) };
+        return { ticket, viewer: await attach(ticket) };
       }),
     );
     const viewers = opened.map(({ viewer }) => viewer);
@@ -135,7 +135,7 @@ describe('shell sessions, recordings and log retention', () => {
     for (const viewer of viewers) viewer.close();
 
     // A new shell can be opened immediately.
-    const again = await look(await openShell(container, command));
+    const again = await attach(await openShell(container, command));
     again.type('me\n');
     await waitFor('its echo', () => again.text().includes('<me>'));
     again.type('\u0004');
@@ -163,7 +163,7 @@ describe('shell sessions, recordings and log retention', () => {
     await deployed(cluster.host(1), 'team/gone', { spec: sh('exec sleep 1000') });
     const [container] = await containersOf(cluster.host(1), 'team/gone');
     if (container === undefined) throw new Error('no container');
-    const viewer = await look(await openShell(container, ['sh']));
+    const viewer = await attach(await openShell(container, ['sh']));
     viewer.type('echo here\n');
     await waitFor('the echo', () => viewer.text().includes('here'));
     await deleteApp(cluster.host(1), 'team/gone');
@@ -238,7 +238,7 @@ describe('shell sessions, recordings and log retention', () => {
   it("notifies shell and log clients when the container's host fails", async () => {
     const container = await on('h2');
     const shell = await openShell(container, ['sh']);
-    const viewer = await look(shell);
+    const viewer = await attach(shell);
     viewer.type('echo here\n');
     await waitFor('the echo', () => viewer.text().includes('here'));
     const missing = (async () => {
@@ -253,7 +253,7 @@ describe('shell sessions, recordings and log retention', () => {
       return JSON.stringify((await cluster.host(1).api('POST', path, { body: {} })).body);
     };
     await waitFor(
-      'the shell to be told',
+      'the shell to report the failure',
       async () =>
         (viewer.isClosed() && viewer.problem() === '' ? await comeBack() : viewer.problem()).includes('unreachable'),
       30_000,

@@ -8,7 +8,7 @@ import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 
 /** The kinds of invalid input that a malicious member can send. */
-export type Lie =
+export type BadMessage =
   | 'another-hosts-record'
   | 'forged-signature'
   | 'record-from-the-future'
@@ -18,40 +18,44 @@ export type Lie =
 /** Bytes that do not decode as a message. */
 type NoMessage = 'random-frame' | 'oversized-frame';
 
-/** Builds the invalid message that `liar` sends. */
-export async function messageOf(lie: Exclude<Lie, NoMessage>, liar: Identity, victim: HostId): Promise<GossipMessage> {
-  switch (lie) {
+/** Builds the invalid message that `attacker` sends. */
+export async function messageOf(
+  badMessage: Exclude<BadMessage, NoMessage>,
+  attacker: Identity,
+  victim: HostId,
+): Promise<GossipMessage> {
+  switch (badMessage) {
     case 'another-hosts-record':
-      return signed(liar, liar.hostId, victim);
+      return signed(attacker, attacker.hostId, victim);
     case 'forged-signature':
-      return signed(liar, victim, victim);
+      return signed(attacker, victim, victim);
     case 'record-from-the-future':
-      return catalogRecord(liar, '{"name":"future"}', Date.now() + 2 * limits.clockAheadMs);
+      return catalogRecord(attacker, '{"name":"future"}', Date.now() + 2 * limits.clockAheadMs);
     case 'undecodable-record':
-      return catalogRecord(liar, 'this is not JSON', Date.now());
+      return catalogRecord(attacker, 'this is not JSON', Date.now());
     case 'misshapen-record':
-      return catalogRecord(liar, '{"name":7,"deployments":"many"}', Date.now());
+      return catalogRecord(attacker, '{"name":7,"deployments":"many"}', Date.now());
   }
 }
 
 /**
- * Builds a host record signed with the liar's key.
+ * Builds a host record signed with the attacker's key.
  *
  * @param of the host id on the envelope
  * @param named the host id inside the payload
  */
-async function signed(liar: Identity, of: HostId, named: HostId): Promise<GossipMessage> {
+async function signed(attacker: Identity, of: HostId, named: HostId): Promise<GossipMessage> {
   const payload = new TextEncoder().encode(JSON.stringify(emptyRecord(named)));
   const [incarnation, sequence] = [Date.now(), 1];
   const head = new TextEncoder().encode(`shoal-host-record\n${incarnation}\n${sequence}\n`);
-  const signature = await liar.sign(Buffer.concat([head, payload]));
+  const signature = await attacker.sign(Buffer.concat([head, payload]));
   return { type: 'host-records', records: [{ hostId: of, incarnation, sequence, payload, signature }] };
 }
 
-function catalogRecord(liar: Identity, value: string, ms: number): GossipMessage {
-  const author = liar.hostId;
+function catalogRecord(attacker: Identity, value: string, ms: number): GossipMessage {
+  const author = attacker.hostId;
   const record: CatalogRecord = {
-    key: 'apps/team/lie',
+    key: 'apps/team/forged',
     hlc: formatHlc({ ms, counter: 0, author }),
     author,
     deleted: false,
@@ -64,9 +68,9 @@ function catalogRecord(liar: Identity, value: string, ms: number): GossipMessage
 /** Builds the record of a host without capacity or containers. */
 const emptyRecord = (hostId: HostId): HostRecord => ({
   hostId,
-  name: 'lie',
+  name: 'forged',
   addresses: [],
-  agentVersion: 'lie',
+  agentVersion: 'forged',
   protocolVersion: PROTOCOL_VERSION,
   zone: '',
   labels: {},

@@ -10,7 +10,7 @@ import type { RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';
 
 /** A port forward into or out of a host. */
-export interface Reach {
+export interface PortForward {
   /** Such as `http://127.0.0.1:40123`. */
   readonly baseUrl: string;
   /** Stops the forward and closes its connections. */
@@ -18,7 +18,7 @@ export interface Reach {
 }
 
 /** Forwards a local TCP port to a loopback port of the host, for clients that cannot use a Unix socket. */
-export async function reach(host: RealHost, port: number): Promise<Reach> {
+export async function forwardIntoHost(host: RealHost, port: number): Promise<PortForward> {
   const { server, close } = relayTo({ path: await host.tunnel(port) });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -26,7 +26,12 @@ export async function reach(host: RealHost, port: number): Promise<Reach> {
 }
 
 /** Forwards a port of a host to a local loopback port, so that all hosts can reach a server in this process. */
-export async function offer(cluster: RealCluster, host: RealHost, port: number, localPort: number): Promise<Reach> {
+export async function exposeOnHost(
+  cluster: RealCluster,
+  host: RealHost,
+  port: number,
+  localPort: number,
+): Promise<PortForward> {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-test-'));
   const path = join(folder, 'offer.sock');
   const { server, close } = relayTo({ host: '127.0.0.1', port: localPort });

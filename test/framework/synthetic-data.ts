@@ -44,7 +44,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
                 state: 'dropped',
                 droppedLines: 1_204,
                 waitingBytes: 64 * MiB,
-                detail: 'no answer within 10 s',
+                detail: 'no response within 10 s',
               }
             : host,
       ),
@@ -54,7 +54,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
 }
 
 /** Adds sample data for the other screens to a synthetic mesh: images, clusters, registries and planned work. */
-export function stock(mesh: SyntheticMesh): void {
+export function addSampleData(mesh: SyntheticMesh): void {
   for (const [at, { repository, tags }] of images.entries()) {
     for (const [index, tag] of tags.entries()) {
       const number = 100 * (at + 1) + index;
