@@ -5,13 +5,13 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** The clock's twin: time stands still until a test moves it, and chance comes from a seed. */
+/** A fake clock for tests. Time advances only when the test advances it, and random numbers come from a seed. */
 export class VirtualClock implements Clock {
   #nowMs: number;
   readonly #startMs: number;
   #seed: number;
   readonly #timers = new Set<Timer>();
-  /** Cancelled ones too, until they are due. */
+  /** Cancelled timers stay in this queue until they are due. */
   readonly #due = new DueQueue<Timer>();
 
   constructor({ startMs = Date.UTC(2030, 0, 1), seed = 1 } = {}) {
@@ -55,7 +55,7 @@ export class VirtualClock implements Clock {
     return () => cancel();
   }
 
-  /** Moves time on, running each timer at its due time and letting all promises settle in between. */
+  /** Advances time. Runs each timer at its due time and lets pending promises settle after each one. */
   async advance(ms: number): Promise<void> {
     const untilMs = this.#nowMs + ms;
     await settle();
@@ -68,16 +68,16 @@ export class VirtualClock implements Clock {
     this.#nowMs = untilMs;
   }
 
-  /** The machine sleeps: time passes and nothing runs. What was due runs once, late, when time moves on. */
+  /** Simulates a suspended machine: time passes but no timer fires. Overdue timers fire once at the next `advance`. */
   sleep(ms: number): void {
     this.#nowMs += ms;
   }
 
-  /** Timers that are set; a stopped service leaves none. */
+  /** The number of active timers. A stopped service must leave none. */
   get pending(): number {
     return this.#timers.size;
   }
 }
 
-/** A turn of the event loop runs only when no promise callback is waiting any more. */
+/** Waits for the next event loop iteration, by which time all pending promise callbacks have run. */
 const settle = () => new Promise<void>((resolve) => setImmediate(resolve));

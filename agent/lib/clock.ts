@@ -1,13 +1,13 @@
-/** Time and chance, so that services can be run under a virtual clock. */
+/** Provides time, timers and random numbers, so that services can run on a fake clock in tests. */
 export interface Clock {
   /** Milliseconds since the Unix epoch. */
   nowMs(): number;
-  /** Milliseconds of a clock that never jumps. */
+  /** Milliseconds on a monotonic clock, which never jumps. */
   monotonicMs(): number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   random(): number;
-  /** Calls back once after `delayMs`; returns the cancel function. */
+  /** Calls `callback` once after `delayMs`. Returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls back every `periodMs`; returns the cancel function. */
+  /** Calls `callback` every `periodMs`. Returns a function that cancels the timer. */
   every(periodMs: number, callback: () => void): () => void;
 }

@@ -1,6 +1,7 @@
 /**
- * A signal that is aborted after `delayMs`, to be joined with others by `AbortSignal.any`. Node.js 24 never lets go of what was
- * joined with an `AbortSignal.timeout` once that is joined again, as every call to another host does.
+ * Returns a signal that aborts after `delayMs`. Use it instead of `AbortSignal.timeout` as an input to
+ * `AbortSignal.any`: Node.js 24 leaks the combined signal if it is combined again, which every call to another host
+ * does.
  */
 export function deadlineAfter(delayMs: number): AbortSignal {
   const late = new AbortController();

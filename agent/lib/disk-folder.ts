@@ -6,14 +6,14 @@ import type { Folder, FolderFile } from './folder.ts';
 import { makePrivateDirectory, writePrivateFile } from './local-files.ts';
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}$/;
-/** Left by a write that a crash interrupted. */
+/** The suffix of a temporary file, which a crash during a write can leave behind. */
 const HALF = '.new';
 
-/** Files in a directory that only their owner can enter. */
+/** Implements `Folder` on a directory that only its owner can access. */
 export class DiskFolder implements Folder {
   readonly #path: string;
 
-  /** @param path made when it is needed; nothing else may be in it */
+  /** @param path the directory, created on first write; it must not contain other files */
   constructor(path: string) {
     this.#path = path;
   }

@@ -7,7 +7,7 @@ interface Entry<T> {
 const isBefore = (a: Entry<unknown>, b: Entry<unknown>): boolean =>
   a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 
-/** Everything that is going to happen, by time and then by the order in which it was asked for. A binary heap. */
+/** A priority queue (binary heap) ordered by due time. Items with the same due time keep their insertion order. */
 export class DueQueue<T> {
   readonly #heap: Entry<T>[] = [];
   #order = 0;
@@ -16,7 +16,7 @@ export class DueQueue<T> {
     return this.#heap.length;
   }
 
-  /** Time of the next item, or undefined when nothing is left. */
+  /** The due time of the next item, or undefined if the queue is empty. */
   get nextAtMs(): number | undefined {
     return this.#heap[0]?.atMs;
   }
@@ -35,7 +35,7 @@ export class DueQueue<T> {
     this.#heap[at] = entry;
   }
 
-  /** The next item, if it is due by then. */
+  /** Removes and returns the next item if it is due at or before `untilMs`. */
   pop(untilMs = Number.POSITIVE_INFINITY): { readonly atMs: number; readonly item: T } | undefined {
     const first = this.#heap[0];
     if (first === undefined || first.atMs > untilMs) return undefined;

@@ -1,7 +1,7 @@
 import { compareText } from './core/order.ts';
 import type { Folder, FolderFile } from './folder.ts';
 
-/** A folder in memory. */
+/** An in-memory `Folder` for tests. */
 export class MemoryFolder implements Folder {
   readonly #files = new Map<string, Buffer>();
 

@@ -1,22 +1,21 @@
-/** A file of a folder. */
 export interface FolderFile {
   readonly name: string;
   readonly sizeBytes: number;
 }
 
 /**
- * A folder of this host's disk, for files that grow at their end. Names are letters, digits, dots, dashes and underscores. What a
- * write says is done is on the disk.
+ * A directory of append-only files on this host's disk. File names consist of letters, digits, dots, dashes and
+ * underscores. A write resolves once its data is synced to disk.
  */
 export interface Folder {
-  /** In the order of their names. @throws ShoalError not-stored when the disk can't be read */
+  /** Lists the files, sorted by name. @throws ShoalError not-stored if the disk cannot be read */
   list(): Promise<readonly FolderFile[]>;
-  /** At most so many bytes from an offset on; none at the end, or without such a file. */
+  /** Reads up to `maxBytes` from `offset`. Returns no bytes at the end of the file or if the file does not exist. */
   read(name: string, offset: number, maxBytes: number): Promise<Uint8Array>;
-  /** The file is this and nothing else: whole, or as it was. @throws ShoalError not-stored */
+  /** Creates or replaces a file atomically. @throws ShoalError not-stored */
   put(name: string, content: Uint8Array): Promise<void>;
-  /** What a crash interrupts may be there in part. @throws ShoalError not-stored */
+  /** Appends to a file. A crash may leave a partial append. @throws ShoalError not-stored */
   append(name: string, content: Uint8Array): Promise<void>;
-  /** Absent is fine. @throws ShoalError not-stored */
+  /** Deletes a file if it exists. @throws ShoalError not-stored */
   remove(name: string): Promise<void>;
 }

@@ -1,6 +1,9 @@
 import { ShoalError } from '../../protocol/errors.ts';
 
-/** Runs tasks with the same key one after the other, others side by side. At most `maxWaiting` wait for one key. */
+/**
+ * Runs tasks with the same key one at a time, and tasks with different keys concurrently. Each key holds at most
+ * `maxWaiting` tasks.
+ */
 export class KeyedQueue {
   readonly #tails = new Map<string, { promise: Promise<unknown>; waiting: number }>();
   readonly #maxWaiting: number;
@@ -9,7 +12,7 @@ export class KeyedQueue {
     this.#maxWaiting = maxWaiting;
   }
 
-  /** @throws ShoalError rate-limited when too many wait; else whatever the task throws */
+  /** @throws ShoalError rate-limited if the queue for this key is full, or the error that the task throws */
   async run<T>(key: string, task: () => Promise<T>): Promise<T> {
     const tail = this.#tails.get(key) ?? { promise: Promise.resolve(), waiting: 0 };
     if (tail.waiting >= this.#maxWaiting) {

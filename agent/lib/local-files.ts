@@ -1,7 +1,7 @@
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** The file's bytes, or undefined when there is no such file. */
+/** Reads a file. Returns undefined if it does not exist. */
 export async function readIfPresent(path: string): Promise<Buffer | undefined> {
   try {
     return await readFile(path);
@@ -11,14 +11,14 @@ export async function readIfPresent(path: string): Promise<Buffer | undefined> {
   }
 }
 
-/** Makes a directory that only its owner can enter. */
+/** Creates a directory that only its owner can access (mode 0700). */
 export async function makePrivateDirectory(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: 0o700 });
 }
 
 /**
- * Writes a file that only its owner can read (mode 0600): whole or not at all, also when the power fails, and on disk when
- * this resolves. Hence: write beside, sync, rename, sync the folder.
+ * Writes a file that only its owner can read (mode 0600). The write is atomic, even on power loss, and is on disk when
+ * the promise resolves: it writes a temporary file, syncs it, renames it and syncs the directory.
  */
 export async function writePrivateFile(path: string, content: string | Uint8Array): Promise<void> {
   const beside = `${path}.new`;

@@ -1,6 +1,6 @@
 /**
- * Structured log: a constant sentence and fields with fixed keys; an Error goes under `error`. Values from the network never
- * above debug.
+ * A structured logger. Keep the message constant and put variable data in fields, with an Error under `error`. Log
+ * values received from the network only at debug level.
  */
 export interface Log {
   debug(fields: object, message: string): void;
@@ -10,7 +10,7 @@ export interface Log {
   child(fields: object): Log;
 }
 
-/** A log that says nothing: the port's twin for tests. */
+/** A logger that discards everything, for tests. */
 export const silentLog: Log = {
   debug() {},
   info() {},

@@ -1,6 +1,9 @@
 import type { Clock } from './clock.ts';
 
-/** Waits; nothing and aborted signals take no turn of the clock. False when the signal ended it. */
+/**
+ * Waits for `ms` milliseconds. Resolves to false if the signal aborts first, otherwise to true. No timer is set if `ms`
+ * is not positive or the signal is already aborted.
+ */
 export function pause(clock: Clock, ms: number, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return Promise.resolve(false);
   if (ms <= 0) return Promise.resolve(true);

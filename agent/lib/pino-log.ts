@@ -1,7 +1,7 @@
 import { type Logger, pino } from 'pino';
 import type { Log } from './log.ts';
 
-/** Fields that may hold secrets, wherever they stand. */
+/** Fields that may contain secrets. They are redacted at the top level and one level below it. */
 const redact = [
   'token',
   'secret',
@@ -15,7 +15,9 @@ const redact = [
   '*.authorization',
 ];
 
-/** JSON lines on standard output; one per event, nothing in steady state at info. */
+/**
+ * Creates a logger that writes one JSON line per entry to standard output. An idle agent logs nothing at info level.
+ */
 export function createPinoLog(level: string): Log {
   return wrap(pino({ level, base: null, redact, errorKey: 'error', timestamp: pino.stdTimeFunctions.isoTime }));
 }

@@ -2,12 +2,12 @@ import type { PortKey } from '../placement/core/ports.ts';
 
 export type Protocol = 'tcp' | 'udp';
 
-/** TCP_LISTEN of the kernel's tcp_states.h. */
+/** TCP_LISTEN in the kernel's tcp_states.h. */
 const LISTENING = '0A';
 
 /**
- * Local ports in a table of /proc/net (proc_pid_net(5)): for tcp those that listen, for udp all. A line is
- * `sl local_address rem_address st ...`, an address `HEX:PORT` with the port as 4 hex digits.
+ * Returns the local ports in a /proc/net table (proc_pid_net(5)): listening ports for TCP, all ports for UDP. Each line
+ * has the form `sl local_address rem_address st ...`. An address is `HEX:PORT`, with the port as 4 hex digits.
  */
 export function parseTakenPorts(table: string, protocol: Protocol): PortKey[] {
   return table

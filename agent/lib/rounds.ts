@@ -5,19 +5,19 @@ import type { Log } from './log.ts';
 export interface RoundsParts {
   readonly clock: Clock;
   readonly log: Log;
-  /** From a wake to the round, so that many changes make one. Milliseconds, as all below. */
+  /** The delay between `wake` and the next round, so that a burst of changes causes only one round. */
   readonly soonMs: number;
-  /** From one round to the next when nobody wakes it: what changes without anybody telling. */
+  /** The interval between rounds without a `wake`. It catches changes that trigger no notification. */
   readonly everyMs: number;
-  /** From a round that failed to the next one. */
+  /** The delay before a failed round is retried. */
   readonly retryMs: number;
-  /** What is done, for the log. */
+  /** The name of the task in log messages. */
   readonly what: string;
-  /** Does what there is to do. A ShoalError ends this round only; any other error is a defect, and thrown. */
+  /** Runs one round. A ShoalError ends only this round. Any other error is a bug and is rethrown. */
   readonly round: () => Promise<void>;
 }
 
-/** Work that is looked for again and again, never twice at once: soon after somebody wakes it, and now and then anyway. */
+/** Runs a task periodically, and also shortly after each call to `wake`. Rounds never overlap. */
 export class Rounds {
   readonly #parts: RoundsParts;
   #cancelNext: (() => void) | undefined;
@@ -45,7 +45,7 @@ export class Rounds {
   }
 
   #next(delayMs: number): void {
-    // What changes all the time must not put the next round off all the time.
+    // Never postpone a scheduled round: a steady stream of changes would starve it.
     const dueMs = this.#parts.clock.monotonicMs() + delayMs;
     if (this.#isStopped || this.#dueMs <= dueMs) return;
     this.#cancelNext?.();

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** The machine's own time and chance. Its timers don't keep the process alive. */
+/** The real clock and random number generator. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),

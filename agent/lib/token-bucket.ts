@@ -8,18 +8,19 @@ interface Waiter {
   readonly onAbort: () => void;
 }
 
-/** What may flow at once after a pause, as time at the full rate: short, so that a cap is a cap for the link as well. */
+/** The bucket's capacity, as time at the full rate. It is short so that bursts do not exceed the limit on the link. */
 const BURST_MS = 100;
-/** With so small a share each turn, 32 transfers are served round within two seconds. */
+/** The size of one turn, as time at the full rate. At this size, each of 32 transfers gets a turn within 2 seconds. */
 const TURN_MS = 50;
 const TURN_BYTES_MIN = 1_024;
 const TURN_BYTES_MAX = 256 * 1_024;
 
 /**
- * Spreads bytes over time. Takers are served in the order they came; who takes a turn's bytes at a time shares fairly. A taker
- * needs no more than half a burst's worth to go ahead and owes the rest, so that on the whole the rate is kept exactly.
+ * Limits the rate of bytes. Callers are served first in, first out, and share the rate fairly if each takes `turnBytes`
+ * at a time. A caller proceeds once the bucket holds its bytes or is half full. The balance may then go negative, so
+ * the average rate is exact.
  *
- * Takers are bounded by who calls: transfers are.
+ * The wait queue has no limit of its own: callers limit the number of concurrent transfers.
  */
 export class TokenBucket {
   readonly #clock: Clock;
@@ -29,14 +30,14 @@ export class TokenBucket {
   #filledAtMs: number;
   #cancelTimer: (() => void) | undefined;
 
-  /** @param bytesPerS above 0; undefined: no bound */
+  /** @param bytesPerS a positive rate, or undefined for no limit */
   constructor(clock: Clock, bytesPerS: number | undefined) {
     this.#clock = clock;
     this.#filledAtMs = clock.monotonicMs();
     this.#ratePerS = bytesPerS;
   }
 
-  /** Holds from now on, for those that wait too. What is owed stays owed. */
+  /** Changes the rate, also for callers that are already waiting. A negative balance is kept. */
   setRate(bytesPerS: number | undefined): void {
     this.#fill();
     this.#ratePerS = bytesPerS;
@@ -44,22 +45,23 @@ export class TokenBucket {
     this.#serve();
   }
 
-  /** How many bytes to take at a time. */
+  /** The number of bytes that a caller should take at a time. */
   get turnBytes(): number {
     if (this.#ratePerS === undefined) return TURN_BYTES_MAX;
     const bytes = Math.floor((this.#ratePerS * TURN_MS) / 1_000);
     return Math.min(TURN_BYTES_MAX, Math.max(TURN_BYTES_MIN, bytes));
   }
 
-  /** Takers that wait. */
+  /** The number of waiting callers. */
   get waiting(): number {
     return this.#waiters.size;
   }
 
   /**
-   * Takes bytes. Undefined: go ahead at once; a promise would cost every chunk a turn where there is no bound.
+   * Takes `bytes` tokens from the bucket.
    *
-   * @returns a promise that rejects with the signal's reason
+   * @returns undefined if the caller may proceed at once, which saves an `await` per chunk. Otherwise a promise that
+   * resolves when it may proceed, or rejects with the signal's reason.
    */
   take(bytes: number, signal: AbortSignal): Promise<void> | undefined {
     if (this.#ratePerS === undefined) return undefined;
@@ -93,7 +95,7 @@ export class TokenBucket {
     return this.#tokens >= this.#neededFor(bytes);
   }
 
-  /** Half a burst at most: a full bucket overflows while a timer is late, and the rate would not be reached. */
+  /** Requires at most half the capacity. A full bucket overflows while a timer is late, which would lower the rate. */
   #neededFor(bytes: number): number {
     return Math.min(bytes, this.#burstBytes / 2);
   }

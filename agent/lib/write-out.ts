@@ -1,10 +1,11 @@
 import type { Writable } from 'node:stream';
 
 /**
- * Waits until the system has the bytes: then their memory may be used again.
+ * Writes bytes to a stream and waits until the operating system has accepted them, so that the buffer can be reused.
  *
- * @param gone aborted once the stream is closed, which a write that fails leads to: whoever left is told of once, and not as a fault
- * @throws the reason of `gone`
+ * @param gone must abort when the stream closes. A failed write closes the stream, so a disconnect is reported once,
+ * through this signal, and not also as a write error.
+ * @throws the abort reason of `gone`
  */
 export async function writeOut(to: Writable, bytes: Uint8Array, gone: AbortSignal): Promise<void> {
   gone.throwIfAborted();

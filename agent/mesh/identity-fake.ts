@@ -3,14 +3,14 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { Identity } from './identity.ts';
 
 /**
- * The identity's twin: the same name makes the same host, and a check costs one hash. Who knows a host id could sign for
- * it, so it shows that signatures are looked at and not that they hold.
+ * A fake identity for tests. The same name always gives the same host id, and a signature is a single hash. Signatures
+ * can be forged from the host id, so tests can show only that they are checked, not that they are secure.
  */
 export class MemoryIdentity implements Identity {
   readonly hostId: HostId;
 
   constructor(name: string) {
-    // Digits of base 58, which has no zero.
+    // Base58 has no digit zero.
     this.hostId = `12D3Koo${sha256(name).toString('hex').replaceAll('0', 'z').slice(0, 45)}` as HostId;
   }
 

@@ -1,6 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
 
-/** The host's Ed25519 key, and checks of other hosts' signatures (a host id contains its public key). */
+/** Signs with this host's Ed25519 key and verifies other hosts' signatures. A host id contains its public key. */
 export interface Identity {
   readonly hostId: HostId;
   sign(bytes: Uint8Array): Promise<Uint8Array>;

@@ -3,7 +3,7 @@ import type { Store, StoreOp } from './store.ts';
 
 const byUtf8 = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** The Store port's in-memory twin, for tests and simulations: same order, same atomicity, nothing outlives it. */
+/** An in-memory `Store` for tests and simulations, with the same key order and atomicity as the real one. */
 export class MemoryStore implements Store {
   readonly #entries = new Map<string, Uint8Array>();
   #isOpen = true;
@@ -31,7 +31,7 @@ export class MemoryStore implements Store {
     this.#isOpen = false;
   }
 
-  /** What is kept of a value: a copy, as on a disk. */
+  /** Returns the value to store. It is a copy, as it would be on a disk. */
   protected keep(_key: string, value: Uint8Array): Uint8Array {
     return value.slice();
   }

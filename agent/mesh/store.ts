@@ -1,17 +1,17 @@
-/** One change of a batch. Values are opaque bytes. */
+/** One operation in a write batch. Values are opaque bytes. */
 export type StoreOp =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: string };
 
-/** Ordered key-value store on the host's disk. Keys are compared as UTF-8 strings. */
+/** An ordered key-value store on the host's disk. Keys are compared as UTF-8 bytes. */
 export interface Store {
   get(key: string): Promise<Uint8Array | undefined>;
-  /** All entries whose key starts with `prefix`, in key order. */
+  /** Iterates in key order over the entries whose key starts with `prefix`. */
   entries(prefix: string): AsyncIterable<readonly [key: string, value: Uint8Array]>;
   /**
-   * Applies all or none. Resolves only when the bytes are synced to disk. After a failure a later write may succeed.
+   * Applies a batch atomically and resolves once it is synced to disk. A later write may succeed after a failed one.
    *
-   * @throws ShoalError not-stored when the disk is full or broken, not-ready after `close`
+   * @throws ShoalError not-stored if the disk is full or broken, not-ready after `close`
    */
   write(ops: readonly StoreOp[]): Promise<void>;
   close(): Promise<void>;

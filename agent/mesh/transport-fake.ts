@@ -7,8 +7,9 @@ import type { Delta, GossipMessage } from './core/messages.ts';
 import type { Admission, CallHandler, CallOptions, StreamHandler, Transport, TransportStats } from './transport.ts';
 
 /**
- * Agents in one process: the twin of the libp2p transport. Delivery takes a microtask, so a turn's messages arrive
- * together and in order; messages are frozen, so nobody shares state with the sender by accident. Links can be cut.
+ * An in-process network of fake transports, for tests and simulations. Messages are delivered in a microtask, so those
+ * sent together arrive together and in order. They are frozen so that sender and receiver cannot share mutable state.
+ * Tests can cut links.
  */
 export class MemoryNetwork {
   readonly #clock: Clock;
@@ -17,40 +18,40 @@ export class MemoryNetwork {
   readonly #sizes = new WeakMap<GossipMessage | Delta, number>();
   readonly #sizeOf: (message: GossipMessage) => number;
 
-  /** @param sizeOf bytes of a message on a wire, for the queue bounds */
+  /** @param sizeOf returns the encoded size of a message in bytes, for the queue limits */
   constructor(clock: Clock, sizeOf: (message: GossipMessage) => number = (message) => JSON.stringify(message).length) {
     this.#clock = clock;
     this.#sizeOf = sizeOf;
   }
 
-  /** @internal A message as it arrives, and its size on a wire. */
+  /** @internal Freezes a message and measures its size. */
   pack(message: GossipMessage): Packed {
     freeze(message);
-    // A change that goes on is in a new message, which differs in its hops alone.
+    // Cache the size by delta: a forwarded delta is in a new message that differs only in its hop count.
     const content = message.type === 'delta' ? message.delta : message;
     const bytes = this.#sizes.get(content) ?? this.#sizeOf(message);
     this.#sizes.set(content, bytes);
     return { message, bytes };
   }
 
-  /** A transport for this host; making another one for the same host is a restart of its agent. */
+  /** Creates a transport for a host. Creating a second one for the same host simulates an agent restart. */
   transport(hostId: HostId): Transport {
     return new MemoryTransport(this, this.#clock, hostId);
   }
 
-  /** Takes away the wire between two hosts. */
+  /** Cuts the link between two hosts. */
   cut(a: HostId, b: HostId): void {
     this.#cuts.add(pair(a, b));
     this.#running.get(a)?.refresh(b);
   }
 
-  /** Puts it back. */
+  /** Restores a link that was cut. */
   heal(a: HostId, b: HostId): void {
     this.#cuts.delete(pair(a, b));
     this.#running.get(a)?.refresh(b);
   }
 
-  /** The join call of a host that has no transport yet, to a member's address. */
+  /** Sends a join request to a member's address, for a host that has no transport yet. */
   async dialJoin(from: HostId, address: string, request: Uint8Array): Promise<Uint8Array> {
     const to = this.#running.get(address.split('/').pop() as HostId);
     if (to === undefined || this.isCut(from, to.hostId)) throw unreachable();
@@ -83,7 +84,7 @@ export class MemoryNetwork {
 const pair = (a: HostId, b: HostId): string => [a, b].sort().join(' ');
 const unreachable = (): ShoalError => new ShoalError('host-unreachable', 'The host cannot be reached.');
 
-/** All who get it, and all whom they pass it on to, hold the same object: nobody may change it. */
+/** Freezes a message deeply, because all receivers share the same object. */
 function freeze(value: object): void {
   if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return;
   Object.freeze(value);
@@ -95,7 +96,7 @@ interface Packed {
   readonly bytes: number;
 }
 
-/** A queue towards one peer. */
+/** The send queue for one peer. */
 interface Outbox {
   messages: Packed[];
   bytes: number;
@@ -107,7 +108,7 @@ class MemoryTransport implements Transport {
   readonly #network: MemoryNetwork;
   readonly #clock: Clock;
   readonly #outboxes = new Map<HostId, Outbox>();
-  /** Peers we have a connection with, and the transport (not only the host) at its other end. */
+  /** The connected peers, each with the transport instance at the other end, which changes on restart. */
   readonly #connected = new Map<HostId, MemoryTransport>();
   readonly #kept = new Set<HostId>();
   readonly #handlers = new Map<string, CallHandler>();
@@ -230,7 +231,7 @@ class MemoryTransport implements Transport {
     for (const end of [near, far]) end.on('error', () => {});
     ended.addEventListener('abort', fail, { once: true });
     near.once('close', () => ended.removeEventListener('abort', fail));
-    // A real wire takes the other end with it.
+    // As on a real network, closing one end closes the other.
     near.once('close', () => far.destroy());
     far.once('close', () => near.readableEnded || near.destroy(unreachable()));
     try {
@@ -254,7 +255,7 @@ class MemoryTransport implements Transport {
     return { ...this.#stats };
   }
 
-  /** @internal Connects or disconnects after something about this peer changed. */
+  /** @internal Connects or disconnects after the peer has started, stopped, been cut off or been reconnected. */
   refresh(peer: HostId): void {
     const other = this.#network.find(peer);
     const former = this.#connected.get(peer);
@@ -267,7 +268,7 @@ class MemoryTransport implements Transport {
     return this.#kept.has(peer);
   }
 
-  /** @internal A member's call arrives. */
+  /** @internal Serves a call from a member. */
   async serve(from: HostId, method: string, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     await Promise.resolve();
     const handler = this.#handlers.get(method);
@@ -282,7 +283,7 @@ class MemoryTransport implements Transport {
     }
   }
 
-  /** @internal A member's stream arrives. */
+  /** @internal Serves a stream from a member. */
   async serveStream(from: HostId, method: string, header: Uint8Array, stream: Duplex): Promise<void> {
     await Promise.resolve();
     const handler = this.#streamHandlers.get(method);
@@ -296,7 +297,7 @@ class MemoryTransport implements Transport {
     }
   }
 
-  /** @internal A stranger's join arrives. */
+  /** @internal Serves a join request from a non-member. */
   async serveJoin(from: HostId, request: Uint8Array): Promise<Uint8Array> {
     const isAllowed = this.#admission?.isJoinOpen() || this.#admission?.isMember(from);
     if (!isAllowed || this.#joinHandler === undefined) {
@@ -312,7 +313,7 @@ class MemoryTransport implements Transport {
     );
   }
 
-  /** True when there is a connection with this peer now. */
+  /** Connects to the peer if possible. Returns whether it is connected. */
   #connect(peer: HostId): boolean {
     if (this.#connected.has(peer)) return true;
     const other = this.#network.find(peer);
@@ -381,7 +382,7 @@ class MemoryTransport implements Transport {
   }
 }
 
-/** Runs a handler as the other side of a wire would: codes pass, other errors become `internal`. */
+/** Runs a handler as a remote peer would: a ShoalError is passed on, and any other error becomes `internal`. */
 async function answer(handler: CallHandler, from: HostId, body: Uint8Array, signal: AbortSignal, maxBytes: number) {
   let reply: Uint8Array;
   try {

@@ -2,29 +2,29 @@ import type { Duplex } from 'node:stream';
 import type { HostId } from '../../protocol/ids.ts';
 import type { GossipMessage } from './core/messages.ts';
 
-/** Who may talk to us. Asked for every connection and every stream, so an eviction takes effect at once. */
+/** Decides which hosts may connect. It is consulted for every connection and stream, so evictions apply at once. */
 export interface Admission {
   isMember(hostId: HostId): boolean;
-  /** True while some join token is usable; otherwise strangers are refused at the handshake. */
+  /** True while any join token is valid. Otherwise non-members are rejected during the handshake. */
   isJoinOpen(): boolean;
-  /** Multiaddrs (without peer id) to try for a member, best first. */
+  /** Returns a member's multiaddrs (without the peer id), best first. */
   addressesOf(hostId: HostId): readonly string[];
-  /** What a host that was evicted is told when it comes; then it is sent away. Undefined for every other host. */
+  /** Returns the message to send to an evicted host before disconnecting it, or undefined for any other host. */
   farewell?(hostId: HostId): GossipMessage | undefined;
 }
 
 export interface CallOptions {
-  /** The whole call, dialling included. Milliseconds. */
+  /** The timeout for the whole call, including dialling. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** Answers one call. A thrown ShoalError travels to the caller with its code and detail; anything else as `internal`. */
+/** Handles one call. A thrown ShoalError is passed on to the caller. Any other error is reported as `internal`. */
 export type CallHandler = (from: HostId, body: Uint8Array, signal: AbortSignal) => Promise<Uint8Array>;
 
 /**
- * Decides on one stream by its header. What it returns is given the stream once the other side knows that it is open; an error
- * travels as one of a call does. The signal is aborted when the stream is gone.
+ * Accepts or rejects a stream based on its header. The returned function receives the stream after the acceptance has
+ * been sent to the peer. Errors reach the peer as they do for a call. The signal aborts when the stream closes.
  */
 export type StreamHandler = (
   from: HostId,
@@ -32,7 +32,7 @@ export type StreamHandler = (
   signal: AbortSignal,
 ) => Promise<(stream: Duplex) => void>;
 
-/** Counters since start, for metrics and tests. */
+/** Counters since the transport started, for metrics and tests. */
 export interface TransportStats {
   readonly sentBytes: number;
   readonly receivedBytes: number;
@@ -42,38 +42,41 @@ export interface TransportStats {
 }
 
 /**
- * Links, calls and joins between agents, over authenticated and encrypted connections.
+ * Carries gossip, calls, streams and join requests between agents over authenticated, encrypted connections.
  *
- * A *link* carries gossip messages on one long-lived stream per direction and peer: `send` never blocks, messages of one
- * turn of the event loop share a frame, the queue is bounded and drops its oldest. A link is opened on demand by `send` or kept open by
- * `keep`. Order within a link holds; delivery is not promised.
+ * A *link* carries the gossip between two peers on one long-lived stream per direction. `send` opens a link on demand,
+ * and `keep` makes it persistent. `send` never blocks: messages from the same event loop iteration share a frame, and a
+ * full queue drops its oldest messages. Messages on a link arrive in order, but delivery is not guaranteed.
  */
 export interface Transport {
   readonly hostId: HostId;
   start(admission: Admission): Promise<void>;
   stop(): Promise<void>;
-  /** Addresses this agent can be reached at (advertised, or the listening ones), without the peer id. */
+  /** Returns this agent's advertised addresses, or else its listen addresses, without the peer id. */
   addresses(): readonly string[];
   send(to: HostId, message: GossipMessage): void;
   onMessage(handler: (from: HostId, message: GossipMessage) => void): void;
-  /** The peers to stay connected to; reconnects for ever with jittered back-off (cap 5 s). Others are closed when idle for 30 s. */
+  /**
+   * Sets the peers to stay connected to. They are redialled indefinitely with jittered backoff of up to 5 s.
+   * Connections to other peers close after 30 s without use.
+   */
   keep(peers: readonly HostId[]): void;
-  /** `up` once the first message of the other side was seen, `down` when its connection ends. */
+  /** Reports `up` when the first frame from a peer arrives, and `down` when its last connection closes. */
   onLink(handler: (peer: HostId, state: 'up' | 'down') => void): void;
-  /** Ends every connection with this peer now (evicted). */
+  /** Aborts all connections to a peer, for example after its eviction. */
   drop(peer: HostId): void;
-  /** @throws ShoalError host-unreachable, timeout, or the code the other side answered */
+  /** @throws ShoalError host-unreachable, timeout, or the peer's error */
   call(to: HostId, method: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array>;
   handle(method: string, handler: CallHandler): void;
   /**
-   * Opens a stream of bytes both ways. A reader that does not read stops the writer at the other end; together a member's streams
-   * never take a link from its gossip. Whoever holds the stream listens for its `error`.
+   * Opens a bidirectional byte stream with end-to-end backpressure. Streams are rate-limited so that they cannot starve
+   * gossip. The caller must listen for the stream's `error` event.
    *
-   * @throws ShoalError as `call`
+   * @throws ShoalError the same errors as `call`
    */
   openStream(to: HostId, method: string, header: Uint8Array, options: CallOptions): Promise<Duplex>;
   handleStream(method: string, handler: StreamHandler): void;
-  /** Serves the join protocol, the only one open to strangers. */
+  /** Sets the handler for join requests, the only protocol that non-members may use. */
   handleJoin(handler: CallHandler): void;
   stats(): TransportStats;
 }

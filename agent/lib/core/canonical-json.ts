@@ -1,9 +1,9 @@
 import { sortedByKey } from './order.ts';
 
 /**
- * JSON text that is the same for equal values, whatever order their members were set in: keys sorted by UTF-16 code units,
- * no white space (as RFC 8785 does; numbers and strings are written by JSON.stringify, which that RFC is built on).
- * What is compared, hashed, signed or gossiped is written this way, so that nothing travels when nothing changed.
+ * Serializes a value so that equal values always give the same JSON text. As in RFC 8785, keys are sorted by UTF-16
+ * code unit and there is no whitespace. Use it for values that are compared, hashed, signed or gossiped, so that a
+ * different key order does not look like a change.
  */
 export function canonicalJson(value: unknown): string {
   return JSON.stringify(value, sortMembers);

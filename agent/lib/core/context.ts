@@ -1,14 +1,12 @@
-/**
- * What a pure step may know of the world besides its event. No clock, no I/O and no randomness is reached any other way.
- */
+/** The time and randomness passed to a pure step function. A step has no other access to either, and does no I/O. */
 export interface Context {
-  /** Wall clock of this member, milliseconds since the Unix epoch. May be wrong by minutes, may jump. */
+  /** This member's wall clock, in milliseconds since the Unix epoch. It may be off by minutes and may jump. */
   readonly nowMs: number;
-  /** Uniform in [0, 1); seeded in simulations. */
+  /** Returns a uniformly distributed number in [0, 1). Simulations use a seeded generator. */
   readonly rng: () => number;
 }
 
-/** For the end of a `switch` over a union: fails to compile when a case is missing, throws when one slips through. */
+/** Checks that a `switch` is exhaustive. A missing case fails to compile, and an unexpected value throws. */
 export function assertNever(value: never): never {
   throw new Error(`unexpected value ${JSON.stringify(value)}`);
 }

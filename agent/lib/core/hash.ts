@@ -1,4 +1,4 @@
-/** 64 bits as two unsigned 32-bit lanes; numbers of JavaScript hold 53 bits only. */
+/** A 64-bit hash as two unsigned 32-bit halves, because a JavaScript number holds only 53 bits. */
 export interface Hash64 {
   readonly high: number;
   readonly low: number;
@@ -7,11 +7,13 @@ export interface Hash64 {
 export const emptyHash: Hash64 = { high: 0, low: 0 };
 
 /**
- * Hash of a text's UTF-16 units: cyrb53 by bryc (public domain, github.com/bryc/code, `jshash/experimental/cyrb53.js`)
- * with both lanes kept whole; the finalizer's constants are MurmurHash3's fmix32. Fast and well mixed, not
- * cryptographic: only for buckets, summaries and rendezvous among admitted members.
+ * Hashes the UTF-16 code units of a string. The hash is fast but not cryptographic: use it only for buckets, summaries
+ * and rendezvous hashing among admitted members.
  *
- * @param seed gives independent hashes of the same text
+ * The algorithm is cyrb53 by bryc (public domain, github.com/bryc/code, `jshash/experimental/cyrb53.js`), keeping all
+ * 64 bits. The finalizer uses the constants of MurmurHash3's fmix32.
+ *
+ * @param seed different seeds give independent hashes of the same string
  */
 export function hash64(text: string, seed = 0): Hash64 {
   let a = 0xdeadbeef ^ seed;
@@ -26,15 +28,15 @@ export function hash64(text: string, seed = 0): Hash64 {
   return { high: b >>> 0, low: a >>> 0 };
 }
 
-/** Adds a hash to a sum of hashes, or takes it out again: the sum of a set does not depend on the order. */
+/** Combines two hashes with XOR. The order does not matter, and applying the same hash twice removes it. */
 export const xor64 = (a: Hash64, b: Hash64): Hash64 => ({ high: (a.high ^ b.high) >>> 0, low: (a.low ^ b.low) >>> 0 });
 
-/** 16 lower-case hex digits. */
+/** Formats a hash as 16 lower-case hex digits. */
 export const toHex = (hash: Hash64): string =>
   hash.high.toString(16).padStart(8, '0') + hash.low.toString(16).padStart(8, '0');
 
-/** Hash of a text as 16 hex digits. */
+/** Hashes a string and returns 16 hex digits. */
 export const hashHex = (text: string, seed = 0): string => toHex(hash64(text, seed));
 
-/** Total order of hashes as unsigned 64-bit numbers: negative when `a` is the smaller. */
+/** Compares two hashes as unsigned 64-bit numbers. The result is negative if `a` is smaller. */
 export const compareHash = (a: Hash64, b: Hash64): number => (a.high === b.high ? a.low - b.low : a.high - b.high);

@@ -1,15 +1,18 @@
-/** Order of texts by UTF-16 units, the same on every machine. Negative when `a` comes first. */
+/** Compares strings by UTF-16 code unit, independent of the locale. The result is negative if `a` sorts first. */
 export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** As `compareText`, but case counts only where nothing else differs. */
+/** Compares strings case-insensitively, and uses case only to break ties. */
 export const compareNames = (a: string, b: string): number =>
   compareText(a.toLowerCase(), b.toLowerCase()) || compareText(a, b);
 
-/** The same record with its keys in order, so that equal records are written alike. */
+/** Returns a copy of an object with sorted keys, so that equal objects serialize identically. */
 export const sortedByKey = <T>(record: Readonly<Record<string, T>>): Record<string, T> =>
   Object.fromEntries(Object.entries(record).sort(([a], [b]) => compareText(a, b)));
 
-/** Up to `count` of `items`, picked at random. Sort what comes from a set or a map first: a seed must give one outcome. */
+/**
+ * Picks up to `count` items at random. Sort items that come from a set or a map first, so that the same seed always
+ * gives the same result.
+ */
 export function pickSome<T>(items: readonly T[], count: number, rng: () => number): T[] {
   const rest = [...items];
   const picked: T[] = [];
@@ -17,7 +20,7 @@ export function pickSome<T>(items: readonly T[], count: number, rng: () => numbe
   return picked;
 }
 
-/** The middle one of some numbers; undefined without any. */
+/** Returns the median (the upper one for an even count), or undefined for an empty list. */
 export function median(numbers: readonly number[]): number | undefined {
   const sorted = [...numbers].sort((a, b) => a - b);
   return sorted[sorted.length >> 1];

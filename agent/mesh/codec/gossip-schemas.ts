@@ -7,9 +7,9 @@ import type { Delta, GossipMessage } from '../core/messages.ts';
 import type { Hlc } from '../core/records/record.ts';
 import { bytes } from './shape.ts';
 
-/** Entries of one list in one message. A frame holds about this many of the smallest. */
+/** The maximum length of a list in a message. About this many of the smallest entries fit into one frame. */
 const LIST_MAX = 65_536;
-/** Longest catalog key, delta id or hash. */
+/** The maximum length of a catalog key, delta id or hash. */
 const TEXT_MAX = 1_024;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
@@ -37,8 +37,8 @@ const SignedHostRecord = Type.Object({
 });
 
 /**
- * A catalog record as any wire carries it: only what keeps it from being one. Whether stamp, author and size are right,
- * the catalog decides record by record; a check here would take the rest of its message away with it.
+ * The wire format of a catalog record. It checks only the structure. The catalog validates timestamp, author and size
+ * per record, because a failed check here would drop the whole message.
  */
 export const CatalogRecordSchema = Type.Object({
   key: text,
@@ -56,14 +56,14 @@ const piece = Type.Integer({ minimum: 0, maximum: limits.pieces - 1 });
 const pieces = list(piece, limits.pieces);
 const PieceProof = Type.Object({ sha256: bytes(32), maker: hostId, signature: bytes(TEXT_MAX) });
 
-/** What each kind of delta must look like. */
+/** The schema of each kind of delta. */
 export const deltaSchemas = {
   liveness: Type.Object({ kind: Type.Literal('liveness'), update: LivenessUpdate }),
   host: Type.Object({ kind: Type.Literal('host'), record: SignedHostRecord }),
   catalog: Type.Object({ kind: Type.Literal('catalog'), records: list(CatalogRecordSchema) }),
 } as const satisfies Record<Delta['kind'], Type.TSchema>;
 
-/** What each message must look like, without its `type`. The delta inside `delta` is checked by its own schema. */
+/** The schema of each message, without its `type`. The payload of a `delta` message is checked by `deltaSchemas`. */
 export const messageSchemas = {
   ping: Type.Object({ seq: count, incarnation: count }),
   ack: Type.Object({ seq: count, incarnation: count }),

@@ -6,17 +6,17 @@ import { shape } from './shape.ts';
 const { Frame, Message } = shoal.gossip;
 type MessageType = GossipMessage['type'];
 
-/** What was in a frame. A frame that is not one at all has `isValid` false and nothing else. */
+/** The content of a frame. If the frame itself cannot be decoded, `isValid` is false and the rest is empty. */
 export interface DecodedFrame {
   readonly isValid: boolean;
   readonly messages: readonly GossipMessage[];
-  /** Messages dropped because they are broken or out of bounds. */
+  /** The number of messages dropped because they are malformed or exceed a limit. */
   readonly rejected: number;
-  /** Messages skipped because this version does not know them. */
+  /** The number of messages skipped because this version does not know their type. */
   readonly unknown: number;
 }
 
-/** Protobuf's name of a message type: `ping-req` travels in the field `pingReq`. */
+/** Returns the protobuf field name for a message type, such as `pingReq` for `ping-req`. */
 const fieldOf = (type: string): string => type.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 const messageTypes = Object.keys(messageSchemas) as MessageType[];
@@ -26,24 +26,24 @@ const deltaReaders = new Map<string, (message: unknown) => unknown>(
   Object.entries(deltaSchemas).map(([kind, schema]) => [kind, shape(schema)]),
 );
 
-/** One message for {@link joinFrame}. Messages have the same field names in TypeScript and protobuf. */
+/** Encodes one message for {@link joinFrame}. Messages have the same field names in TypeScript and protobuf. */
 export function encodeMessage(message: GossipMessage): Uint8Array {
   const body = { [fields.get(message.type) ?? '']: message };
   return Message.encode(body as shoal.gossip.Message.$Properties).finish();
 }
 
-/** Puts encoded messages into one frame, in order. None makes a frame that only says that its sender is there. */
+/** Combines encoded messages into one frame, in order. An empty frame serves as a keepalive. */
 export const joinFrame = (messages: readonly Uint8Array[]): Uint8Array =>
   Frame.encode({ messages: [...messages] }).finish();
 
 export const encodeFrame = (messages: readonly GossipMessage[]): Uint8Array => joinFrame(messages.map(encodeMessage));
 
-/** Bytes that a message adds to a frame, its length prefix included. */
+/** Returns the number of bytes that a message adds to a frame, including its length prefix. */
 export function messageBytes(message: GossipMessage): number {
   return encodeFrame([message]).length;
 }
 
-/** Reads a frame from anybody: never throws, and a broken message is dropped alone. */
+/** Decodes an untrusted frame. Never throws: a malformed message is dropped and the others are kept. */
 export function decodeFrame(frame: Uint8Array): DecodedFrame {
   const parts = attempt(() => Frame.decode(frame).messages);
   if (parts === undefined) return { isValid: false, messages: [], rejected: 0, unknown: 0 };
@@ -76,7 +76,7 @@ function decodeDelta(message: shoal.gossip.Delta.$Properties | null | undefined)
   return deltaReaders.get(message?.kind ?? '')?.(message) as Delta | undefined;
 }
 
-/** Protobuf decoders throw on broken input. */
+/** Returns undefined where a protobuf decoder throws on malformed input. */
 function attempt<T>(decode: () => T): T | undefined {
   try {
     return decode();

@@ -7,7 +7,7 @@ import { type BodyCodec, sameShape } from './body.ts';
 import { CatalogRecordSchema } from './gossip-schemas.ts';
 import { bytes } from './shape.ts';
 
-/** What a stranger says of itself. Its host id is the one that its connection proved. */
+/** A non-member's request to join. The host id is not included: it comes from the authenticated connection. */
 export interface JoinRequest {
   readonly tokenId: string;
   readonly secret: Uint8Array;
@@ -20,9 +20,9 @@ export interface JoinRequest {
 
 export interface JoinReply {
   readonly meshId: MeshId;
-  /** The catalog as far as it fits into `limits.joinBodyBytes`; gossip brings the rest. */
+  /** As many catalog records as fit into `limits.joinBodyBytes`. Anti-entropy delivers the rest. */
   readonly records: readonly CatalogRecord[];
-  /** Opens secrets of the catalog; empty from a member that has none. */
+  /** The key that decrypts the secrets in the catalog. Empty if the responding member has none. */
   readonly meshKey: Uint8Array;
 }
 

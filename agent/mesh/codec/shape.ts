@@ -2,14 +2,15 @@ import type Type from 'typebox';
 import { Refine, Unsafe } from 'typebox';
 import { Compile } from 'typebox/compile';
 
-/** Bytes of at most `maxBytes`. */
+/** Returns the schema for a byte array of at most `maxBytes`. */
 export const bytes = (maxBytes: number) =>
   Refine(Unsafe<Uint8Array>({}), (value) => value instanceof Uint8Array && value.length <= maxBytes);
 
 /**
- * Turns a decoded protobuf message into a plain value of the schema's type, or undefined when it is not one.
- * Takes what the schema names and nothing else; absent scalars get protobuf's defaults, absent optionals stay absent.
- * Bytes are copied: the decoder returns windows that would keep the whole frame in memory.
+ * Creates a function that converts a decoded protobuf message to a plain value of the schema's type, or to undefined if
+ * it does not match. Fields that are not in the schema are dropped. Missing scalars get protobuf's defaults, and
+ * missing optional fields stay missing. Byte arrays are copied, because the decoder's views would keep the whole frame
+ * in memory.
  */
 export function shape<S extends Type.TSchema>(schema: S): (message: unknown) => Type.Static<S> | undefined {
   const compiled = Compile(schema);

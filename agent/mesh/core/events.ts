@@ -10,26 +10,26 @@ import type { CatalogRecord } from './records/record.ts';
 export interface MeshOptions {
   readonly self: HostId;
   /**
-   * Above that of every earlier start of this agent; milliseconds of the wall clock are fine, unless it was set back. Too
-   * small a one heals by itself, as others tell what they know, but takes seconds.
+   * Must be higher than in every previous run of this agent. The wall clock in milliseconds works unless it was set
+   * back. A value that is too low corrects itself through refutation, but that takes a few seconds.
    */
   readonly startIncarnation: number;
-  /** Filled from disk. From now on only the mesh core changes it. */
+  /** The catalog as loaded from disk. From now on, only the mesh core may change it. */
   readonly catalog: CatalogState;
   readonly hosts: HostRecordStore;
 }
 
 export type MeshEvent =
-  /** Every `TICK_MS`. */
+  /** Sent every `TICK_MS`. */
   | { readonly type: 'tick' }
-  /** Host records in it (see `hostRecordsIn`) have a valid signature: the caller checked, since that takes a promise. */
+  /** The caller must have verified the signatures of the host records in it (see `hostRecordsIn`), which is async. */
   | { readonly type: 'message'; readonly from: HostId; readonly message: GossipMessage }
   | { readonly type: 'link'; readonly peer: HostId; readonly state: 'up' | 'down' }
-  /** Everybody admitted and not evicted, whenever that changes. */
+  /** All members that are admitted and not evicted. Sent whenever that set changes. */
   | { readonly type: 'members'; readonly members: readonly { readonly hostId: HostId }[] }
-  /** This host's own record, newer than every one before. */
+  /** A new version of this host's own record. */
   | { readonly type: 'publish-host'; readonly record: SignedHostRecord }
-  /** Records written here, or stored here for another member. */
+  /** Records that this member wrote, or stores on behalf of another member. */
   | { readonly type: 'publish-catalog'; readonly records: readonly CatalogRecord[] }
   | { readonly type: 'leave' };
 
@@ -37,11 +37,11 @@ export type MeshEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: GossipMessage }
   /** The links to keep open. */
   | { readonly type: 'keep'; readonly peers: readonly HostId[] }
-  /** Another host's record is new. It is in the store already. */
+  /** A new record from another host. It is already in the host record store. */
   | { readonly type: 'deliver-host'; readonly record: SignedHostRecord }
-  /** Others hold a later record of this host than it knows of: the next one must be above this version. */
+  /** Another member has a newer record of this host than the host itself. The next record must exceed this version. */
   | { readonly type: 'own-record-ahead'; readonly incarnation: number; readonly sequence: number }
-  /** To be written to disk as one batch; the records are in the catalog already. */
+  /** Changes to write to disk in one batch. They are already applied to the in-memory catalog. */
   | {
       readonly type: 'persist-catalog';
       readonly records: readonly CatalogRecord[];
@@ -49,7 +49,7 @@ export type MeshEffect =
       readonly removed: readonly string[];
     }
   | { readonly type: 'catalog-changed'; readonly keys: readonly string[] }
-  /** Concurrent writes met; the loser is in the key's history. */
+  /** Two writes to a key were concurrent. The losing version is kept in the key's history. */
   | ({ readonly type: 'conflict' } & Conflict)
   | { readonly type: 'quarantined'; readonly what: string; readonly reason: string }
   | ({ readonly type: 'liveness-changed' } & LivenessChange)

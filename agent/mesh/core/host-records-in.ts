@@ -1,13 +1,13 @@
 import type { GossipMessage } from './messages.ts';
 import type { SignedHostRecord } from './records/host-record.ts';
 
-/** The host records in a message. Their signatures must be checked before the message goes to the mesh core. */
+/** Returns the host records in a message. Verify their signatures before passing the message to the mesh core. */
 export function hostRecordsIn(message: GossipMessage): readonly SignedHostRecord[] {
   if (message.type === 'host-records') return message.records;
   return message.type === 'delta' && message.delta.kind === 'host' ? [message.delta.record] : [];
 }
 
-/** The message without the host records that `isValid` refuses; undefined when nothing is left of it. */
+/** Removes the host records that fail `isValid`. Returns undefined for a delta whose only record is invalid. */
 export function withoutInvalid(
   message: GossipMessage,
   isValid: (record: SignedHostRecord) => boolean,

@@ -16,16 +16,16 @@ import { isSyncMessage, type SyncEffect } from './sync/exchange.ts';
 import { type SyncEvent, syncStep } from './sync/sync.ts';
 import { catalogEffects, type Taken, takeHost, takeRecords } from './take.ts';
 
-/** Records of one broadcast take about this much at most; more are several. Bytes. */
+/** The approximate maximum size of one catalog delta. Larger writes are split into several. */
 const DELTA_BYTES = 256 * 1024;
-/** What is too old is dropped this often. Milliseconds. */
+/** The interval between checks for expired records. */
 const EXPIRE_EVERY_MS = 5_000;
 
 /**
- * Membership, broadcast and anti-entropy as one: each change of one member becomes known to all. Effects are to be
- * carried out in order.
+ * Runs one step of membership, broadcast and anti-entropy, which together replicate every change to all members. The
+ * caller must apply the returned effects in order.
  *
- * @param ctx wall clock time
+ * @param ctx provides wall clock time
  */
 export function meshStep(state: MeshState, event: MeshEvent, ctx: Context): MeshEffect[] {
   switch (event.type) {
@@ -63,7 +63,7 @@ function onTick(state: MeshState, ctx: Context): MeshEffect[] {
   return effects;
 }
 
-/** What does not come from a member is dropped, whatever it says. */
+/** Drops every message from a non-member. */
 function onMessage(
   state: MeshState,
   { from, message }: Extract<MeshEvent, { type: 'message' }>,
@@ -78,7 +78,7 @@ function onMessage(
   ];
 }
 
-/** Records of hosts that are no members (any more) go with them. */
+/** Updates the member list and removes the host records of non-members. */
 function onMembers(state: MeshState, event: Extract<MeshEvent, { type: 'members' }>, ctx: Context): MeshEffect[] {
   const effects = membership(state, event, ctx);
   state.running = undefined;
@@ -101,7 +101,7 @@ function onPublishCatalog(state: MeshState, records: readonly CatalogRecord[], c
 const publish = (state: MeshState, delta: Delta, ctx: Context): MeshEffect[] =>
   gossip(state, { type: 'publish', delta }, ctx);
 
-/** Cores that only measure time get the member's own, which never jumps. */
+/** Returns a context with tick time, which never jumps, for the protocols that only measure durations. */
 const inOwnTime = (state: MeshState, ctx: Context): Context => ({ nowMs: state.time.ms, rng: ctx.rng });
 
 function membership(state: MeshState, event: MembershipEvent, ctx: Context): MeshEffect[] {
@@ -131,7 +131,7 @@ function gossip(state: MeshState, event: GossipEvent, ctx: Context): MeshEffect[
   );
 }
 
-/** A change seen for the first time goes on unless it is outdated, and takes effect here. */
+/** Applies a new delta and forwards it unless it is outdated. */
 function deliver(state: MeshState, change: Extract<GossipEffect, { type: 'deliver' }>, ctx: Context): MeshEffect[] {
   const { isCurrent, effects } = takeDelta(state, change.delta, ctx);
   return isCurrent ? [...gossip(state, { ...change, type: 'forward' }, ctx), ...effects] : effects;
@@ -156,7 +156,7 @@ function sync(state: MeshState, event: SyncEvent, ctx: Context): MeshEffect[] {
   return syncStep(state.sync, event, state.view, ctx).flatMap((effect) => applySync(state, effect, ctx));
 }
 
-/** What a comparison brought takes effect here and goes no further: others compare for themselves. */
+/** Applies anti-entropy results without forwarding them, because other members run their own anti-entropy. */
 function applySync(state: MeshState, effect: SyncEffect, ctx: Context): MeshEffect[] {
   switch (effect.type) {
     case 'send':

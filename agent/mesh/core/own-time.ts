@@ -1,24 +1,25 @@
-/** Ticks this far apart mean that the event loop stood still, or that somebody set the clock. Milliseconds. */
+/** A longer gap between ticks means that the event loop stalled or the wall clock was changed. */
 const LATE_TICK_MS = 500;
-/** The shell calls `tick` this often. Milliseconds. */
+/** The interval between `tick` events. */
 export const TICK_MS = 200;
-/** Of the greatest lag so much is left after a tick: a tenth after two seconds. */
+/** The peak lag is multiplied by this at every tick, so it decays to a tenth in 2 seconds. */
 const LAG_FADES = 0.8;
 
 /**
- * A member's own time, for deadlines: wall clock time that can't be set. It advances with the ticks; a tick that is late, or
- * whose clock went backwards, counts as one period. So a stall does not eat up the time that others have to answer.
+ * A monotonic clock for protocol timeouts. Its time, called *tick time*, follows the wall clock from tick to tick. If a
+ * tick is late or the wall clock went backwards, it advances by only one `TICK_MS`. A local stall therefore does not
+ * use up the time that peers have to respond.
  */
 export interface OwnTime {
   ms: number;
   lastWallMs: number | undefined;
-  /** How late ticks come these seconds, at worst: as long as whatever else waits for this member's turn on a processor. */
+  /** The recent peak delay of ticks, which estimates the event loop lag. */
   lagMs: number;
 }
 
 export const createOwnTime = (): OwnTime => ({ ms: 0, lastWallMs: undefined, lagMs: 0 });
 
-/** Moves own time on by one tick. True when the tick was late. */
+/** Advances the clock by one tick. Returns true if the tick was late. */
 export function advance(time: OwnTime, wallMs: number): boolean {
   const passedMs = time.lastWallMs === undefined ? TICK_MS : wallMs - time.lastWallMs;
   time.lastWallMs = wallMs;

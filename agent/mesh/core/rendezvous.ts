@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { compareHash, type Hash64, hash64 } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
 
-/** Negative when `a` comes first: the higher score, then the smaller id so that the order is total. */
+/** Sorts by descending score, and breaks ties by host id. */
 function byScore(a: { member: HostId; score: Hash64 }, b: { member: HostId; score: Hash64 }): number {
   return compareHash(b.score, a.score) || compareText(a.member, b.member);
 }
@@ -10,8 +10,9 @@ function byScore(a: { member: HostId; score: Hash64 }, b: { member: HostId; scor
 const scored = (key: string, member: HostId) => ({ member, score: hash64(`${key}\n${member}`) });
 
 /**
- * The member in charge of a key: the highest rendezvous hash (Thaler and Ravishankar 1998). All who see the same members
- * agree without a word, and a member that leaves moves only its own keys. Undefined without members.
+ * Returns the steward of a key: the member with the highest rendezvous hash (Thaler and Ravishankar 1998), or undefined
+ * if there are no members. Members with the same view agree without coordination. When a member leaves, only its own
+ * keys move.
  */
 export function stewardOf(key: string, members: Iterable<HostId>): HostId | undefined {
   let best: { member: HostId; score: Hash64 } | undefined;
@@ -22,7 +23,7 @@ export function stewardOf(key: string, members: Iterable<HostId>): HostId | unde
   return best?.member;
 }
 
-/** The first `n` members for a key, best first: the steward and those that take over after it. */
+/** Returns the top `n` members for a key: the steward, followed by its successors. */
 export function rank(key: string, members: Iterable<HostId>, n: number): readonly HostId[] {
   return [...members]
     .map((member) => scored(key, member))

@@ -9,7 +9,7 @@ import type { HostRecordStore } from './records/host-records.ts';
 import type { SyncView } from './sync/exchange.ts';
 import { createSync, type SyncState } from './sync/sync.ts';
 
-/** Everything one member knows of the mesh. Owned by `meshStep`; others may read it. */
+/** One member's complete mesh state. Only `meshStep` may change it, and other code may read it. */
 export interface MeshState {
   readonly self: HostId;
   readonly membership: MembershipState;
@@ -19,12 +19,12 @@ export interface MeshState {
   readonly sync: SyncState;
   readonly time: OwnTime;
   readonly view: SyncView;
-  /** The other members that run, sorted; undefined when it has to be made anew. */
+  /** The cached result of `runningMembers`, or undefined if it must be recomputed. */
   running: readonly HostId[] | undefined;
   nextExpireAtMs: number;
 }
 
-/** A member that has met nobody since it started. */
+/** Creates the state of a member that has just started. */
 export function createMesh({ self, startIncarnation, catalog, hosts }: MeshOptions): MeshState {
   const membership = createMembership(self, startIncarnation);
   const liveness = {
@@ -45,7 +45,7 @@ export function createMesh({ self, startIncarnation, catalog, hosts }: MeshOptio
   };
 }
 
-/** The other members that are alive or only suspected, sorted. */
+/** Returns the other members that are alive or suspect, sorted by id. */
 export function runningMembers(state: MeshState): readonly HostId[] {
   state.running ??= [...state.membership.members.values()]
     .filter(({ status }) => status === 'alive' || status === 'suspect')

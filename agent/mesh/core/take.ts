@@ -6,14 +6,14 @@ import { merge } from './records/merge.ts';
 import type { CatalogRecord } from './records/record.ts';
 import type { MeshState } from './state.ts';
 
-/** What became of something that another member sent. */
+/** The result of applying data received from another member. */
 export interface Taken {
-  /** Worth passing on: at least as new as what was known. */
+  /** True if the data is at least as new as the local state, and should therefore be forwarded. */
   readonly isCurrent: boolean;
   readonly effects: MeshEffect[];
 }
 
-/** A host writes its own record and nobody else's, so what others hold of this one is at most what it published. */
+/** Applies a received host record. This host's own record is never overwritten: a newer one is only reported. */
 export function takeHost(state: MeshState, record: SignedHostRecord, ctx: Context): Taken {
   const { hostId, incarnation, sequence } = record;
   const held = state.hosts.get(hostId)?.signed;
@@ -35,7 +35,7 @@ export function takeHost(state: MeshState, record: SignedHostRecord, ctx: Contex
   return { isCurrent: held !== undefined && compareVersions(record, held) === 0, effects: [] };
 }
 
-/** Catalog records, of a member or of our own. */
+/** Merges local or received records into the catalog. */
 export function takeRecords(state: MeshState, records: readonly CatalogRecord[], ctx: Context): Taken {
   const { changed, removed, conflicts, quarantined } = merge(state.catalog, records, ctx.nowMs);
   const isHeld = ({ key, hlc }: CatalogRecord): boolean => state.catalog.records.get(key)?.hlc === hlc;
@@ -49,7 +49,7 @@ export function takeRecords(state: MeshState, records: readonly CatalogRecord[],
   };
 }
 
-/** What the shell has to know of a change of the catalog. */
+/** Returns the effects that persist and announce a catalog change. */
 export function catalogEffects(records: readonly CatalogRecord[], removed: readonly string[]): MeshEffect[] {
   if (records.length + removed.length === 0) return [];
   const keys = [...records.map(({ key }) => key), ...removed];

@@ -3,14 +3,14 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { Store, StoreOp } from '../store.ts';
 import { freeBytes, giveUpSpareRoom, keepSpareRoom, OPENING_BYTES } from './spare-room.ts';
 
-/** LevelDB gathers what is written in memory and keeps blocks that were read. Little is read after the start. Bytes. */
+/** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
 
-/** The Store port on LevelDB: one directory, one process, every batch synced before it is acknowledged. */
+/** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
 export class LevelStore implements Store {
   readonly #directory: string;
   readonly #level: Level<string, Uint8Array>;
-  /** The last write: they go one after the other. */
+  /** The most recent write. Writes run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
   #mustReopen = false;
   #isClosed = false;
@@ -21,9 +21,9 @@ export class LevelStore implements Store {
   }
 
   /**
-   * Opens the store in a directory, made when missing. A full disk is no obstacle.
+   * Opens the store and creates its directory if necessary. This also works on a full disk.
    *
-   * @throws ShoalError conflict when another process has it open, internal when it can't be read
+   * @throws ShoalError conflict if another process has the store open, internal if it cannot be read
    */
   static async open(directory: string): Promise<LevelStore> {
     const level = new Level<string, Uint8Array>(directory, {
@@ -71,9 +71,9 @@ export class LevelStore implements Store {
   }
 
   /**
-   * A write that failed may have left half a record in the log of the database, which does not know of it: what it wrote
-   * behind that would be synced, acknowledged, and lost when the log is read. Opened again, it begins a new log. Without room for
-   * that it stays as it is, for what it has can still be read.
+   * Reopens the database after a failed write, which may have left a partial record in LevelDB's log. Later writes to
+   * the same log would be acknowledged but lost on recovery, and reopening starts a new log. If there is not enough
+   * disk space to reopen, the database stays open for reads.
    */
   async #write(ops: readonly StoreOp[]): Promise<void> {
     if (this.#mustReopen && !this.#isClosed) {
@@ -92,18 +92,18 @@ export class LevelStore implements Store {
   }
 }
 
-/** A disk that is full or broken. */
+/** Throws the error for a full or broken disk. */
 function notStored(error: unknown): never {
   const words = wordsOf(reasonOf(error));
   throw new ShoalError('not-stored', `A member could not write to its disk: ${words}.`, { cause: error });
 }
 
-/** A failed open has the reason as its cause. */
+/** Unwraps an error. When opening fails, LevelDB puts the real reason in `cause`. */
 const reasonOf = (error: unknown): unknown => (error instanceof Error ? (error.cause ?? error) : error);
 
 const codeOf = (reason: unknown): unknown => (reason instanceof Error && 'code' in reason ? reason.code : undefined);
 
-/** The system's reason; it comes last, behind the name of the file. */
+/** Extracts the operating system's error text, which LevelDB puts after the file name. */
 const wordsOf = (reason: unknown): string =>
   (reason instanceof Error ? reason.message : String(reason)).split(': ').at(-1) ?? '';
 
@@ -115,7 +115,7 @@ async function translated<T>(action: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Without a cause the store was closed. */
+/** Converts a LevelDB error to a ShoalError. */
 function toShoalError(error: unknown): ShoalError {
   const reason = reasonOf(error);
   const cause = { cause: error };

@@ -1,20 +1,20 @@
 import { rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** What a database may write before it can be read: its log becomes a table, and new files begin. */
+/** The disk space that LevelDB may need to open: it converts its log to a table and creates new files. */
 export const OPENING_BYTES = 8 * 1024 ** 2;
 
 const spareIn = (directory: string): string => join(directory, 'spare');
 
-/** What root may still write, as an agent of a host is. */
+/** Returns the free disk space available to root, which the agent runs as. */
 export async function freeBytes(directory: string): Promise<number> {
   const { bfree, bsize } = await statfs(directory);
   return bfree * bsize;
 }
 
 /**
- * Keeps a file in the directory that can be given up on a full disk, so that the database opens all the same. On a disk with
- * little room it is smaller: the agent writes too.
+ * Reserves disk space in a file that can be deleted later, so that the database can still open on a full disk. The file
+ * takes at most half of the available space, because the agent needs to write too.
  */
 export async function keepSpareRoom(directory: string): Promise<void> {
   const path = spareIn(directory);

@@ -1,14 +1,14 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 
-/** Interfaces that lead to this host's own containers and machines: their addresses mean other things elsewhere. */
+/** Interfaces of this host's own containers and VMs. Other hosts cannot reach their addresses. */
 const INNER = /^(docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|virbr|podman|cni|flannel)/;
 
-/** The network interfaces of this host by name, as `os.networkInterfaces` gives them. */
+/** This host's network interfaces by name, as returned by `os.networkInterfaces`. */
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
 
 /**
- * Addresses that others can dial, from those we listen on: a listener on all interfaces stands for each address of the
- * host, loopback ones only if there are no others.
+ * Converts listen addresses to addresses that other hosts can dial. A wildcard address expands to every address of the
+ * host. Loopback addresses are returned only if there are no others.
  */
 export function reachableAddresses(
   listening: readonly string[],
@@ -26,7 +26,9 @@ export function reachableAddresses(
   return [...new Set((outer.length > 0 ? outer : expanded).map(({ address }) => address))];
 }
 
-/** An address to listen on whose port was left open, with the port that it got: that of its family among `bound`. */
+/**
+ * Replaces port 0 in a listen address with the assigned port, taken from the `bound` address of the same IP version.
+ */
 export function withPort(listen: string, bound: readonly string[]): string {
   const [, family] = /^\/(ip[46])\/[^/]+\/tcp\/0$/.exec(listen) ?? [];
   if (family === undefined) return listen;
@@ -34,7 +36,7 @@ export function withPort(listen: string, bound: readonly string[]): string {
   return listen.replace(/0$/, port ?? '0');
 }
 
-/** IPv6 link-local addresses need an interface name to be dialled, so they are of no use to others. */
+/** Skips IPv6 link-local addresses: dialling one requires an interface name, so other hosts cannot use them. */
 function hostAddresses(interfaces: Interfaces, family: 'IPv4' | 'IPv6'): NetworkInterfaceInfo[] {
   return Object.entries(interfaces)
     .filter(([name]) => !INNER.test(name))

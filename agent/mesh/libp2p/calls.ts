@@ -18,27 +18,27 @@ import {
 import { FrameReader, withLength } from './framing.ts';
 import { KEPT_MS } from './kept-streams.ts';
 
-/** A caller has this long to send its request once its stream is open. Milliseconds. */
+/** How long a caller has to send its request after it opens a stream. */
 const REQUEST_MS = 10_000;
-/** The caller ends a stream that it does not need much earlier. Milliseconds. */
+/** How long a stream waits for another request. Callers close unused streams well before this. */
 const NEXT_REQUEST_MS = 3 * KEPT_MS;
-/** The longest a handler may be asked to run. Milliseconds. */
+/** The maximum timeout that a caller may request. */
 const CALL_MS_MAX = 3_600_000;
 
-/** Where the stream of a call comes from and goes to. */
+/** Provides the stream for a call and takes it back afterwards. */
 export interface CallStreams {
-  /** One that was given to `keep`, if there is any. */
+  /** Returns a stream that was passed to `keep`, if there is one. */
   readonly take?: () => Stream | undefined;
-  /** A new one. Rejects with ShoalError host-unreachable. */
+  /** Opens a new stream. Rejects with ShoalError host-unreachable. */
   readonly open: (signal: AbortSignal) => Promise<Stream>;
-  /** Takes one back on which another call may follow; without it there is one call to a stream. */
+  /** Takes a stream back for reuse. Without this function, each call uses a new stream. */
   readonly keep?: (stream: Stream) => void;
 }
 
 /**
- * Makes one call.
+ * Makes one call and returns the response body.
  *
- * @throws ShoalError timeout, cancelled, host-unreachable, too-large, or what the other side answered
+ * @throws ShoalError timeout, cancelled, host-unreachable, too-large, or the peer's error
  */
 export async function makeCall(
   streams: CallStreams,
@@ -50,7 +50,7 @@ export async function makeCall(
   return reply.body;
 }
 
-/** On a kept stream, or on a new one when there is none or the other side ended it without having read the request. */
+/** Sends on the pooled stream if there is one. Retries on a new stream if the peer closed it without reading. */
 async function exchange(
   kept: Stream | undefined,
   streams: CallStreams,
@@ -86,25 +86,28 @@ async function exchange(
   }
 }
 
-/** Answers calls, at most `limits.callsPerPeer` at once for each peer. */
+/** Serves inbound calls, at most `limits.callsPerPeer` at once for each peer. */
 export class CallServer {
   readonly #log: Log;
   readonly #running = new Map<HostId, number>();
-  /** Streams whose call is being answered. */
+  /** Streams with a call in progress. */
   readonly #busy = new Set<Stream>();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  /** Breaks off what is being answered. Streams that wait for a request end later, and by that tell that none was read. */
+  /**
+   * Aborts the calls in progress. Idle streams are closed gracefully later, which signals to the caller that no request
+   * was read and that it can retry.
+   */
   stop(): void {
     for (const stream of this.#busy) stream.abort(new Error('this agent stops'));
   }
 
   /**
-   * Serves the calls on this stream, one after the other. `maxBytes` bounds the bodies of request and answer; `find` is asked anew for
-   * each call.
+   * Serves the calls on one stream in sequence. `maxBytes` limits the request and response bodies. `find` looks up the
+   * handler again for each call.
    */
   async serve(
     stream: Stream,
@@ -126,7 +129,7 @@ export class CallServer {
     const { stream, maxBytes } = serving;
     const frame = await during(stream, waitMs, (signal) => readFrame(stream, maxBytes + ENVELOPE_BYTES, signal));
     const request = decodeRequest(frame);
-    // The caller was told that nothing is read any more, and asks elsewhere.
+    // This side has already closed the stream, so the caller retries on another one.
     if (stream.writeStatus !== 'writable') return false;
     const reply = request === undefined ? refusal('The request cannot be read.') : await this.#answer(request, serving);
     if (stream.writeStatus !== 'writable') return false;
@@ -160,7 +163,7 @@ export class CallServer {
     }
   }
 
-  /** Errors without a code stay here: their text is for our log, not for other hosts. */
+  /** Replaces an uncoded error with `internal`. Its text is logged here and is not sent to other hosts. */
   #errorOf(error: unknown, request: CallRequest): ShoalError {
     if (error instanceof ShoalError) return error;
     this.#log.error({ error, method: request.method, call: request.id }, 'a call handler failed');
@@ -176,8 +179,8 @@ interface Serving {
 }
 
 /**
- * One step of a call, with a signal that is aborted when the time is up or the caller is gone. A stream serves many: nothing of the
- * step is left on it.
+ * Runs one step of a call with a signal that aborts on timeout or when the caller disconnects. Removes its listener
+ * afterwards, because the stream is reused.
  */
 async function during<T>(stream: Stream, timeoutMs: number, step: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const end = new AbortController();
@@ -194,17 +197,17 @@ async function during<T>(stream: Stream, timeoutMs: number, step: (signal: Abort
 
 const refusal = (detail: string): CallReply => ({ ok: false, error: new ShoalError('invalid-request', detail) });
 
-/** Nothing more comes from this side. */
+/** Closes the write side of a stream. */
 function closeWrite(stream: Stream): void {
   stream.close().catch((error) => stream.abort(error));
 }
 
-/** The other side closed its direction of a stream that still works. */
+/** The peer closed its write side gracefully while the stream was still open. */
 class EndOfStream extends Error {
   override readonly message = 'the stream ended before its frame was complete';
 }
 
-/** The next frame of the other side. Rejects when its direction or the stream ends before, or on abort. */
+/** Reads the next frame. Rejects if the peer's write side or the stream closes first, or if the signal aborts. */
 function readFrame(stream: Stream, maxBytes: number, signal: AbortSignal): Promise<Uint8Array> {
   const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
   const reader = new FrameReader(maxBytes);

@@ -7,14 +7,14 @@ import type { Admission } from '../transport.ts';
 import { hostIdOf } from './gate.ts';
 import { DIAL_MS } from './node.ts';
 
-/** An idle connection is closed after this. Milliseconds. */
+/** An idle connection is closed after this time. */
 export const IDLE_MS = 30_000;
-/** An idle connection beside a better one with the same peer goes earlier. Milliseconds. */
+/** An idle connection is closed sooner if there is a preferred connection to the same peer. */
 const DUPLICATE_IDLE_MS = 5_000;
 
 /**
- * The open connections by peer, and how new ones are made. Two members that dial each other at once get two connections;
- * both work, new streams of both sides go to the same one, and the other is closed when nothing uses it any more.
+ * Tracks the open connections by peer and dials new ones. Two members that dial each other at the same time get two
+ * connections. Both sides then open new streams on the same one, and the other is closed once it is idle.
  */
 export class Connections {
   readonly #node: Libp2p;
@@ -23,7 +23,7 @@ export class Connections {
   readonly #open = new Map<HostId, Set<Connection>>();
   readonly #dials = new Map<HostId, Promise<Connection>>();
   readonly #idleSince = new WeakMap<Connection, number>();
-  /** Dials so far by peer, so that each begins with another address. */
+  /** The number of dials per peer, used to rotate the address that is tried first. */
   readonly #turns = new Map<HostId, number>();
 
   constructor(node: Libp2p, self: HostId, admission: Admission) {
@@ -32,14 +32,14 @@ export class Connections {
     this.#admission = admission;
   }
 
-  /** Called for every connection that opens, whoever dialled. */
+  /** Registers a new inbound or outbound connection. */
   opened(connection: Connection): void {
     const peer = hostIdOf(connection.remotePeer);
     const connections = this.#open.get(peer) ?? new Set();
     this.#open.set(peer, connections.add(connection));
   }
 
-  /** Called for every connection that ends; true when it was the last one with this peer. */
+  /** Unregisters a closed connection. Returns true if it was the last one to this peer. */
   closed(connection: Connection): boolean {
     const peer = hostIdOf(connection.remotePeer);
     const connections = this.#open.get(peer);
@@ -48,7 +48,7 @@ export class Connections {
     return true;
   }
 
-  /** The connection that both sides would choose: dialled by the lower host id, the newest of several. */
+  /** Returns the connection that both sides prefer: the newest one dialled by the host with the lower id. */
   best(peer: HostId): Connection | undefined {
     let best: Connection | undefined;
     const preferred = this.#self < peer ? 'outbound' : 'inbound';
@@ -72,12 +72,12 @@ export class Connections {
     }
   }
 
-  /** Ends every connection with this peer at once. */
+  /** Aborts all connections to this peer. */
   abort(peer: HostId, reason: string): void {
     for (const connection of [...(this.#open.get(peer) ?? [])]) endConnection(connection, reason);
   }
 
-  /** Closes what nothing has used for a while. */
+  /** Closes idle connections. */
   sweep(nowMs: number): void {
     for (const [peer, connections] of this.#open) {
       const best = this.best(peer);
@@ -94,7 +94,7 @@ export class Connections {
     }
   }
 
-  /** Closes all, letting what was already written go out. */
+  /** Closes all connections gracefully, so that data already written is still sent. */
   async close(timeoutMs: number): Promise<void> {
     const all = [...this.#open.values()].flatMap((connections) => [...connections]);
     const signal = AbortSignal.timeout(timeoutMs);
@@ -125,10 +125,10 @@ export class Connections {
   }
 }
 
-/** Ends a connection now. */
+/** Aborts a connection immediately. */
 export const endConnection = (connection: Connection, reason: string): void => connection.abort(new Error(reason));
 
-/** Multiaddrs of a peer; texts that are none, or that name another peer, are left out. */
+/** Parses a peer's multiaddrs. Skips those that are invalid or name another peer. */
 function parseAddresses(texts: readonly string[], peer: HostId): Multiaddr[] {
   const suffix = `/p2p/${peer}`;
   return texts.flatMap((text) => {

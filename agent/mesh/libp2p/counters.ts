@@ -1,6 +1,6 @@
 import type { TransportStats } from '../transport.ts';
 
-/** The transport's counters while they grow. */
+/** The mutable form of `TransportStats`. */
 export type Counters = { -readonly [K in keyof TransportStats]: TransportStats[K] };
 
 export const newCounters = (): Counters => ({

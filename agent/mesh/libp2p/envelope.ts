@@ -14,30 +14,30 @@ const wire = shoal.call;
 const TEXT_MAX = 4_096;
 const FAULTS_MAX = 64;
 
-/** Bytes around the body in a call's frame, at most. */
+/** The maximum size of a call frame, excluding its body. */
 export const ENVELOPE_BYTES = 1_024;
-/** An error reply: its texts instead of a body. */
+/** The maximum size of an error reply, which carries texts instead of a body. */
 const ERROR_BYTES = (2 * FAULTS_MAX + 1) * (TEXT_MAX * 3 + 8) + (FAULTS_MAX + 1) * (MESSAGE_JSON_MAX * 3 + 8);
 export const CALL_FRAME_BYTES = Math.max(limits.callBodyBytes + ENVELOPE_BYTES, ERROR_BYTES);
 
-/** One call as it arrives. */
+/** A decoded call request. */
 export interface CallRequest {
   readonly method: string;
   readonly body: Uint8Array;
   readonly timeoutMs: number;
   readonly id: string;
-  /** Whether another request would follow on the same stream. */
+  /** Whether the caller wants to reuse the stream for another request. */
   readonly keepAlive?: boolean;
 }
 
-/** What became of a call. */
+/** The result of a call. */
 export type CallReply =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly error: ShoalError };
 
 export const encodeRequest = (request: CallRequest): Uint8Array => wire.CallRequest.encode(request).finish();
 
-/** undefined for anything that is not a request. */
+/** Returns undefined if the bytes are not a valid request. */
 export function decodeRequest(bytes: Uint8Array): CallRequest | undefined {
   const { method, body, timeoutMs, id, keepAlive } = attempt(() => wire.CallRequest.decode(bytes)) ?? {};
   if (!method || method.length > 128 || !body || !timeoutMs || id === undefined || id.length > 128) return undefined;
@@ -54,7 +54,7 @@ export function encodeReply(reply: CallReply, keepAlive = false): Uint8Array {
   return wire.CallReply.encode({ error: { code, ...encodeDetail(codedMessage), faults: cut }, keepAlive }).finish();
 }
 
-/** undefined for anything that is not a reply. A code that this version does not know becomes `internal`. */
+/** Returns undefined if the bytes are not a valid reply. An unknown error code becomes `internal`. */
 export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAlive: boolean }) | undefined {
   const reply = attempt(() => wire.CallReply.decode(bytes));
   const keepAlive = reply?.keepAlive === true;

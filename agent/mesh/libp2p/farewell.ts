@@ -4,14 +4,14 @@ import { endConnection } from './connections.ts';
 import { withLength } from './framing.ts';
 import { HANDSHAKE_MS } from './node.ts';
 
-/** The last frame has this long to arrive before the connection ends. Milliseconds. */
+/** How long the connection stays open so that the notice can arrive. */
 const LINGER_MS = 1_000;
 
 /**
- * Tells a host that it was evicted, and ends its connection. Without this it would take all the others for dead and
- * start their containers: nobody else talks to it any more.
+ * Sends an eviction notice to a host and closes its connection. No member talks to an evicted host, so without the
+ * notice it would consider all other hosts dead and start their containers itself.
  *
- * @param protocols of the gossip stream that carries the frame
+ * @param protocols the protocol names of the gossip stream that carries the frame
  */
 export async function dismiss(
   connection: Connection,
@@ -24,7 +24,7 @@ export async function dismiss(
     stream.send(withLength(frame));
     clock.after(LINGER_MS, () => endConnection(connection, 'evicted'));
   } catch {
-    // It comes again, and is told then.
+    // The host will reconnect and get the notice then.
     endConnection(connection, 'evicted');
   }
 }

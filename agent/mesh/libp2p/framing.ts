@@ -1,7 +1,7 @@
-/** Bytes a length prefix may take: enough for 256 MiB. */
+/** The maximum size of a length prefix. Four bytes are enough for 256 MiB. */
 const PREFIX_BYTES = 4;
 
-/** `bytes` behind their length as an unsigned LEB128 varint. */
+/** Prefixes `bytes` with their length as an unsigned LEB128 varint. */
 export function withLength(bytes: Uint8Array): Uint8Array {
   const prefix: number[] = [];
   let rest = bytes.length;
@@ -13,12 +13,12 @@ export function withLength(bytes: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** Cuts a byte stream into its length-prefixed frames. Of no use any more once it has thrown. */
+/** Splits a byte stream into length-prefixed frames. Do not use a reader again after it has thrown. */
 export class FrameReader {
   readonly #maxBytes: number;
   #prefixBytes = 0;
   #length = 0;
-  /** The frame being filled, once its length is known and it did not come in one chunk. */
+  /** The partly received frame, if its length is known and it spans several chunks. */
   #frame: Uint8Array | undefined;
   #filled = 0;
 
@@ -27,9 +27,9 @@ export class FrameReader {
   }
 
   /**
-   * The frames that this chunk completes. They may be windows into the chunk.
+   * Returns the frames that this chunk completes. They may share memory with the chunk.
    *
-   * @throws RangeError as soon as a frame is announced that is longer than allowed
+   * @throws RangeError as soon as a length prefix exceeds the limit
    */
   push(chunk: Uint8Array): Uint8Array[] {
     const frames: Uint8Array[] = [];

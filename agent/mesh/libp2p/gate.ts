@@ -5,13 +5,14 @@ import type { Clock } from '../../lib/clock.ts';
 import type { GossipMessage } from '../core/messages.ts';
 import type { Admission } from '../transport.ts';
 
-/** The host id of a peer whose identity its connection has proved. */
+/** Returns the host id of an authenticated peer. */
 export const hostIdOf = (peer: PeerId): HostId => peer.toString() as HostId;
 
 /**
- * Decides over connections by proved identity: members always; strangers only while a join is open, few at a time, for a
- * short time, and only inbound. What a stranger may say is decided stream by stream. Hosts that were evicted come in as
- * strangers do, so that they can be told.
+ * Decides which connections to accept, by authenticated identity. Members are always accepted. Non-members may connect
+ * only inbound and only while joining is open, and their number and connection time are limited. The transport checks
+ * each of their streams separately. Evicted hosts are accepted under the same limits, so that they can receive the
+ * eviction notice.
  */
 export class Gate {
   readonly #clock: Clock;
@@ -37,12 +38,12 @@ export class Gate {
     return this.#admission?.isJoinOpen() ?? false;
   }
 
-  /** What this host is to be told and nothing else, because it was evicted. */
+  /** Returns the eviction notice for a host, or undefined if it is not evicted. */
   farewell(hostId: HostId): GossipMessage | undefined {
     return this.#admission?.farewell?.(hostId);
   }
 
-  /** libp2p asks these; true means no. */
+  /** The hooks that libp2p calls. Returning true denies the connection. */
   readonly gater: ConnectionGater = {
     denyDialPeer: (peer) => !this.isMember(hostIdOf(peer)),
     denyOutboundEncryptedConnection: (peer) => !this.isMember(hostIdOf(peer)),
@@ -64,7 +65,7 @@ export class Gate {
   #watch(hostId: HostId, connection: MultiaddrConnection, guests: Set<MultiaddrConnection>): void {
     guests.add(connection);
     const cancel = this.#clock.after(limits.nonMemberTimeoutMs, () => {
-      // It may have become a member over this very connection.
+      // The host may have joined over this connection.
       if (this.isMember(hostId)) guests.delete(connection);
       else connection.abort(new Error('a stranger stayed too long'));
     });

@@ -13,14 +13,14 @@ import type { Keeper } from './keeper.ts';
 import { Link, type Manner } from './link.ts';
 import { HANDSHAKE_MS } from './node.ts';
 
-/** Gossip streams of one peer at once: the present one and those just ending. */
+/** The maximum number of concurrent gossip streams per peer: the current one and any that are closing. */
 const STREAMS = 4;
 
-/** How gossip messages become bytes and back. */
+/** Encodes and decodes gossip messages. */
 export interface FrameCodec {
   encodeMessage(message: GossipMessage): Uint8Array;
   joinFrame(messages: readonly Uint8Array[]): Uint8Array;
-  /** Never throws; counts what it dropped. */
+  /** Never throws. Invalid messages are dropped and counted in `rejected`. */
   decodeFrame(frame: Uint8Array): {
     readonly isValid: boolean;
     readonly messages: readonly GossipMessage[];
@@ -37,13 +37,13 @@ export interface GossipSurroundings {
   readonly counters: Counters;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether a join is being answered on this connection. */
+  /** Whether this connection is serving a join request. */
   isJoining(connection: Connection): boolean;
   onMessage(from: HostId, message: GossipMessage): void;
   onLink(peer: HostId, state: 'up' | 'down'): void;
 }
 
-/** The links of this member: our stream to each peer, and each peer's stream to us. */
+/** Manages this member's gossip links. Each link has one outbound and one inbound stream. */
 export class Gossip {
   readonly #around: GossipSurroundings;
   readonly #links = new Map<HostId, Link>();
@@ -61,30 +61,30 @@ export class Gossip {
     else counters.droppedMessages++;
   }
 
-  /** Opens our half of the link, so that the other side sees us. */
+  /** Opens the outbound stream, so that the peer sees the link as up. */
   open(peer: HostId): void {
     this.#link(peer).open();
   }
 
-  /** The last connection with this peer ended. */
+  /** Called when the last connection to this peer has closed. */
   disconnected(peer: HostId): void {
     const wasUp = this.#up.delete(peer);
     this.#around.keeper.disconnected(peer, wasUp);
     if (wasUp) this.#around.onLink(peer, 'down');
   }
 
-  /** Forgets what is queued for this peer and ends our stream. */
+  /** Drops the messages queued for this peer and closes the outbound stream. */
   close(peer: HostId): void {
     this.#links.get(peer)?.close();
     this.#links.delete(peer);
   }
 
-  /** Writes out what is queued for everybody. */
+  /** Writes the queued messages of all links. */
   flush(): void {
     for (const link of this.#links.values()) link.flush();
   }
 
-  /** Called every second: shows signs of life, ends what is broken, idle or not allowed any more. */
+  /** Sends keepalives and closes links that are broken, idle or lead to a non-member. Called every second. */
   tick(): void {
     const { gate, keeper, connections, log } = this.#around;
     for (const [peer, link] of this.#links) {
@@ -98,7 +98,7 @@ export class Gossip {
     }
   }
 
-  /** Serves the gossip stream that a member opened. */
+  /** Serves an inbound gossip stream from a member. */
   accept(stream: Stream, connection: Connection): void {
     const peer = hostIdOf(connection.remotePeer);
     this.#replace(peer, stream, connection);
@@ -115,12 +115,14 @@ export class Gossip {
         endConnection(connection, 'broken frame');
       }
     });
-    // Our half of the link is a stream of its own.
+    // This stream is receive-only. Outbound messages use a separate stream.
     stream.close().catch(() => {});
     this.open(peer);
   }
 
-  /** A peer writes one stream. A newer one on another connection says that the former is dead on its side. */
+  /**
+   * Keeps one inbound stream per peer. A new stream on another connection means the peer gave up the old connection.
+   */
   #replace(peer: HostId, stream: Stream, connection: Connection): void {
     const former = this.#inbound.get(peer);
     this.#inbound.set(peer, { stream, connection });
@@ -146,7 +148,7 @@ export class Gossip {
     for (const message of frame.messages) this.#deliver(peer, message);
   }
 
-  /** A message that a handler fails on must not take its sender's link away, nor the agent down. */
+  /** Catches handler errors, so that one bad message cannot close the link or crash the agent. */
   #deliver(peer: HostId, message: GossipMessage): void {
     try {
       this.#around.onMessage(peer, message);
@@ -183,7 +185,8 @@ export class Gossip {
       const stream = await connection.newStream([...protocols], { signal: AbortSignal.timeout(HANDSHAKE_MS) });
       return { stream, connection };
     } catch (cause) {
-      // This connection carries no link, so the keeper makes another; but who joins on it speaks no gossip yet, and waits for its answer.
+      // Close the unusable connection so that the reconnector dials a new one. The exception is a joining host: it does
+      // not serve gossip yet, and is still waiting for the join response.
       if (!this.#around.isJoining(connection)) endConnection(connection, 'no gossip stream could be opened');
       throw new ShoalError('host-unreachable', 'The host does not accept the link.', { cause });
     }
@@ -191,7 +194,7 @@ export class Gossip {
 }
 
 function mannerOf({ type }: GossipMessage): Manner {
-  // Names of changes: who lacks one is only behind.
+  // An `ihave` only announces ids for repair, so it can wait for other traffic.
   if (type === 'ihave') return 'in-company';
   return type === 'ack' || type === 'ping-req-ack' ? 'as-answer' : 'at-once';
 }

@@ -9,21 +9,22 @@ import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Identity } from '../identity.ts';
 
 const KEY_BYTES = 32;
-/** The head of an Ed25519 key as JSON Web Key (RFC 8037). */
+/** The fixed fields of an Ed25519 JSON Web Key (RFC 8037). */
 const jwk = { kty: 'OKP', crv: 'Ed25519' };
 
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
 
-/** A host's identity together with the key that the transport needs. */
+/** A host's identity, including the private key that the transport needs. */
 export interface HostIdentity extends Identity {
-  /** Protobuf form of the private key, as libp2p stores keys. */
+  /** The private key in libp2p's protobuf format. */
   readonly privateKey: Uint8Array;
 }
 
 /**
- * Reads the host's Ed25519 key from `path`, or makes one there (mode 0600, on disk before this resolves).
+ * Reads the host's Ed25519 key from `path`. If the file does not exist, generates a key and stores it there (mode 0600,
+ * synced to disk).
  *
- * @throws ShoalError invalid-request when the file holds no such key
+ * @throws ShoalError invalid-request if the file does not contain a valid key
  */
 export async function loadIdentity(path: string): Promise<HostIdentity> {
   const stored = await readIfPresent(path);
@@ -41,12 +42,12 @@ function storedIdentity(bytes: Uint8Array, path: string): HostIdentity {
   }
 }
 
-/** A new identity that is stored nowhere. */
+/** Generates an identity without storing it. */
 export async function newIdentity(): Promise<HostIdentity> {
   return identityOf(privateKeyToProtobuf(await generateKeyPair('Ed25519')));
 }
 
-/** @param privateKey as `HostIdentity.privateKey` */
+/** @param privateKey in the format of `HostIdentity.privateKey` */
 function identityOf(privateKey: Uint8Array): HostIdentity {
   const key = privateKeyFromProtobuf(privateKey);
   // The first half of the raw key is the secret, the second the public key.
@@ -63,10 +64,10 @@ function identityOf(privateKey: Uint8Array): HostIdentity {
   };
 }
 
-/** The host id that belongs to a private key. */
+/** Derives the host id from a private key. */
 export const hostIdOfKey = (key: PrivateKey): HostId => peerIdFromPrivateKey(key).toString() as HostId;
 
-/** Prepared keys by host: preparing one takes longer than a check with it. */
+/** Caches parsed public keys, because parsing a key takes longer than verifying a signature. */
 const publicKeys = new Map<HostId, KeyObject>();
 
 function publicKeyOf(hostId: HostId): KeyObject | undefined {
@@ -79,7 +80,7 @@ function publicKeyOf(hostId: HostId): KeyObject | undefined {
   return prepared;
 }
 
-/** An Ed25519 peer id contains its public key, so nothing has to be looked up. Undefined for a hostile id. */
+/** Extracts the public key that an Ed25519 peer id contains. Returns undefined for an invalid id. */
 function preparePublicKey(hostId: HostId): KeyObject | undefined {
   try {
     const peer = peerIdFromString(hostId);

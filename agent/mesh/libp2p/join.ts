@@ -9,28 +9,28 @@ import { createNode } from './node.ts';
 import { protocolStrings } from './protocols.ts';
 
 export interface DialJoinOptions {
-  /** The joining host's own key; the member on the other side sees its id proved. As `HostIdentity.privateKey`. */
+  /** The joining host's key, in the format of `HostIdentity.privateKey`. It authenticates the host to the member. */
   readonly privateKey: Uint8Array;
   readonly meshId: MeshId;
-  /** Multiaddrs of members, each with `/p2p/<host id>`: the token names whom to trust. Tried in order. */
+  /** Multiaddrs of members, tried in order. Each ends in `/p2p/<host id>`, which pins the member's identity. */
   readonly addresses: readonly string[];
   readonly request: Uint8Array;
-  /** For each address. Milliseconds. */
+  /** The timeout for each address. */
   readonly timeoutMs: number;
-  /** For this long it asks again: a member lets few strangers in at once, and hosts that join together take turns. Milliseconds. */
+  /** How long to keep retrying. A member accepts few non-members at once, so hosts that join together take turns. */
   readonly patienceMs: number;
   readonly signal?: AbortSignal;
 }
 
 const WAIT_MAX_MS = 4_000;
 
-/** Another member, or a later try, may do better. */
+/** Errors after which another member or a later attempt may succeed. */
 const passing: readonly string[] = ['host-unreachable', 'timeout', 'not-ready'] satisfies ErrorCode[];
 
 /**
- * Makes the one call that a stranger may make, to the first address that answers it.
+ * Sends the join request to the first member that responds. It is the only call that a non-member may make.
  *
- * @throws ShoalError host-unreachable, timeout or cancelled, or what the member answered (`token-invalid`, `evicted` ...)
+ * @throws ShoalError host-unreachable, timeout, cancelled, or the member's error (such as `token-invalid` or `evicted`)
  */
 export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
   const { privateKey, signal } = options;
@@ -74,7 +74,7 @@ async function askEach(node: Libp2p, options: DialJoinOptions): Promise<Uint8Arr
 
 const isPassing = (error: unknown): boolean => error instanceof ShoalError && passing.includes(error.code);
 
-/** Without a peer id anybody at that address could take the secret. */
+/** Requires a peer id in the address. Without it, any server at that address could receive the join secret. */
 function trusted(address: string) {
   if (!/\/p2p\/[1-9A-HJ-NP-Za-km-z]+$/.test(address))
     throw new ShoalError('invalid-request', 'A join address names its host.');

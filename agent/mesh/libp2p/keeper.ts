@@ -1,18 +1,17 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
 
-/** Back-off of the n-th failure in a row is uniform in [0, min(cap, base * 2^n)]. Milliseconds. */
+/** After n consecutive failures, the backoff is uniformly distributed in [0, min(cap, base * 2^n)]. */
 const BACKOFF_BASE_MS = 100;
 const BACKOFF_CAP_MS = 5_000;
-/** The member with the higher id lets the other one dial first, so that a lost link is not made twice. Milliseconds. */
+/** The member with the higher id waits about this long before it dials, so that both do not reconnect at once. */
 const YIELD_MS = 100;
 
-/** What the keeper needs to know and do. */
 export interface KeeperSurroundings {
   readonly self: HostId;
   readonly clock: Clock;
   isConnected(peer: HostId): boolean;
-  /** Dials; rejects when no address answers. */
+  /** Dials the peer. Rejects if none of its addresses responds. */
   connect(peer: HostId): Promise<unknown>;
 }
 
@@ -22,12 +21,12 @@ interface Pursuit {
   cancel: (() => void) | undefined;
 }
 
-/** The delay before the next dial after `failures` failures in a row (full jitter). Milliseconds. */
+/** Returns the delay before the next dial after `failures` consecutive failures (exponential backoff, full jitter). */
 export function backoffMs(failures: number, random: number): number {
   return random * Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(failures, 16));
 }
 
-/** Dials the peers to stay connected to, again and again for ever. */
+/** Keeps connections to a set of peers open, and redials them indefinitely with backoff. */
 export class Keeper {
   readonly #around: KeeperSurroundings;
   readonly #pursuits = new Map<HostId, Pursuit>();
@@ -40,7 +39,7 @@ export class Keeper {
     return this.#pursuits.has(peer);
   }
 
-  /** Replaces the set of kept peers. */
+  /** Replaces the set of peers to stay connected to. */
   keep(peers: readonly HostId[]): void {
     const wanted = new Set(peers);
     for (const [peer, pursuit] of this.#pursuits) {
@@ -55,20 +54,23 @@ export class Keeper {
     }
   }
 
-  /** A connection with this peer opened, whoever dialled: no need to dial. */
+  /** Cancels the pending dial, because a connection to this peer has opened in either direction. */
   connected(peer: HostId): void {
     const pursuit = this.#pursuits.get(peer);
     pursuit?.cancel?.();
     if (pursuit !== undefined) pursuit.cancel = undefined;
   }
 
-  /** The peer spoke to us, so it is worth dialling at once when the link breaks. */
+  /** Resets the backoff, because a frame has arrived from the peer. */
   proven(peer: HostId): void {
     const pursuit = this.#pursuits.get(peer);
     if (pursuit !== undefined) pursuit.failures = 0;
   }
 
-  /** The last connection ended. One that was never proven counts as a failed dial: the other side may be refusing us. */
+  /**
+   * Schedules a redial after the last connection has closed. A connection that never delivered a frame counts as a
+   * failed dial, because the peer may be rejecting this host.
+   */
   disconnected(peer: HostId, wasProven: boolean): void {
     const pursuit = this.#pursuits.get(peer);
     if (pursuit === undefined || pursuit.isDialling) return;

@@ -2,9 +2,9 @@ import type { Connection, Stream } from '@libp2p/interface';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
 
-/** A stream that no call needed for this long is ended. Milliseconds. */
+/** A pooled stream is closed after it has been idle for this long. */
 export const KEPT_MS = 10_000;
-/** Streams kept for one peer: so many calls to it at once begin without opening another. */
+/** The maximum number of idle streams per peer. */
 const KEPT_MAX = 4;
 
 interface Kept {
@@ -13,8 +13,8 @@ interface Kept {
 }
 
 /**
- * Streams whose call was answered, for the next calls to the same peer. To open one takes a round trip, and more computing than all
- * the rest of a small call.
+ * Pools idle call streams for reuse. Opening a stream takes a round trip, and more CPU time than the rest of a small
+ * call.
  */
 export class KeptStreams {
   readonly #clock: Clock;
@@ -24,7 +24,7 @@ export class KeptStreams {
     this.#clock = clock;
   }
 
-  /** One to this peer that works and belongs to this connection with it. */
+  /** Returns an open pooled stream that belongs to this connection, if there is one. */
   take(peer: HostId, connection: Connection): Stream | undefined {
     const kept = this.#kept.get(peer) ?? [];
     for (let last = kept.pop(); last !== undefined; last = kept.pop()) {
@@ -41,7 +41,7 @@ export class KeptStreams {
     else this.#kept.set(peer, [...kept, { stream, sinceMs: this.#clock.monotonicMs() }]);
   }
 
-  /** Ends those that are not needed, so that idle connections can close. */
+  /** Closes expired streams, so that idle connections can close too. */
   sweep(): void {
     for (const [peer, kept] of this.#kept) {
       const fresh = kept.filter((one) => this.#isFresh(one) && isWhole(one.stream));
@@ -56,7 +56,7 @@ export class KeptStreams {
   }
 }
 
-/** Both directions are open. */
+/** Checks that both directions of the stream are open. */
 const isWhole = (stream: Stream): boolean => stream.status === 'open' && stream.remoteWriteStatus === 'writable';
 
 const end = (stream: Stream): void => stream.abort(new Error('no call needs this stream'));

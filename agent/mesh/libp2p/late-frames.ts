@@ -7,9 +7,9 @@ interface Sending {
 const isSending = (muxer: object): muxer is Sending => 'send' in muxer;
 
 /**
- * Yamux writes where nobody can catch an error: the first frame of a stream in a microtask, its farewell in a listener. On a connection
- * that has ended a moment before, that would end the process, and a peer can bring it about. With this such a frame is lost, like one
- * that left a moment earlier; its stream ends with the connection.
+ * Wraps the muxer so that writing to a closed connection drops the frame instead of throwing. Yamux writes a stream's
+ * first frame in a microtask and its last frame in an event listener, where errors cannot be caught. Without this
+ * wrapper, a peer could crash the agent by closing the connection at the right moment.
  */
 export function droppingLateFrames(muxing: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {

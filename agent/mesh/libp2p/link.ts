@@ -3,48 +3,51 @@ import { limits } from '../../../protocol/limits.ts';
 import { withLength } from './framing.ts';
 
 /**
- * A link on which our messages get no sign of life back, or cannot leave, is broken after this. Milliseconds. On a full cable packets are
- * lost again and again, and after each loss TCP waits twice as long; a new link would have it harder still.
+ * A link is broken if its messages get no reply, or cannot be written, for this long. The timeout is generous because
+ * TCP doubles its retransmission timeout after each loss on a congested network, where a new connection would do even
+ * worse.
  */
 const SILENCE_MS = 15_000;
-/** A kept link without traffic shows itself this often. Milliseconds. */
+/** The interval between keepalives on a persistent link without other traffic. */
 const SIGN_MS = 10_000;
-/** A peer that waits for a sign of life gets one when it has heard nothing for this long: mostly something else goes its way before. Milliseconds. */
+/** A peer that is owed a reply gets a keepalive once nothing was sent to it for this long. */
 const ANSWER_MS = 2_500;
-/** What can wait does so this long for something else that goes the same way: a frame costs both sides more than a message in it. Milliseconds. */
+/** How long a deferred message waits to be piggybacked on another. A frame costs more CPU than a message in it. */
 const COMPANY_MS = 1_000;
 
-/** How a message goes: with the next turn of the event loop, later in company, or as the answer to one that came. */
+/**
+ * How a message is sent. An `immediate` message goes out in the next event loop iteration, and a `deferred` one waits
+ * for other traffic. A `reply` is immediate but needs no reply itself.
+ */
 export type Manner = 'at-once' | 'in-company' | 'as-answer';
 
 interface Queued {
   readonly bytes: Uint8Array;
-  /** Whether the peer is to show a sign of life for it. */
+  /** Whether the peer must send a frame in reply. */
   readonly isAsking: boolean;
 }
 
-/** What a link needs from its surroundings. */
 export interface LinkSurroundings {
-  /** Opens a gossip stream to the peer, dialling if need be. Rejects when that fails. */
+  /** Opens a gossip stream to the peer, dialling if necessary. Rejects on failure. */
   openStream(): Promise<{ readonly stream: Stream; readonly connection: Connection }>;
-  /** Joins encoded messages to a frame. */
+  /** Combines encoded messages into one frame. */
   joinFrame(messages: readonly Uint8Array[]): Uint8Array;
-  /** False while the peer is being dialled on a schedule: sending must not dial on its own then. */
+  /** Returns false while the reconnector is redialling the peer. Sending must not bypass its backoff. */
   mayDial(): boolean;
   nowMs(): number;
-  /** Messages that will not be sent. */
+  /** Reports the number of dropped messages. */
   onDropped(count: number): void;
   onSentBytes(count: number): void;
-  /** The stream ended although nobody here ended it. */
+  /** Reports that the stream closed unexpectedly. */
   onBroken(connection: Connection): void;
 }
 
 /**
- * Our half of the gossip with one peer: a bounded queue and the one stream that it is written to. The peer's half comes
- * in on a stream of its own; `received` reports it.
+ * The outbound half of a gossip link: a size-limited queue and the stream that it is written to. The inbound half is a
+ * separate stream, whose frames are reported through `received`.
  *
- * Signs of life: a frame that has more than answers is answered within seconds, with an empty frame if there is nothing to say.
- * So a connection that only seems to be open is noticed by whoever sends on it.
+ * A frame that contains anything other than replies must get a reply within seconds, if necessary an empty frame (a
+ * keepalive). This is how the sender detects a half-open connection.
  */
 export class Link {
   readonly #around: LinkSurroundings;
@@ -57,7 +60,7 @@ export class Link {
   #cancelWait: (() => void) | undefined;
   #sentMs: number;
   #receivedMs: number;
-  /** When the first message was sent that asks for a sign of life and has got none. */
+  /** When the oldest message that still awaits a reply was sent. */
   #unansweredMs: number | undefined;
   #blockedMs: number | undefined;
   #owesSign = false;
@@ -72,7 +75,7 @@ export class Link {
     return this.#stream !== undefined;
   }
 
-  /** Queues one encoded message, dropping the oldest beyond the bound. */
+  /** Queues an encoded message. If the queue is full, the oldest messages are dropped. */
   push(message: Uint8Array, manner: Manner = 'at-once'): void {
     if (message.length + 8 > limits.gossipFrameBytes) {
       this.#around.onDropped(1);
@@ -87,7 +90,9 @@ export class Link {
     else this.#scheduleFlush();
   }
 
-  /** Opens the stream unless it is open. Its first frame, empty if need be, tells the peer that the link is up. */
+  /**
+   * Opens the stream if it is not open. The first frame, which may be empty, signals to the peer that the link is up.
+   */
   open(): void {
     if (this.#stream !== undefined || this.#isOpening || this.#isClosed) return;
     this.#isOpening = true;
@@ -97,14 +102,17 @@ export class Link {
       .catch(() => this.#failed());
   }
 
-  /** A frame of the peer arrived; `isAsking` when it is to get a sign of life. */
+  /** Records that a frame has arrived from the peer, and whether it needs a reply. */
   received(isAsking: boolean): void {
     this.#receivedMs = this.#around.nowMs();
     this.#unansweredMs = undefined;
     this.#owesSign ||= isAsking;
   }
 
-  /** Called every second. `broken`: the connection is to be ended; `idle`: nobody has used the link for `idleMs`. */
+  /**
+   * Sends a keepalive if one is due. Called every second. Returns `broken` if the connection must be closed, and `idle`
+   * if the link had no traffic for `idleMs`.
+   */
   tick(isKept: boolean, idleMs: number): 'fine' | 'broken' | 'idle' {
     const now = this.#around.nowMs();
     const isOverdue = (since: number | undefined) => since !== undefined && now - since > SILENCE_MS;
@@ -115,7 +123,7 @@ export class Link {
     return 'fine';
   }
 
-  /** Writes what is queued, now. */
+  /** Writes the queued messages now. */
   flush(): void {
     this.#cancelWait?.();
     const stream = this.#stream;
@@ -131,7 +139,7 @@ export class Link {
     }
   }
 
-  /** Ends our stream after what was written, forgets what was not. The link is of no use any more. */
+  /** Closes the stream gracefully and drops the queued messages. The link cannot be used again. */
   close(): void {
     this.#isClosed = true;
     this.#cancelWait?.();
@@ -161,7 +169,7 @@ export class Link {
     else this.flush();
   }
 
-  /** Something left: the peer reads. The stream sends its own buffer first, in a microtask of this event. */
+  /** Restarts the timeouts, since the peer is reading. The stream first sends its own buffer, in a microtask. */
   #drained(stream: Stream): void {
     if (stream !== this.#stream) return;
     this.#blockedMs = undefined;
@@ -171,7 +179,7 @@ export class Link {
 
   #failed(): void {
     this.#isOpening = false;
-    // On a schedule the link is opened again, so what fits may wait for it.
+    // Keep the queue if the reconnector is going to reopen the link.
     if (this.#around.mayDial()) this.#clear();
   }
 
@@ -189,7 +197,7 @@ export class Link {
     this.#queuedBytes = 0;
   }
 
-  /** Drops a few more than it must, so that an overflowing queue is not shifted for every message. */
+  /** Trims the queue to 90 % of its limit, so that a full queue is not shifted for every new message. */
   #trim(): void {
     const bound = this.#stream === undefined ? limits.gossipOfflineQueueBytes : limits.gossipQueueBytes;
     if (this.#queuedBytes <= bound) return;
@@ -217,12 +225,12 @@ export class Link {
     });
   }
 
-  /** The oldest messages that fit into one frame together. */
+  /** Dequeues the oldest messages that fit into one frame. */
   #take(): Queued[] {
     let bytes = 0;
     let count = 0;
     for (const message of this.#queue) {
-      // Tag and length around each.
+      // Allow 8 bytes per message for the protobuf tag and length.
       if (count > 0 && bytes + message.bytes.length + 8 > limits.gossipFrameBytes) break;
       bytes += message.bytes.length + 8;
       count++;

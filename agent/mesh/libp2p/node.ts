@@ -8,27 +8,28 @@ import { droppingLateFrames } from './late-frames.ts';
 
 const MiB = 1024 * 1024;
 
-/** Until an address answers: a black hole among several must not use up the whole dial. Milliseconds. */
+/** The TCP connect timeout per address, so that one unresponsive address cannot use up the whole dial timeout. */
 const CONNECT_MS = 2_000;
 const dialOpts = { noDelay: true, timeout: CONNECT_MS };
 /**
- * Encryption and multiplexing of a new connection, and the choice of a protocol on a new stream. These are up to five round trips, each
- * of a second or more while layers fill a slow cable. Milliseconds.
+ * The timeout for setting up encryption and multiplexing on a connection, and for negotiating a stream's protocol. This
+ * takes up to five round trips, and each can take over a second while image transfers saturate a slow link.
  */
 export const HANDSHAKE_MS = 10_000;
-/** A dial, all addresses included. Milliseconds. */
+/** The timeout for a dial across all addresses. */
 export const DIAL_MS = 15_000;
 
 const muxing = yamux({
-  // A window larger than the read buffer would get the streams of a slow reader reset.
+  // The window must fit in the read buffer, or the streams of a slow reader are reset.
   streamOptions: { maxStreamWindowSize: 4 * MiB, maxReadBufferLength: 8 * MiB },
-  // A burst of calls reaches the other side before its handshake is quite done.
+  // A burst of calls can reach the peer before it has finished its handshake.
   maxEarlyStreams: 4 * limits.callsPerPeer,
 });
 
 /**
- * A libp2p node with nothing but connections: TCP, noise, yamux. No identify (addresses and protocols are known), no
- * discovery (the member list is ours), no monitor (liveness is decided by the core, silence by the links).
+ * Creates a minimal libp2p node with TCP, Noise and yamux. It needs no identify service (addresses and protocols are
+ * known), no discovery (Shoal has its own member list) and no connection monitor (SWIM and link keepalives detect
+ * failures).
  */
 export async function createNode(
   privateKey: PrivateKey,
@@ -45,17 +46,17 @@ export async function createNode(
     connectionGater: gater,
     connectionMonitor: { enabled: false },
     connectionManager: {
-      // Two for each member while both dial each other.
+      // Two members that dial each other at the same time have two connections.
       maxConnections: 2 * limits.members + limits.nonMemberConnections,
       maxParallelDials: 100,
       dialTimeout: DIAL_MS,
       addressDialTimeout: DIAL_MS,
-      // Addresses come best first; libp2p would put public ones in front.
+      // Keep the given order, best first. By default libp2p tries public addresses first.
       addressSorter: () => 0,
       inboundUpgradeTimeout: HANDSHAKE_MS,
       inboundStreamProtocolNegotiationTimeout: HANDSHAKE_MS,
       outboundStreamProtocolNegotiationTimeout: HANDSHAKE_MS,
-      // A whole mesh may come back at once, behind one address.
+      // A whole mesh may reconnect at once from behind one IP address.
       inboundConnectionThreshold: 200,
       maxIncomingPendingConnections: 200,
     },

@@ -6,7 +6,7 @@ import {
   protocolString,
 } from '../../../protocol/version.ts';
 
-/** Protocol names of this version and of the older ones that it still speaks, newest first. */
+/** Returns the libp2p protocol names for all supported protocol versions, newest first. */
 export function protocolStrings(mesh: MeshId, name: ProtocolName): string[] {
   const versions = PROTOCOL_VERSION - PROTOCOL_VERSION_MIN + 1;
   return Array.from({ length: versions }, (_, age) => protocolString(mesh, name, PROTOCOL_VERSION - age));

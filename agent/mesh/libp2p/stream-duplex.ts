@@ -2,13 +2,13 @@ import { Duplex } from 'node:stream';
 import type { Stream } from '@libp2p/interface';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
 
-/** Written at a time, so that gossip on the same connection waits for no more than this. */
+/** The maximum size of one write. Gossip on the same connection waits behind at most this many bytes. */
 const CHUNK_BYTES = 32 * 1024;
 const BUFFER_BYTES = 64 * 1024;
 
 /**
- * A libp2p stream as Node's: a reader that does not read stops the other side's writer, whatever lies between. What it writes is
- * paced, because the connection is the one that gossip uses.
+ * Wraps a libp2p stream in a Node.js Duplex with end-to-end backpressure. Writes are rate-limited because the
+ * connection is shared with gossip.
  */
 export class StreamDuplex extends Duplex {
   readonly #stream: Stream;
@@ -27,7 +27,7 @@ export class StreamDuplex extends Duplex {
         for (const chunk of event.data instanceof Uint8Array ? [event.data] : event.data) {
           this.#wantsData = this.push(chunk);
         }
-        // The library undoes a pause that is made while it hands out what it had kept.
+        // Pause in a microtask: libp2p undoes a pause that is requested while it emits buffered data.
         if (!this.#wantsData) queueMicrotask(() => this.#pause());
       },
       { signal },
@@ -39,7 +39,7 @@ export class StreamDuplex extends Duplex {
   override _read(): void {
     this.#wantsData = true;
     if (this.#stream.status === 'open' || this.#stream.status === 'closing' || this.#stream.readBufferLength > 0) {
-      // Not from within a handler of the library's.
+      // Resume in a microtask, outside libp2p's event handlers.
       queueMicrotask(() => {
         if (this.#wantsData && isReadable(this.#stream)) this.#stream.resume();
       });
@@ -71,7 +71,7 @@ export class StreamDuplex extends Duplex {
     }
   }
 
-  /** The library's own `onDrain` waits once only. */
+  /** Waits for `drain`. libp2p's own `onDrain` waits only the first time it is called. */
   #drained(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const over = new AbortController();

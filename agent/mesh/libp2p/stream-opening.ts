@@ -15,11 +15,11 @@ import {
 } from './envelope.ts';
 import { withLength } from './framing.ts';
 
-/** Who opens a stream has this long to say what for. Milliseconds. */
+/** How long a peer has to send the request after it opens a stream. */
 const HEAD_MS = 10_000;
 const PREFIX_BYTES_MAX = 4;
 
-/** What a stream is opened with: a call's request, whose body is the header. */
+/** The request that opens a stream. It is encoded as a call request with the header as its body. */
 export interface StreamRequest {
   readonly method: string;
   readonly header: Uint8Array;
@@ -27,9 +27,9 @@ export interface StreamRequest {
 }
 
 /**
- * Opens a stream: a request and a reply as in a call, then bytes both ways.
+ * Opens a bidirectional byte stream. The stream starts with a request and a reply, as in a call.
  *
- * @throws ShoalError timeout, cancelled, host-unreachable, too-large, or what the other side answered
+ * @throws ShoalError timeout, cancelled, host-unreachable, too-large, or the peer's error
  */
 export async function openStream(
   open: (signal: AbortSignal) => Promise<Duplex>,
@@ -57,7 +57,7 @@ export async function openStream(
   }
 }
 
-/** Serves streams, at most `limits.streamsPerPeer` at once for each peer. */
+/** Serves inbound streams, at most `limits.streamsPerPeer` at once for each peer. */
 export class StreamServer {
   readonly #log: Log;
   readonly #open = new Map<HostId, number>();
@@ -105,7 +105,7 @@ export class StreamServer {
   }
 }
 
-/** The first frame; what came with it stays to be read. */
+/** Reads the first frame and leaves any bytes after it in the stream. */
 async function readHead(stream: Duplex, maxBytes: number, signal: AbortSignal): Promise<Uint8Array> {
   const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
   const cleanup = new AbortController();
@@ -136,7 +136,7 @@ async function readHead(stream: Duplex, maxBytes: number, signal: AbortSignal): 
   });
 }
 
-/** Length and place of the frame; undefined while its prefix is not complete, NaN when it is none. */
+/** Parses a length prefix. Returns undefined if it is incomplete, and a length of NaN if it is invalid. */
 function sizeOf(bytes: Uint8Array): { readonly length: number; readonly at: number } | undefined {
   let length = 0;
   for (let at = 0; at < PREFIX_BYTES_MAX; at++) {

@@ -26,36 +26,36 @@ import { protocolStrings } from './protocols.ts';
 import { StreamDuplex } from './stream-duplex.ts';
 import { openStream, StreamServer } from './stream-opening.ts';
 
-/** Links are looked after this often. Milliseconds. */
+/** The interval between link maintenance runs. */
 const TICK_MS = 1_000;
-/** What is written when the transport stops has this long to leave. Milliseconds. */
+/** How long `stop` waits for buffered data to be sent. */
 const FLUSH_MS = 500;
 
 /**
- * What a member's streams (logs, shells) may send together. Bulk on a connection holds up the gossip on it: at full speed its p99
- * rises from 5 to 130 ms. Bytes a second.
+ * The combined send rate of a member's streams (logs, terminals). Bulk data delays gossip on the same connection:
+ * without a limit, its p99 latency rises from 5 ms to 130 ms.
  */
 const STREAMS_BYTES_PER_S = 16 * 1024 * 1024;
 
 export interface Libp2pTransportOptions {
-  /** As `HostIdentity.privateKey`. */
+  /** The host's key, in the format of `HostIdentity.privateKey`. */
   readonly privateKey: Uint8Array;
   readonly meshId: MeshId;
-  /** Multiaddrs to listen on; port 0 takes a free one. */
+  /** Multiaddrs to listen on. Port 0 selects a free port. */
   readonly listen: readonly string[];
-  /** Multiaddrs to tell others instead of the listening ones. */
+  /** Multiaddrs to advertise instead of the listen addresses. */
   readonly advertise?: readonly string[];
   readonly codec: FrameCodec;
   readonly log: Log;
   readonly clock: Clock;
 }
 
-/** The transport over libp2p: TCP, noise, yamux. */
+/** Creates the libp2p transport (TCP, Noise, yamux). */
 export function createLibp2pTransport(options: Libp2pTransportOptions): Transport {
   return new Libp2pTransport(options);
 }
 
-/** What exists between start and stop. */
+/** The state that exists only between `start` and `stop`. */
 interface Running {
   readonly node: Libp2p;
   readonly connections: Connections;
@@ -79,7 +79,7 @@ class Libp2pTransport implements Transport {
   readonly #messageHandlers: ((from: HostId, message: GossipMessage) => void)[] = [];
   readonly #linkHandlers: ((peer: HostId, state: 'up' | 'down') => void)[] = [];
   #joinHandler: CallHandler | undefined;
-  /** Connections of hosts that join: they serve nothing else. */
+  /** Connections of joining hosts, which serve only the join request. */
   readonly #joining = new WeakSet<Connection>();
   #kept: readonly HostId[] = [];
   #running: Running | undefined;
@@ -96,7 +96,7 @@ class Libp2pTransport implements Transport {
     this.#pace = new TokenBucket(options.clock, STREAMS_BYTES_PER_S);
   }
 
-  /** @throws ShoalError conflict when an address cannot be listened on */
+  /** @throws ShoalError conflict if it cannot listen on an address */
   async start(admission: Admission): Promise<void> {
     if (this.#running !== undefined) throw new Error('the transport runs already');
     this.#gate.open(admission);
@@ -137,7 +137,7 @@ class Libp2pTransport implements Transport {
     const { advertise, listen } = this.#options;
     if (advertise !== undefined && advertise.length > 0) return advertise;
     if (this.#running === undefined) return [];
-    // libp2p names those of bridges, and no public one that nobody has confirmed: it is asked for ports only.
+    // Take only the ports from libp2p: its list includes bridge addresses and omits unconfirmed public ones.
     const bound = this.#running.node.getMultiaddrs().map(String);
     return reachableAddresses(listen.map((address) => withPort(address, bound))).slice(0, limits.addresses);
   }
@@ -229,7 +229,7 @@ class Libp2pTransport implements Transport {
     return { node, connections, keeper, gossip, keptStreams, stopTicking };
   }
 
-  /** After our own pause (a busy event loop, a suspended machine) the others' silence proves nothing: that tick is left out. */
+  /** Skips a late tick. After a local pause (a busy event loop, a suspended machine), silent peers prove nothing. */
   #startTicking(connections: Connections, gossip: Gossip, keptStreams: KeptStreams): () => void {
     const { clock } = this.#options;
     let lastMs = clock.monotonicMs();
@@ -246,7 +246,7 @@ class Libp2pTransport implements Transport {
 
   #opened({ connections, keeper, gossip }: Running, connection: Connection): void {
     const peer = hostIdOf(connection.remotePeer);
-    // A stranger's connection serves its join alone, also when that makes it a member: it doesn't speak gossip yet.
+    // A non-member's connection serves only its join, even if the join succeeds: the host does not serve gossip yet.
     if (!this.#gate.isMember(peer)) return;
     connections.opened(connection);
     keeper.connected(peer);
@@ -292,7 +292,7 @@ class Libp2pTransport implements Transport {
     );
   }
 
-  /** Asks again for every stream: a connection may outlive the right to it. */
+  /** Checks admission again for every stream, because a host can be evicted while its connection is open. */
   #guarded(
     isAllowed: (peer: HostId) => boolean,
     serve: (stream: Stream, connection: Connection, peer: HostId) => void | Promise<void>,
@@ -305,7 +305,7 @@ class Libp2pTransport implements Transport {
     };
   }
 
-  /** Undefined when there is no reason to. What an evicted host says is left unread. */
+  /** Sends the eviction notice without reading the host's messages. Returns undefined if the host is not evicted. */
   #sendAway(connection: Connection): Promise<void> | undefined {
     const farewell = this.#gate.farewell(hostIdOf(connection.remotePeer));
     if (farewell === undefined) return undefined;
@@ -331,14 +331,14 @@ class Libp2pTransport implements Transport {
     const running = this.#running;
     if (running === undefined) throw new ShoalError('not-ready', 'The transport does not run.');
     const protocols = protocolStrings(this.#options.meshId, kind);
-    // Once more when the first connection turns out to be gone: nothing was sent on it.
+    // Retry once if the first connection turns out to be closed. That is safe because nothing was sent on it.
     for (let isRetry = false; ; isRetry = true) {
       const connection = await abortable(running.connections.get(to), signal);
       const handshake = AbortSignal.timeout(HANDSHAKE_MS);
       try {
         return await connection.newStream(protocols, { signal: AbortSignal.any([signal, handshake]) });
       } catch (cause) {
-        // It only seems to be open; or the peer is closing it, and of that only the end of the streams has come so far.
+        // The connection is half-open, or the peer is closing it and has closed only its streams so far.
         if (handshake.aborted || isClosing(cause)) endConnection(connection, 'no stream could be opened');
         if (isRetry || signal.aborted || connection.status === 'open') throw cause;
       }

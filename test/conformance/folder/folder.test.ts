@@ -47,7 +47,7 @@ describe.each<[string, () => Promise<Folder>]>([
 });
 
 describe('a folder on disk', () => {
-  it('leaves no way out of it, and does not list what a crash left of a write', async () => {
+  it('rejects path traversal, and does not list temporary files left by a crash', async () => {
     const path = await mkdtemp(join(tmpdir(), 'shoal-folder-'));
     paths.push(path);
     const folder = new DiskFolder(path);
@@ -58,7 +58,7 @@ describe('a folder on disk', () => {
     }
   });
 
-  it('says so when the disk takes nothing', async () => {
+  it('reports an error when the disk rejects writes', async () => {
     const path = await mkdtemp(join(tmpdir(), 'shoal-folder-'));
     paths.push(path);
     await writeFile(join(path, 'file'), '');

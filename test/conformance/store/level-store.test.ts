@@ -30,7 +30,7 @@ describe('LevelStore on disk', () => {
   });
   afterEach(() => remove(directory));
 
-  it('has everything again after it was closed and opened', async () => {
+  it('keeps all entries after it is closed and reopened', async () => {
     const before = await LevelStore.open(directory);
     await before.write([{ type: 'put', key: 'a', value: Uint8Array.of(7) }]);
     await before.close();
@@ -39,7 +39,7 @@ describe('LevelStore on disk', () => {
     await after.close();
   });
 
-  it('says so when another agent has the directory open', async () => {
+  it('reports that another agent has the directory open', async () => {
     const first = await LevelStore.open(directory);
     await expect(LevelStore.open(directory)).rejects.toMatchObject({
       code: 'conflict',
@@ -48,13 +48,13 @@ describe('LevelStore on disk', () => {
     await first.close();
   });
 
-  it('answers with an error of the table when the directory can not be used', async () => {
+  it('throws a ShoalError when the directory cannot be used', async () => {
     const file = join(directory, 'a-file');
     await writeFile(file, 'not a directory');
     await expect(LevelStore.open(file)).rejects.toMatchObject({ name: 'ShoalError', code: 'internal' });
   });
 
-  it('loses no acknowledged batch that came after one that the disk had no room for', async () => {
+  it('loses no acknowledged batch that follows a write to a full disk', async () => {
     const script = join(import.meta.dirname, 'write-on-full-disk.ts');
     const command = 'ulimit -f 256 && exec "$0" "$@"';
     const { stdout } = await run('sh', ['-c', command, process.execPath, script, directory]);
@@ -66,14 +66,14 @@ describe('LevelStore on disk', () => {
     expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
   });
 
-  it('opens on a full disk, again and again, and can be read there', async () => {
+  it('opens repeatedly on a full disk and serves reads', async () => {
     const script = join(import.meta.dirname, 'open-on-full-disk.ts');
     const command = 'mount -t tmpfs -o size=32m tmpfs "$2" && exec "$0" "$@"';
     const { stdout } = await run('unshare', ['-rm', 'sh', '-c', command, process.execPath, script, directory]);
     expect(stdout.trim().split('\n')).toEqual(Array(3).fill('not-stored not-stored 7'));
   });
 
-  it('loses no acknowledged batch and tears none when the process is killed while it writes', async () => {
+  it('keeps every acknowledged batch, and no partial batch, when the process is killed during a write', async () => {
     const rounds = 3;
     const acknowledged = new Set<string>();
     for (let round = 1; round <= rounds; round++) {
@@ -88,14 +88,14 @@ describe('LevelStore on disk', () => {
   });
 });
 
-/** Numbers and first bytes of the entries below a prefix. */
+/** Returns the number and first byte of each entry under a prefix. */
 async function entriesOf(store: LevelStore, prefix: string): Promise<Map<string, number | undefined>> {
   const found = new Map<string, number | undefined>();
   for await (const [key, value] of store.entries(prefix)) found.set(key.slice(prefix.length), value[0]);
   return found;
 }
 
-/** Lets a process of its own write, kills it once it has acknowledged 40 batches, and gives back all it acknowledged. */
+/** Starts a writer process, kills it after 40 acknowledged batches, and returns all acknowledged batch numbers. */
 async function writeAndKill(directory: string, first: number): Promise<readonly string[]> {
   const script = join(import.meta.dirname, 'write-until-killed.ts');
   const child: ChildProcess = spawn(process.execPath, [script, directory, String(first)], {

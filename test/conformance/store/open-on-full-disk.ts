@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 
 /*
- * In the directory given, on a small disk of its own: writes an entry, fills the disk, and opens the store again and again. Prints
- * what is read each time after a write was refused.
+ * Writes an entry to a store on a small dedicated disk, fills the disk, and reopens the store repeatedly. After each
+ * rejected write, prints the entry as it is read back.
  */
 const [disk = ''] = process.argv.slice(2);
 const directory = join(disk, 'store');

@@ -10,7 +10,7 @@ async function contents(store: Store, prefix: string): Promise<string[]> {
   return found;
 }
 
-/** What every Store keeps, run on each implementation. */
+/** Defines the tests that every `Store` implementation must pass. */
 export function storeSuite(name: string, open: () => Promise<{ store: Store; dispose: () => Promise<void> }>): void {
   describe(name, () => {
     let opened: Awaited<ReturnType<typeof open>>;
@@ -19,13 +19,13 @@ export function storeSuite(name: string, open: () => Promise<{ store: Store; dis
     });
     afterEach(() => opened.dispose());
 
-    it('gives back what was written, and nothing for a key that was not', async () => {
+    it('returns what was written, and undefined for a missing key', async () => {
       await opened.store.write([{ type: 'put', key: 'a', value: bytes('1') }]);
       expect(text(await opened.store.get('a'))).toBe('1');
       expect(await opened.store.get('b')).toBeUndefined();
     });
 
-    it('keeps bytes as they are, empty ones and those that are not UTF-8 too', async () => {
+    it('preserves bytes exactly, including empty values and invalid UTF-8', async () => {
       const odd = Uint8Array.from([0, 255, 128, 10]);
       await opened.store.write([
         { type: 'put', key: 'odd', value: odd },
@@ -59,12 +59,12 @@ export function storeSuite(name: string, open: () => Promise<{ store: Store; dis
       expect(await contents(opened.store, '')).toEqual(['b=2']);
     });
 
-    it('takes an empty batch', async () => {
+    it('accepts an empty batch', async () => {
       await opened.store.write([]);
       expect(await contents(opened.store, '')).toEqual([]);
     });
 
-    it('shows a listing as it was when it began', async () => {
+    it('iterates over a snapshot taken when the iteration starts', async () => {
       await opened.store.write(['a', 'b', 'c'].map((key) => ({ type: 'put', key, value: bytes('old') })));
       const listed: string[] = [];
       for await (const [key, value] of opened.store.entries('')) {
@@ -74,7 +74,7 @@ export function storeSuite(name: string, open: () => Promise<{ store: Store; dis
       expect(listed).toEqual(['a=old', 'b=old', 'c=old']);
     });
 
-    it('does not share its bytes with its callers', async () => {
+    it('does not share buffers with its callers', async () => {
       const value = bytes('1');
       await opened.store.write([{ type: 'put', key: 'a', value }]);
       value[0] = 0;
@@ -83,7 +83,7 @@ export function storeSuite(name: string, open: () => Promise<{ store: Store; dis
       expect(text(await opened.store.get('a'))).toBe('1');
     });
 
-    it('refuses everything after close', async () => {
+    it('rejects all operations after close', async () => {
       await opened.store.close();
       await expect(opened.store.get('a')).rejects.toMatchObject({ code: 'not-ready' });
       await expect(opened.store.write([])).rejects.toMatchObject({ code: 'not-ready' });

@@ -2,9 +2,9 @@ import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 
 /*
- * Writes to the store in the directory given until that fails a few times, then goes on until a hundred batches more are
- * acknowledged. Prints the key of each batch that was. Started with a limit on the size of a file, which is to a database
- * what a disk is that is full and later has space again: a write stops in the middle, and a new file can be written.
+ * Writes to the store in the given directory until several writes have failed, then until 100 more batches are
+ * acknowledged. Prints the key of each acknowledged batch. It runs with a file size limit, which simulates a disk that
+ * fills up and later has space again: a write stops partway, and a new file can still be written.
  */
 const [directory = ''] = process.argv.slice(2);
 const FAILURES = 3;

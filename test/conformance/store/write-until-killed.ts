@@ -1,8 +1,8 @@
 import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 
 /**
- * Writes batches of two equal entries for ever, numbered from `first`, and says the number of each once it is acknowledged. Started by
- * `level-store.test.ts`, which kills it in the middle.
+ * Writes batches of two equal entries in an endless loop, numbered from `first`, and prints each number once its batch
+ * is acknowledged. `level-store.test.ts` starts this script and kills it during a write.
  */
 const [directory = '', first = '0'] = process.argv.slice(2);
 const store = await LevelStore.open(directory);

@@ -3,14 +3,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { eventually, lastLink, Mesh, ping, seqsFrom, type TestAgent } from './world.ts';
 import { fastClock, Libp2pWorld } from './worlds.ts';
 
-/** A wire to one port that can be frozen: both ends still see an open connection, and nothing passes. */
+/** A TCP proxy that can be frozen: both ends still see an open connection, but no data passes. */
 class Wire {
   readonly #server: Server;
   readonly #port: number;
   readonly #latencyMs: number;
   readonly sockets = new Set<Socket>();
 
-  /** @param latencyMs one way */
+  /** @param latencyMs the one-way latency */
   constructor(port: number, latencyMs = 0) {
     this.#port = port;
     this.#latencyMs = latencyMs;
@@ -23,7 +23,7 @@ class Wire {
     return `/ip4/127.0.0.1/tcp/${typeof address === 'object' ? address?.port : ''}`;
   }
 
-  /** Connections made from now on work. */
+  /** New connections work normally again. */
   freeze(): void {
     for (const socket of this.sockets) socket.unpipe().pause();
   }
@@ -51,16 +51,16 @@ class Wire {
   }
 }
 
-// Fifty times faster than real: five seconds of silence take a tenth of one.
+// The clock runs 50 times faster, so 5 s of silence take 0.1 s.
 const clock = fastClock(50);
 
-/** Lets this much of the agents' time pass. */
+/** Waits for the given time on the agents' clock. */
 async function pass(ms: number): Promise<void> {
   const endMs = clock.monotonicMs() + ms;
   await eventually(() => clock.monotonicMs() > endMs, 'time passes');
 }
 
-describe('libp2p transport on a wire that breaks', () => {
+describe('libp2p transport on an unreliable network', () => {
   let mesh: Mesh;
   let a: TestAgent;
   let b: TestAgent;
@@ -78,7 +78,7 @@ describe('libp2p transport on a wire that breaks', () => {
     await mesh.stopAll();
   });
 
-  it('notices a connection that only seems to be open, and makes another', async () => {
+  it('detects a half-open connection and reconnects', async () => {
     a.transport.keep([b.hostId]);
     await eventually(() => lastLink(a, b.hostId) === 'up' && lastLink(b, a.hostId) === 'up', 'the link is up');
     wire.freeze();
@@ -88,7 +88,7 @@ describe('libp2p transport on a wire that breaks', () => {
     await eventually(() => seqsFrom(b, a.hostId).includes(2), 'messages pass again');
   });
 
-  it('keeps a link on which only one side has something to say', async () => {
+  it('keeps a link up when only one side sends messages', async () => {
     a.transport.keep([b.hostId]);
     for (let seq = 0; seq < 40; seq++) {
       a.transport.send(b.hostId, ping(seq));
@@ -98,7 +98,7 @@ describe('libp2p transport on a wire that breaks', () => {
     expect(a.links.map(({ state }) => state)).toEqual(['up']);
   });
 
-  it('keeps a kept link that nobody uses', async () => {
+  it('keeps an unused persistent link up', async () => {
     a.transport.keep([b.hostId]);
     await eventually(() => lastLink(a, b.hostId) === 'up', 'the link is up');
     await pass(90_000);
@@ -106,7 +106,7 @@ describe('libp2p transport on a wire that breaks', () => {
     expect(wire.sockets.size).toBe(2);
   });
 
-  it('closes connections that nobody keeps once they are idle', async () => {
+  it('closes idle connections that are not persistent', async () => {
     b.transport.handle('echo', async (_, body) => body);
     await a.transport.call(b.hostId, 'echo', Uint8Array.of(1), { timeoutMs: 5_000 });
     a.transport.send(b.hostId, ping(1));
@@ -116,7 +116,7 @@ describe('libp2p transport on a wire that breaks', () => {
     await expect(a.transport.call(b.hostId, 'echo', Uint8Array.of(1), { timeoutMs: 5_000 })).resolves.toHaveLength(1);
   });
 
-  it('tries the next address when the first leads nowhere', async () => {
+  it('tries the next address when the first is unreachable', async () => {
     const nowhere = new Wire(1);
     mesh.relocate(b.hostId, ['/ip4/127.0.0.1/tcp/1', 'no address', await nowhere.open(), ...b.transport.addresses()]);
     a.transport.keep([b.hostId]);
@@ -125,8 +125,8 @@ describe('libp2p transport on a wire that breaks', () => {
   });
 });
 
-describe('libp2p transport on a cable that is full', () => {
-  it('links though a round trip takes most of a second', async () => {
+describe('libp2p transport on a congested network', () => {
+  it('connects even if a round trip takes almost a second', async () => {
     const mesh = new Mesh(new Libp2pWorld());
     const [a, b] = [await mesh.member(), await mesh.member()];
     const wire = new Wire(Number(b.transport.addresses()[0]?.split('/')[4]), 400);
@@ -139,7 +139,7 @@ describe('libp2p transport on a cable that is full', () => {
   });
 });
 
-describe('libp2p transport that stops', () => {
+describe('a stopped libp2p transport', () => {
   it('leaves no socket, server or busy timer behind', async () => {
     const inUse = () => process.getActiveResourcesInfo().filter((name) => name.startsWith('TCP')).length;
     const before = inUse();

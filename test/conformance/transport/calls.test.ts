@@ -7,7 +7,7 @@ import { Libp2pWorld, MemoryWorld } from './worlds.ts';
 const options = { timeoutMs: 5_000 };
 const empty = new Uint8Array();
 
-/** A body whose bytes tell their place. */
+/** Creates a body in which each byte depends on its position. */
 const patterned = (length: number): Uint8Array => Uint8Array.from({ length }, (_, index) => (index * 31) % 251);
 
 describe.each([
@@ -24,7 +24,7 @@ describe.each([
   });
   afterEach(() => mesh.stopAll());
 
-  it('answers with what the handler returns, and tells it who asks', async () => {
+  it('returns the result of the handler, and passes it the id of the caller', async () => {
     b.transport.handle('whoami', async (from, body) => Buffer.concat([Buffer.from(from), body]));
     const answer = await a.transport.call(b.hostId, 'whoami', Buffer.from('!'), options);
     expect(Buffer.from(answer).toString()).toBe(`${a.hostId}!`);
@@ -32,7 +32,7 @@ describe.each([
 
   it.each([
     [
-      'an error of the table',
+      'a ShoalError',
       new ShoalError('conflict', 'taken', { fieldErrors: [{ pointer: '/a', detail: 'b' }] }),
       'conflict',
       'taken',
@@ -47,7 +47,7 @@ describe.each([
     expect([error.code, error.message, error.fieldErrors.length]).toEqual([code, message, fieldErrors]);
   });
 
-  it('refuses a method that nobody handles', async () => {
+  it('rejects a method that has no handler', async () => {
     await expect(a.transport.call(b.hostId, 'nothing', empty, options)).rejects.toMatchObject({
       code: 'invalid-request',
     });
@@ -59,14 +59,14 @@ describe.each([
     expect(Buffer.compare(await a.transport.call(b.hostId, 'echo', body, options), body)).toBe(0);
   });
 
-  it('refuses larger ones', async () => {
+  it('rejects larger bodies', async () => {
     b.transport.handle('grow', async () => new Uint8Array(limits.callBodyBytes + 1));
     const large = new Uint8Array(limits.callBodyBytes + 1);
     await expect(a.transport.call(b.hostId, 'grow', large, options)).rejects.toMatchObject({ code: 'too-large' });
     await expect(a.transport.call(b.hostId, 'grow', empty, options)).rejects.toMatchObject({ code: 'too-large' });
   });
 
-  /** A handler that never answers by itself, and the signals it was given. */
+  /** Registers a handler that never responds, and collects its abort signals. */
   const hang = (): AbortSignal[] => {
     const signals: AbortSignal[] = [];
     b.transport.handle('hang', (_, __, signal) => {
@@ -78,7 +78,7 @@ describe.each([
     return signals;
   };
 
-  it('gives up at the deadline and tells the handler', async () => {
+  it('times out and aborts the handler', async () => {
     const signals = hang();
     await expect(a.transport.call(b.hostId, 'hang', empty, { timeoutMs: 200 })).rejects.toMatchObject({
       code: 'timeout',
@@ -86,7 +86,7 @@ describe.each([
     await eventually(() => signals[0]?.aborted === true, 'the handler is told');
   });
 
-  it('can be cancelled, and tells the handler', async () => {
+  it('can be cancelled, which aborts the handler', async () => {
     const signals = hang();
     const cancel = new AbortController();
     const call = a.transport.call(b.hostId, 'hang', empty, { ...options, signal: cancel.signal });
@@ -97,7 +97,7 @@ describe.each([
     await eventually(() => signals[0]?.aborted === true, 'the handler is told');
   });
 
-  it('fails when the peer goes away before it answered', async () => {
+  it('fails when the peer disconnects before it responds', async () => {
     const signals = hang();
     const outcome = expect(a.transport.call(b.hostId, 'hang', empty, options)).rejects.toMatchObject({
       code: 'host-unreachable',
@@ -120,7 +120,7 @@ describe.each([
     expect([...(await a.transport.call(b.hostId, 'count', empty, options))]).toEqual([2]);
   });
 
-  it('answers many calls at once and one after the other, each once', async () => {
+  it('handles many concurrent and sequential calls, each exactly once', async () => {
     const seen: number[] = [];
     b.transport.handle('double', async (_, [number = 0]) => {
       seen.push(number);
@@ -136,7 +136,7 @@ describe.each([
     expect(seen.sort((x, y) => x - y)).toEqual(Array.from({ length: 100 }, (_, index) => index));
   });
 
-  it('serves a bounded number of one peer’s calls at once, and refuses the rest with a code', async () => {
+  it('limits the concurrent calls per peer and rejects the rest with an error code', async () => {
     let release = () => {};
     const released = new Promise<void>((resolve) => {
       release = resolve;
@@ -155,7 +155,7 @@ describe.each([
     await expect(a.transport.call(b.hostId, 'wait', empty, options)).resolves.toHaveLength(0);
   });
 
-  it('refuses the calls of a stranger', async () => {
+  it('rejects calls from a non-member', async () => {
     b.transport.handle('any', async () => empty);
     const stranger = await mesh.stranger();
     await expect(stranger.transport.call(b.hostId, 'any', empty, options)).rejects.toMatchObject({
@@ -163,7 +163,7 @@ describe.each([
     });
   });
 
-  it('lets a stranger join only while a join is open, with its proved id', async () => {
+  it('lets a non-member join only while joining is open, under its authenticated id', async () => {
     b.transport.handleJoin(async (from, body) => Buffer.concat([Buffer.from(from), body]));
     const early = await mesh.join(b, Uint8Array.of(33));
     await expect(early.reply).rejects.toMatchObject({ code: 'host-unreachable' });
@@ -172,7 +172,7 @@ describe.each([
     expect(Buffer.from(await reply).toString()).toBe(`${hostId}!`);
   });
 
-  it('tells the stranger why its join was refused', async () => {
+  it('reports to the non-member why its join was rejected', async () => {
     mesh.isJoinOpen = true;
     b.transport.handleJoin(async () => {
       throw new ShoalError('token-invalid', 'used up');
@@ -182,7 +182,7 @@ describe.each([
   });
 });
 
-it('a member that joins anew, for it has lost what it was told, gets its answer while others look for it', async () => {
+it('a member that repeats its join gets the response even while other members are dialling it', async () => {
   const mesh = new Mesh(new Libp2pWorld());
   const { transport, ...member } = await mesh.member();
   const lost = await mesh.absent();
@@ -197,7 +197,7 @@ it('a member that joins anew, for it has lost what it was told, gets its answer 
   await mesh.stopAll();
 });
 
-it('a member that is none any more is refused also on a stream that was open before', async () => {
+it('an evicted member is rejected even on a stream that was already open', async () => {
   const mesh = new Mesh(new Libp2pWorld());
   const [a, b] = [await mesh.member(), await mesh.member()];
   b.transport.handle('any', async () => empty);

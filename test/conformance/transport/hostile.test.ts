@@ -31,7 +31,7 @@ describe('libp2p transport against hostile peers', () => {
 
   const target = () => multiaddr(`${agent.transport.addresses()[0]}/p2p/${agent.hostId}`);
 
-  /** A bare libp2p node that does as the test says. */
+  /** Creates a bare libp2p node that the test controls. */
   async function peer(hostId: HostId): Promise<Libp2p> {
     const node = await createNode(privateKeyFromProtobuf(world.keyOf(hostId)), [], {});
     await node.start();
@@ -43,7 +43,7 @@ describe('libp2p transport against hostile peers', () => {
     return node.dialProtocol(target(), protocolString(meshId, name));
   }
 
-  /** A member that speaks for itself. */
+  /** Creates a member whose raw frames the test controls. */
   async function member(): Promise<{ readonly hostId: HostId; readonly node: Libp2p }> {
     const hostId = await mesh.absent();
     return { hostId, node: await peer(hostId) };
@@ -64,7 +64,7 @@ describe('libp2p transport against hostile peers', () => {
     await closed;
   });
 
-  it('ends the connection of a member that announces a frame beyond the bound', async () => {
+  it('disconnects a member that announces an oversized frame', async () => {
     const { node } = await member();
     const gossip = await stream(node, 'gossip');
     gossip.send(Uint8Array.of(0x81, 0x80, 0x80, 0x01, 0x00));
@@ -73,7 +73,7 @@ describe('libp2p transport against hostile peers', () => {
     await worksFor(await mesh.member(), 1);
   });
 
-  it('ends the connection of a member whose frame is none', async () => {
+  it('disconnects a member that sends a malformed frame', async () => {
     const { node } = await member();
     const gossip = await stream(node, 'gossip');
     gossip.send(withLength(Uint8Array.of(0xff, 0xff)));
@@ -81,7 +81,7 @@ describe('libp2p transport against hostile peers', () => {
     expect(agent.transport.stats().rejectedFrames).toBe(1);
   });
 
-  it('drops a broken message alone, skips one of a later version, and reads the rest', async () => {
+  it('drops a malformed message, skips one from a newer version, and reads the rest', async () => {
     const { hostId, node } = await member();
     const gossip = await stream(node, 'gossip');
     const broken = encodeMessage({ type: 'ping-req', seq: 1, target: 'not/an/id' as HostId });
@@ -94,10 +94,10 @@ describe('libp2p transport against hostile peers', () => {
     expect(agent.transport.stats().rejectedFrames).toBe(1);
   });
 
-  it.each(['gossip', 'call'] as const)('ends the connection of a joining stranger that speaks %s', async (name) => {
+  it.each(['gossip', 'call'] as const)('disconnects a joining non-member that opens a %s stream', async (name) => {
     mesh.isJoinOpen = true;
     const node = await peer(await world.newHost());
-    // The end may come before the answer that the protocol is known.
+    // The connection may close before protocol negotiation completes.
     const spoken = await stream(node, name).catch(() => undefined);
     if (spoken?.status === 'open') spoken.send(withLength(encodeFrame([ping(1)])));
     await eventually(() => node.getConnections().length === 0, 'the connection ends');
@@ -105,14 +105,14 @@ describe('libp2p transport against hostile peers', () => {
     expect(agent.received).toEqual([]);
   });
 
-  // An error that nobody catches would end an agent; here it fails the run.
-  it('survives an evicted host that begins gossip and a call in one packet', async () => {
+  // An uncaught error would crash an agent. Here it fails the test run.
+  it('survives an evicted host that opens a gossip stream and a call in one packet', async () => {
     const hostId = await world.newHost();
     mesh.farewells.set(hostId, ping(1));
     const node = await peer(hostId);
     for (let round = 0; round < 10; round++) {
       const connection = await node.dial(target());
-      // Once this is refused, the handshake is over on both sides.
+      // Once this is rejected, both sides have finished the handshake.
       await expect(connection.newStream('/unknown/1')).rejects.toThrow();
       await Promise.allSettled(
         (['gossip', 'call'] as const).map((name) => connection.newStream(protocolString(meshId, name))),
@@ -122,26 +122,26 @@ describe('libp2p transport against hostile peers', () => {
     await worksFor(await mesh.member(), 1);
   });
 
-  it('survives a linked member that breaks the rules of yamux', async () => {
+  it('survives a linked member that violates the yamux protocol', async () => {
     const { node } = await member();
     const linked = Promise.withResolvers<unknown>();
     await node.handle(protocolString(meshId, 'gossip'), (back) => back.addEventListener('message', linked.resolve));
     const gossip = await stream(node, 'gossip');
     await linked.promise;
-    // A ping that is neither question nor answer.
+    // A yamux ping that is neither a request nor a response.
     Reflect.get(gossip, 'sendFrame')({ type: 2, flag: 0, streamID: 0, length: 0 });
     await eventually(() => node.getConnections().length === 0, 'the connection ends');
     await worksFor(await mesh.member(), 1);
   });
 
-  it('refuses a stranger at the handshake while nobody may join', async () => {
+  it('rejects a non-member during the handshake while joining is closed', async () => {
     const node = await peer(await world.newHost());
     await node.dial(target()).catch(() => {});
     await eventually(() => node.getConnections().length === 0, 'no connection stays');
     expect(agent.transport.stats().rejectedPeers).toBe(1);
   });
 
-  it('holds few strangers at once, each for a short time', async () => {
+  it('limits the number and the duration of non-member connections', async () => {
     const leaving: (() => void)[] = [];
     const after: Clock['after'] = (delayMs, callback) => {
       if (delayMs !== limits.nonMemberTimeoutMs) return systemClock.after(delayMs, callback);
@@ -168,7 +168,7 @@ describe('libp2p transport against hostile peers', () => {
     await open.stopAll();
   });
 
-  it('takes a call stream that never sends its request for what it is', async () => {
+  it('closes a call stream whose request is incomplete, and keeps serving calls', async () => {
     const { node } = await member();
     const silent = await stream(node, 'call');
     silent.send(Uint8Array.of(0x05, 0x01));
@@ -181,7 +181,7 @@ describe('libp2p transport against hostile peers', () => {
     ).resolves.toHaveLength(1);
   });
 
-  it('hears a member that was a stranger a moment ago', async () => {
+  it('accepts gossip from a host that has just joined', async () => {
     mesh.isJoinOpen = true;
     agent.transport.handleJoin(async (from) => {
       mesh.members.add(from);

@@ -19,7 +19,7 @@ describe.each([
   });
   afterEach(() => mesh.stopAll());
 
-  it('carries the messages of one turn in order, in both directions at once, without being told to connect', async () => {
+  it('connects on demand and delivers messages in order, in both directions at once', async () => {
     const [a, b] = [await mesh.member(), await mesh.member()];
     const seqs = Array.from({ length: 3_000 }, (_, seq) => seq);
     for (const seq of seqs) {
@@ -32,7 +32,7 @@ describe.each([
     expect(a.transport.stats().droppedMessages).toBe(0);
   });
 
-  it('is up on both sides when one keeps it, and down when the other stops', async () => {
+  it('is up on both sides when one side keeps it, and down when the other stops', async () => {
     const [a, b] = [await mesh.member(), await mesh.member()];
     a.transport.keep([b.hostId]);
     await eventually(() => lastLink(a, b.hostId) === 'up' && lastLink(b, a.hostId) === 'up', 'both see the link');
@@ -54,7 +54,7 @@ describe.each([
     await eventually(() => seqsFrom(b, a.hostId).includes(3), 'a later message arrives');
   });
 
-  it('drops the oldest when the queue to one peer is full, and the newest arrive in order', async () => {
+  it('drops the oldest messages when a queue is full, and delivers the newest in order', async () => {
     const [a, b] = [await mesh.member(), await mesh.member()];
     a.transport.keep([b.hostId]);
     await eventually(() => lastLink(a, b.hostId) === 'up', 'the link is up');
@@ -68,7 +68,7 @@ describe.each([
     expect(seqs()).toEqual(Array.from({ length: count - dropped }, (_, index) => dropped + index));
   });
 
-  it('drops a message that fits no frame, and nothing else', async () => {
+  it('drops only the message that is too large for a frame', async () => {
     const [a, b] = [await mesh.member(), await mesh.member()];
     a.transport.send(b.hostId, ping(1));
     a.transport.send(b.hostId, bulky(0, limits.gossipFrameBytes + 1));
@@ -78,7 +78,7 @@ describe.each([
     expect(a.transport.stats().droppedMessages).toBe(1);
   });
 
-  it('links again by itself with a peer that restarted', async () => {
+  it('reconnects automatically to a peer that restarted', async () => {
     const [a, first] = [await mesh.member(), await mesh.member()];
     a.transport.keep([first.hostId]);
     await eventually(() => lastLink(a, first.hostId) === 'up', 'the first link is up');
@@ -92,7 +92,7 @@ describe.each([
     await eventually(() => seqsFrom(second, a.hostId).includes(7), 'a message reaches the new process');
   });
 
-  it('finds a kept peer that starts later', async () => {
+  it('connects to a persistent peer that starts later', async () => {
     const a = await mesh.member();
     const peer = await mesh.member();
     await mesh.stop(peer);
@@ -101,14 +101,14 @@ describe.each([
     await eventually(() => lastLink(a, again.hostId) === 'up', 'the link is up');
   });
 
-  it('does not collect messages for members that cannot be reached', async () => {
+  it('does not accumulate messages for unreachable members', async () => {
     const a = await mesh.member();
     const absent = await mesh.absent();
     for (let seq = 0; seq < 10; seq++) a.transport.send(absent, ping(seq));
     await eventually(() => a.transport.stats().droppedMessages === 10, 'all are counted as dropped');
   });
 
-  it('takes nothing from a stranger and sends nothing to one', async () => {
+  it('neither receives from nor sends to a non-member', async () => {
     const [a, stranger] = [await mesh.member(), await mesh.stranger()];
     stranger.transport.keep([a.hostId]);
     stranger.transport.send(a.hostId, ping(1));
@@ -118,7 +118,7 @@ describe.each([
     expect([a.received, a.links, stranger.received, stranger.links]).toEqual([[], [], [], []]);
   });
 
-  it('tells an evicted host so when it comes, and hears nothing of what it says', async () => {
+  it('sends an evicted host the eviction notice and ignores its messages', async () => {
     const [a, evicted] = [await mesh.member(), await mesh.stranger()];
     mesh.farewells.set(evicted.hostId, ping(7));
     evicted.transport.keep([a.hostId]);
@@ -132,7 +132,7 @@ describe.each([
     expect(a.transport.stats().rejectedPeers).toBeGreaterThan(0);
   });
 
-  it('ends the links of an evicted member at once and lets it in no more', async () => {
+  it('closes the links of an evicted member at once and rejects its reconnects', async () => {
     const [a, evicted] = [await mesh.member(), await mesh.stranger()];
     mesh.members.add(evicted.hostId);
     evicted.transport.keep([a.hostId]);

@@ -34,7 +34,7 @@ describe.each([
     return Buffer.concat(chunks);
   }
 
-  it('carries bytes both ways, in order, and both ends', async () => {
+  it('carries bytes and end-of-stream in both directions, in order', async () => {
     serve('echo', (stream) => stream.pipe(stream));
     const stream = await open('echo');
     const sent = Buffer.from(Uint8Array.from({ length: 3 * MiB }, (_, index) => (index * 31) % 251));
@@ -42,7 +42,7 @@ describe.each([
     expect(Buffer.compare(await all(stream), sent)).toBe(0);
   });
 
-  it('tells the handler who asks and with which header', async () => {
+  it('passes the id of the caller and the header to the handler', async () => {
     b.transport.handleStream('whoami', async (from, header) => (stream) => {
       quiet(stream).end(`${from} ${Buffer.from(header)}`);
     });
@@ -50,7 +50,7 @@ describe.each([
     expect((await all(quiet(stream))).toString()).toBe(`${a.hostId} hello`);
   });
 
-  it('refuses with a code before it is open', async () => {
+  it('can be rejected with an error code before it opens', async () => {
     b.transport.handleStream('no', async () => {
       throw new ShoalError('conflict', 'not now');
     });
@@ -63,7 +63,7 @@ describe.each([
     });
   });
 
-  it('stops the writer when nobody reads, and loses nothing', async () => {
+  it('blocks the writer while the reader does not read, and loses no data', async () => {
     const total = 64 * MiB;
     let written = 0;
     serve('flood', (stream) => {
@@ -94,7 +94,7 @@ describe.each([
     expect(read).toBe(total);
   });
 
-  it('tells each side that the other is gone', async () => {
+  it('notifies each side when the other closes', async () => {
     const held: Duplex[] = [];
     serve('hold', (stream) => {
       held.push(stream);

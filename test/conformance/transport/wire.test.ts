@@ -13,7 +13,7 @@ import { eventually } from './world.ts';
 const PROTOCOL = '/wire-test/1';
 const FRAME_BYTES = 1_000;
 
-/** The first byte alone, and the rest when the event loop has had a turn to read that. */
+/** Writes the first byte alone, and the rest after the receiver has had time to read it. */
 async function split(chunk: Buffer, to: Socket): Promise<void> {
   to.setNoDelay().write(chunk.subarray(0, 1));
   await setImmediate();
@@ -21,7 +21,7 @@ async function split(chunk: Buffer, to: Socket): Promise<void> {
   to.write(chunk.subarray(1));
 }
 
-/** Two nodes with a wire between them that counts what passes. */
+/** Two nodes connected through a TCP proxy that counts bytes. */
 describe('a stream over TCP', () => {
   const nodes: Libp2p[] = [];
   let wire: Server;
@@ -67,7 +67,7 @@ describe('a stream over TCP', () => {
     return made;
   }
 
-  /** Sends frames one by one, each when the one before has arrived. */
+  /** Sends frames one at a time, each after the previous one has arrived. */
   async function send(frames: number): Promise<void> {
     for (let frame = 0; frame < frames; frame++) {
       const wanted = receivedBytes + FRAME_BYTES;
@@ -76,7 +76,7 @@ describe('a stream over TCP', () => {
     }
   }
 
-  it('is read whole when a packet is cut within its length', async () => {
+  it('is decoded correctly when a packet is split inside its length prefix', async () => {
     isSplitting = true;
     await send(3);
     expect(receivedBytes).toBe(4 * FRAME_BYTES);

@@ -2,7 +2,7 @@ import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
 import type { Admission, Transport } from '../../../agent/mesh/transport.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
-/** One agent as the suite sees it: its transport, and what came out of it so far. */
+/** A test agent: its transport, and the messages and link events received so far. */
 export interface TestAgent {
   readonly hostId: HostId;
   readonly transport: Transport;
@@ -10,19 +10,19 @@ export interface TestAgent {
   readonly links: { readonly peer: HostId; readonly state: 'up' | 'down' }[];
 }
 
-/** Makes the transports of one kind. */
+/** Creates transports of one implementation. */
 export interface World {
-  /** A host that does not run yet, with an identity of its own. */
+  /** Creates the identity of a host that is not running yet. */
   newHost(): Promise<HostId>;
-  /** A transport of this host; a second one for the same host is its agent after a restart. */
+  /** Creates a transport for a host. A second one for the same host simulates an agent restart. */
   transport(hostId: HostId): Transport;
   join(from: HostId, address: string, request: Uint8Array): Promise<Uint8Array>;
 }
 
-/** A mesh of test agents that share one idea of who is a member. */
+/** A mesh of test agents that share one member list. */
 export class Mesh {
   readonly members = new Set<HostId>();
-  /** Hosts that were evicted, and what they are told. */
+  /** The eviction notice for each evicted host. */
   readonly farewells = new Map<HostId, GossipMessage>();
   isJoinOpen = false;
   readonly #world: World;
@@ -40,13 +40,13 @@ export class Mesh {
     return this.#start(hostId, this.#admission());
   }
 
-  /** Starts an agent that takes itself for a member and knows everybody's address; the members don't know it. */
+  /** Starts a non-member that considers itself a member and knows all addresses. */
   async stranger(): Promise<TestAgent> {
     const hostId = await this.#world.newHost();
     return this.#start(hostId, { ...this.#admission(), isMember: () => true });
   }
 
-  /** A member that nobody can reach. */
+  /** Adds a member that is unreachable. */
   async absent(): Promise<HostId> {
     const hostId = await this.#world.newHost();
     this.members.add(hostId);
@@ -67,7 +67,7 @@ export class Mesh {
     await Promise.all([...this.#running].map((transport) => transport.stop()));
   }
 
-  /** Asks `member` to let a host in; a new one unless told otherwise. */
+  /** Sends a join request to `member`, from `who` or else from a new host. */
   async join(
     member: TestAgent,
     request: Uint8Array,
@@ -78,7 +78,7 @@ export class Mesh {
     return { hostId, reply: this.#world.join(hostId, `${address}/p2p/${member.hostId}`, request) };
   }
 
-  /** Makes others find this host elsewhere. */
+  /** Changes the addresses that other agents dial for this host. */
   relocate(hostId: HostId, addresses: readonly string[]): void {
     this.#addresses.set(hostId, addresses);
   }
@@ -104,7 +104,7 @@ export class Mesh {
   }
 }
 
-/** Waits until the condition holds; fails after half a minute. */
+/** Waits until the condition holds. Fails after 30 s. */
 export async function eventually(condition: () => boolean, what: string): Promise<void> {
   const deadline = performance.now() + 30_000;
   while (!condition()) {
@@ -115,7 +115,7 @@ export async function eventually(condition: () => boolean, what: string): Promis
 
 export const ping = (seq: number): GossipMessage => ({ type: 'ping', seq, incarnation: 1 });
 
-/** Sequence numbers of the pings that came from this peer, in order of arrival. */
+/** Returns the sequence numbers of the pings received from a peer, in order of arrival. */
 export const seqsFrom = (agent: TestAgent, from: HostId): number[] =>
   agent.received.flatMap((entry) => (entry.from === from && entry.message.type === 'ping' ? [entry.message.seq] : []));
 

@@ -11,7 +11,7 @@ import type { World } from './world.ts';
 
 export const meshId = 'test-mesh' as MeshId;
 
-/** Real connections over 127.0.0.1. Keeps the identities, so that a host can restart. */
+/** Uses real connections over 127.0.0.1. It stores the identities so that a host can restart. */
 export class Libp2pWorld implements World {
   readonly identities = new Map<HostId, HostIdentity>();
   readonly #clock: Clock;
@@ -56,7 +56,7 @@ export class Libp2pWorld implements World {
   }
 }
 
-/** The twin. Its hosts have real ids, so that the codec can size their messages. */
+/** Uses the fake network. Its hosts have real ids so that the codec can measure their messages. */
 export class MemoryWorld implements World {
   readonly network = new MemoryNetwork(systemClock, codec.messageBytes);
 
@@ -73,10 +73,10 @@ export class MemoryWorld implements World {
   }
 }
 
-/** A longer time between two looks at the clock is the machine's doing. Real milliseconds. */
+/** A longer real-time gap between two clock reads means that the process was not scheduled. */
 const STALL_MS = 25;
 
-/** The system clock, faster: for what takes seconds of silence. While the machine keeps this process waiting it hardly runs. */
+/** An accelerated system clock, for testing long timeouts. It barely advances while the process is not scheduled. */
 export function fastClock(factor: number): Clock {
   let passedMs = 0;
   let lookedMs = systemClock.monotonicMs();

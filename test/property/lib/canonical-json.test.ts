@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
 
-/** The same value with the members of all its objects set in the opposite order. */
+/** Returns the same value with the keys of all its objects in reverse order. */
 function turned(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(turned);
   if (typeof value !== 'object' || value === null) return value;
@@ -13,7 +13,7 @@ function turned(value: unknown): unknown {
   );
 }
 
-it('equal values give equal text, whatever order their members were set in, and the text is the value', () => {
+it('equal values give the same text regardless of key order, and the text parses back to the value', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = canonicalJson(value);

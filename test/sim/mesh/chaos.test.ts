@@ -6,7 +6,7 @@ import { anyOf, keepBusy, scenario } from './scenario.ts';
 
 const FOR_MS = 30_000;
 
-/** Kinds of trouble, each for a while. */
+/** The kinds of temporary fault to inject. */
 const troubles: readonly ((mesh: MeshWorld) => void)[] = [
   (mesh) => mesh.crash(anyOf(mesh, mesh.ids), mesh.world.rng() < 0.3),
   (mesh) => {
@@ -25,7 +25,7 @@ const troubles: readonly ((mesh: MeshWorld) => void)[] = [
 ];
 
 scenario(60, {
-  name: 'crashes, stalls, wrong clocks, cuts and partitions in any order, with loss: all agree once it is over',
+  name: 'converges after any sequence of crashes, stalls, clock skew, cut links, partitions and packet loss',
   file: 'chaos.test.ts',
   network: { ...calmNetwork, delayMeanMs: 20, lossProbability: 0.1, duplicateProbability: 0.02 },
   clockSkewMsMax: 60_000,

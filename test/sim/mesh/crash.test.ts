@@ -10,7 +10,7 @@ import { anyOf, keepBusy, scenario } from './scenario.ts';
 
 const file = 'crash.test.ts';
 
-/** Waits until every running member holds this one in a status. */
+/** Waits until every running member sees the host in the given status. */
 function expectStatus(mesh: MeshWorld, target: HostId, status: string, withinMs: number): number {
   const holdsIt = ({ mesh: state }: (typeof mesh.running)[number]): boolean =>
     state.self === target || state.membership.members.get(target)?.status === status;
@@ -20,7 +20,7 @@ function expectStatus(mesh: MeshWorld, target: HostId, status: string, withinMs:
 }
 
 scenario(30, {
-  name: 'a killed host is known dead everywhere in under ten seconds, and alive again soon after its restart',
+  name: 'all members see a killed host as dead within 10 s, and as alive soon after its restart',
   file,
   sizes: 'upTo300',
   network: calmNetwork,
@@ -35,7 +35,7 @@ scenario(30, {
 });
 
 scenario(31, {
-  name: 'hosts crash and restart, one without its catalog, while people write: all agree in the end',
+  name: 'converges after hosts crash and restart during writes, one of them without its catalog',
   file,
   network: { ...calmNetwork, lossProbability: 0.05 },
   clockSkewMsMax: 120_000,
@@ -55,7 +55,7 @@ scenario(31, {
 });
 
 scenario(32, {
-  name: 'an evicted host is nobody’s member again, also not after a restart, and the others go on',
+  name: 'an evicted host never becomes a member again, even after a restart, and the others continue',
   file,
   network: { ...calmNetwork, lossProbability: 0.05 },
   run: (mesh) => {
@@ -82,7 +82,7 @@ scenario(32, {
   },
 });
 
-it('a host that leaves is known to have left within a second, and nobody thinks itself cut off', () => {
+it('a host that leaves is seen as left within a second, and no member considers itself isolated', () => {
   const mesh = new MeshWorld({ seed: 1, members: 5, network: calmNetwork });
   mesh.world.run(3_000);
   const isolated: string[] = [];
@@ -101,7 +101,7 @@ it('a host that leaves is known to have left within a second, and nobody thinks 
   expect(mesh.running.map(({ mesh: state }) => state.membership.dead.size)).toEqual([0, 0]);
 });
 
-it('of two members, when one dies, the one with the smaller id acts at once and the other after half a minute', () => {
+it('when one of two members dies, the survivor acts at once if it has the lower id, otherwise after 30 s', () => {
   for (const [victimAt, survivorAt, isCautious] of [
     [1, 0, false],
     [0, 1, true],

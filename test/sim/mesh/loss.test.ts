@@ -6,7 +6,7 @@ const file = 'loss.test.ts';
 const busyMs = (members: number): number => (members > 100 ? 8_000 : 20_000);
 
 scenario(10, {
-  name: 'a quarter of the packets lost, some twice, out of order: everybody agrees once the network is calm',
+  name: 'converges after a period of 25 % packet loss, duplication and reordering',
   file,
   sizes: 'upTo300',
   network: roughNetwork,
@@ -19,7 +19,7 @@ scenario(10, {
 });
 
 scenario(11, {
-  name: 'a quarter of the packets lost for ever: live members refute in time, so that nobody loses one',
+  name: 'under permanent 25 % packet loss, live members refute suspicions before they are declared dead',
   file,
   network: roughNetwork,
   run: (mesh, members) => {

@@ -16,15 +16,15 @@ import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import type { NetworkOptions } from '../framework/network.ts';
 import { World } from '../framework/world.ts';
 
-/** What survives a crash: the key, the last incarnation it started with, and the catalog unless that is lost. */
+/** The state that survives a crash: the key, the last start incarnation, and the catalog unless the test drops it. */
 interface Disk {
   readonly catalog: Map<string, CatalogRecord>;
   starts: number;
-  /** Of the last start: wall clock milliseconds, or one more than before if the clock was set back. */
+  /** The incarnation of the last start: the wall clock, or the previous one plus 1 if the clock was set back. */
   incarnation: number;
 }
 
-/** One member: its core while it runs, its disk, and what it published of itself. */
+/** One member: its core state, its disk and the version of its host record. */
 export interface Member {
   readonly hostId: HostId;
   readonly disk: Disk;
@@ -37,19 +37,19 @@ export interface MeshWorldOptions {
   readonly members: number;
   readonly network: NetworkOptions;
   readonly clockSkewMsMax?: number;
-  /** Length of a host id, for byte counts; real ones have 52 characters. */
+  /** The length of a host id, for byte counts. Real ids have 52 characters. */
   readonly idLength?: number;
-  /** Everybody has heard of everybody already: a mesh that runs for long, without the storm of a common start. */
+  /** Starts with all members already known to each other, which skips the traffic burst of a simultaneous start. */
   readonly isSettled?: boolean;
 }
 
-/** Signatures are the business of the shell; here every record is genuine. */
+/** Signatures are verified by `MeshService`, so every record here counts as genuine. */
 const decode: DecodeHostRecord = (payload) => ({
   ok: true,
   value: JSON.parse(new TextDecoder().decode(payload)) as HostRecord,
 });
 
-/** As if everybody's announcement had come to this member long ago. */
+/** Initializes a member as if it had received every other member's announcement long ago. */
 function settle({ membership }: MeshState, founders: Iterable<Member>, ctx: Context): void {
   membership.hasAnnounced = true;
   for (const { hostId, disk } of founders) {
@@ -58,11 +58,11 @@ function settle({ membership }: MeshState, founders: Iterable<Member>, ctx: Cont
   }
 }
 
-/** Members with the real mesh core and a small shell around it: admission follows the catalog, links follow crashes. */
+/** Runs the real mesh core in a minimal harness. Admission follows the catalog, and crashes break links. */
 export class MeshWorld {
   readonly world: World<GossipMessage>;
   readonly members = new Map<HostId, Member>();
-  /** Sees every effect before it is carried out. */
+  /** Called with every effect before it is applied. */
   onEffect: (member: Member, effect: MeshEffect) => void = () => {};
   readonly #founders: readonly HostId[];
   readonly #isSettled: boolean;
@@ -85,7 +85,7 @@ export class MeshWorld {
     return [...this.members.keys()];
   }
 
-  /** Those whose agent runs. */
+  /** Returns the members whose agent is running. */
   get running(): readonly Member[] {
     return [...this.members.values()].filter(({ hostId }) => this.world.isUp(hostId));
   }
@@ -96,7 +96,7 @@ export class MeshWorld {
     return member;
   }
 
-  /** Starts an agent, or starts it again with what is on its disk. */
+  /** Starts an agent, or restarts it from its disk. */
   start(hostId: HostId): void {
     this.world.start(hostId, (context) => {
       const disk = this.members.get(hostId)?.disk ?? { catalog: new Map(), starts: 0, incarnation: 0 };
@@ -121,7 +121,7 @@ export class MeshWorld {
     if (!this.#isSettled || this.member(hostId).disk.starts > 1) this.publishHost(hostId);
   }
 
-  /** `kill -9`: the others' sockets break a moment later. */
+  /** Simulates `kill -9`. The other members' sockets break shortly afterwards. */
   crash(hostId: HostId, losesDisk = false): void {
     this.world.crash(hostId);
     if (losesDisk) this.member(hostId).disk.catalog.clear();
@@ -131,12 +131,12 @@ export class MeshWorld {
     }
   }
 
-  /** Something happens at a member that runs. */
+  /** Feeds an event to a running member. */
   step(hostId: HostId, event: MeshEvent): void {
     if (this.world.isUp(hostId)) this.#step(this.member(hostId), event, this.world.contextOf(hostId));
   }
 
-  /** The host says something new of itself. */
+  /** Publishes a new version of the member's host record. */
   publishHost(hostId: HostId): void {
     const member = this.member(hostId);
     member.sequence += 1;
@@ -146,7 +146,7 @@ export class MeshWorld {
     this.step(hostId, { type: 'publish-host', record });
   }
 
-  /** A member writes to the catalog. */
+  /** Writes to the catalog on a member. */
   write(hostId: HostId, key: string, value: object = {}): CatalogRecord | undefined {
     const { mesh } = this.member(hostId);
     const { nowMs } = this.world.contextOf(hostId);
@@ -160,7 +160,7 @@ export class MeshWorld {
     this.write(by, keys.eviction(hostId), { hostId });
   }
 
-  /** Why the views of running members differ, or undefined when they agree with each other and with the truth. */
+  /** Describes how the running members' views differ, or returns undefined if they all match the true state. */
   disagreement(): string | undefined {
     const [first, ...others] = this.running;
     if (first === undefined) return undefined;
@@ -177,7 +177,7 @@ export class MeshWorld {
     return this.#mistake(first);
   }
 
-  /** What a member has wrong about the others. */
+  /** Describes what is wrong in one member's view of the others. */
   #mistake({ hostId, mesh }: Member): string | undefined {
     for (const other of mesh.membership.members.values()) {
       const isUp = this.world.isUp(other.hostId);
@@ -210,7 +210,7 @@ export class MeshWorld {
     }
   }
 
-  /** The founders and those who joined, without the evicted. */
+  /** Returns the initial and joined members, excluding evicted ones. */
   #admitted({ mesh }: Member): { readonly hostId: HostId }[] {
     const joined = mesh.catalog.index.scan(prefixes.members);
     const all = new Set([...this.#founders, ...[...joined].map((key) => key.slice(prefixes.members.length) as HostId)]);

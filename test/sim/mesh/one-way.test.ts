@@ -5,7 +5,7 @@ import { anyOf, keepBusy, minorityOf, scenario } from './scenario.ts';
 const file = 'one-way.test.ts';
 
 scenario(21, {
-  name: 'one side hears the other but is not heard: everybody agrees once that ends',
+  name: 'converges after a one-way partition',
   file,
   sizes: 'upTo300',
   network: calmNetwork,
@@ -22,7 +22,7 @@ scenario(21, {
 });
 
 scenario(22, {
-  name: 'links between pairs are cut in one direction: others vouch, nobody is suspected',
+  name: 'indirect probes prevent suspicions when individual links are cut in one direction',
   file,
   network: calmNetwork,
   run: (mesh, members) => {

@@ -7,7 +7,7 @@ import { keepBusy, minorityOf, scenario } from './scenario.ts';
 
 const file = 'partition.test.ts';
 
-/** Somebody of the larger side who thinks itself cut off is wrong, until the returned function is called. */
+/** Fails if a member of the majority considers itself isolated, until the returned function is called. */
 function watchIsolation(mesh: MeshWorld, minority: ReadonlySet<HostId>): () => void {
   const { onEffect } = mesh;
   mesh.onEffect = (member, effect) => {
@@ -28,7 +28,7 @@ function expectIsolation(mesh: MeshWorld, minority: ReadonlySet<HostId>): void {
 }
 
 scenario(20, {
-  name: 'up to a third is cut off and comes back: only it holds itself cut off, and what both sides wrote comes together',
+  name: 'when up to a third is partitioned, only that side is isolated, and the writes of both sides merge afterwards',
   file,
   sizes: 'upTo300',
   network: calmNetwork,

@@ -10,7 +10,7 @@ import { anyOf } from './scenario.ts';
 const file = 'test/sim/mesh/promises.test.ts';
 
 describe('a change is visible everywhere within a second, with at most 5 copies received per member', () => {
-  it.each(seedsFor(500, 3))('100 members whose tree has yet to form, seed %i', (seed) => {
+  it.each(seedsFor(500, 3))('100 members whose tree has not formed yet, seed %i', (seed) => {
     const mesh = new MeshWorld({ seed, members: 100, network: calmNetwork, isSettled: true });
     const { world } = mesh;
     runSeed(seed, file, world.trace, () => {
@@ -34,7 +34,7 @@ describe('a change is visible everywhere within a second, with at most 5 copies 
   });
 });
 
-describe('members that speak at the same time do not cut each other off the tree', () => {
+describe('concurrent broadcasts do not disconnect the tree', () => {
   it.each(seedsFor(505, 20))('3 members: no change waits for repair, seed %i', (seed) => {
     const mesh = new MeshWorld({ seed, members: 3, network: calmNetwork, isSettled: true });
     const { world } = mesh;
@@ -51,7 +51,7 @@ describe('members that speak at the same time do not cut each other off the tree
   });
 });
 
-describe('a dead host is known everywhere, whether its sockets break or it falls silent', () => {
+describe('all members detect a dead host, whether its sockets break or it goes silent', () => {
   it.each(
     [
       { members: 5, withinMs: 6_500 },

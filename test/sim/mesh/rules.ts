@@ -6,11 +6,11 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { invariant, NeverDecreases } from '../framework/invariants.ts';
 import type { Member, MeshWorld } from './mesh-world.ts';
 
-/** Incarnations are wall clock milliseconds of this century's twenties; both numbers fit into one that is exact. */
+/** Combines incarnation and sequence into one safe integer, by counting incarnations from the year 2025. */
 const versionNumber = (incarnation: number, sequence: number): number =>
   (incarnation - Date.UTC(2025, 0, 1)) * 1e4 + sequence;
 
-/** Checks after every event, at the member that it reached, what must hold at any time. */
+/** Checks the invariants after every event, on the member that handled it. */
 export function watchRules(mesh: MeshWorld): void {
   const incarnations = new NeverDecreases('own incarnation never falls while the agent runs');
   const records = new NeverDecreases("a host's record version never falls at any member");
@@ -30,7 +30,7 @@ export function watchRules(mesh: MeshWorld): void {
   };
 }
 
-/** What is bounded, how large it is, and how large it may be. */
+/** Each size-limited structure, with its current size and its limit. */
 const bounded: readonly [what: string, size: (state: MeshState) => number, most: (state: MeshState) => number][] = [
   ['seen ids', ({ gossip }) => gossip.seen.ids.size, () => bounds.seen],
   ['kept bytes', ({ gossip }) => gossip.seen.keptBytes, () => bounds.keptBytes],
@@ -52,20 +52,20 @@ function checkBounds({ hostId, mesh }: Member): void {
   }
 }
 
-/** An evicted host is no member for one that knows of its eviction, whatever else says otherwise. */
+/** Checks that a member that knows of an eviction does not treat the evicted host as a member. */
 export function checkEviction({ hostId, mesh: state }: Member, evicted: HostId): void {
   if (hostId === evicted || !state.catalog.records.has(keys.eviction(evicted))) return;
   const isMember = state.membership.members.has(evicted) || state.hosts.get(evicted) !== undefined;
   invariant(!isMember, 'an evicted host is never a member again', () => `${evicted} at ${hostId}`);
 }
 
-/** After faults end, all views agree with each other and with the truth within ten seconds. */
+/** Checks that all views converge to the true state after the faults have ended. */
 export function expectAgreement(mesh: MeshWorld, withinMs = 10_000): void {
   const tookMs = mesh.world.runUntil(() => mesh.disagreement() === undefined, withinMs, 250);
   invariant(tookMs !== undefined, `all views are equal within ${withinMs} ms`, () => mesh.disagreement() ?? '');
 }
 
-/** From now on this verdict is a mistake, about anybody or about one host: it lives and can be reached somehow. */
+/** From now on, fails if any host (or the host `only`) is given this status. Use it while the hosts are reachable. */
 export function forbid(mesh: MeshWorld, status: 'suspect' | 'dead', only?: HostId): void {
   const { onEffect } = mesh;
   mesh.onEffect = (member, effect) => {

@@ -7,22 +7,22 @@ import { MeshWorld } from './mesh-world.ts';
 import { watchRules } from './rules.ts';
 
 const SEEDS = 6;
-/** Of hundreds of members, which take seconds of computing each. */
+/** The number of seeds for the largest mesh, where each seed takes seconds of CPU time. */
 const SEEDS_OF_LARGE = 1;
 const sizes = { upTo30: [3, 30], upTo300: [3, 30, 300] } as const;
 
 export interface Scenario {
-  /** What it shows. */
+  /** The test title. */
   readonly name: string;
   readonly file: string;
   readonly network: NetworkOptions;
   readonly clockSkewMsMax?: number;
-  /** The largest mesh takes seconds of computing, so few scenarios run it. */
+  /** The largest mesh takes seconds of CPU time, so few scenarios use it. */
   readonly sizes?: keyof typeof sizes;
   readonly run: (mesh: MeshWorld, members: number) => void;
 }
 
-/** Runs a scenario in meshes of several sizes; `base` keeps its seeds apart from those of others. */
+/** Runs a scenario on meshes of several sizes. `base` keeps its seeds distinct from those of other scenarios. */
 export function scenario(
   base: number,
   { name, file, network, clockSkewMsMax = 0, sizes: which = 'upTo30', run }: Scenario,
@@ -31,7 +31,7 @@ export function scenario(
     for (const [index, members] of sizes[which].entries()) {
       const isLarge = members > 100;
       it.each(seedsFor(10 * base + index, isLarge ? SEEDS_OF_LARGE : SEEDS))(`${members} members, seed %i`, (seed) => {
-        // A common start of hundreds is a storm of its own, which costs seconds of computing.
+        // A simultaneous start of hundreds of members would cost seconds of CPU time.
         const mesh = new MeshWorld({ seed, members, network, clockSkewMsMax, isSettled: isLarge });
         watchRules(mesh);
         runSeed(seed, `test/sim/mesh/${file}`, mesh.world.trace, () => run(mesh, members));
@@ -40,20 +40,20 @@ export function scenario(
   });
 }
 
-/** A random member. */
+/** Picks a random member. */
 export function anyOf(mesh: MeshWorld, ids: readonly HostId[]): HostId {
   const id = ids[intBetween(mesh.world.rng, 0, ids.length - 1)];
   if (id === undefined) throw new Error('nobody to choose from');
   return id;
 }
 
-/** Random members: one of them up to a third of all. */
+/** Picks between one member and a third of all members at random. */
 export function minorityOf(mesh: MeshWorld): Set<HostId> {
   const size = intBetween(mesh.world.rng, 1, Math.floor(mesh.ids.length / 3));
   return new Set(sample(mesh.world.rng, mesh.ids, size));
 }
 
-/** People and hosts go on: for a while a random member writes, and another one reports, every `everyMs`. */
+/** Generates background load: every `everyMs`, one random member writes and another publishes its host record. */
 export function keepBusy(mesh: MeshWorld, forMs: number, everyMs: number): void {
   const { world } = mesh;
   for (let atMs = everyMs; atMs < forMs; atMs += everyMs) {

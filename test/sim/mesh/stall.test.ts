@@ -7,7 +7,7 @@ import { anyOf, keepBusy, scenario } from './scenario.ts';
 const file = 'stall.test.ts';
 
 scenario(40, {
-  name: 'busy hosts whose event loop stands still for up to 2.5 s, with clocks minutes apart, are not declared dead',
+  name: 'busy hosts with event loop stalls of up to 2.5 s and clocks minutes apart are not declared dead',
   file,
   sizes: 'upTo300',
   network: calmNetwork,
@@ -30,7 +30,7 @@ scenario(40, {
 });
 
 scenario(41, {
-  name: 'paths stop for up to 2 s and then deliver everything: nobody is declared dead, and all agree',
+  name: 'converges with no false deaths when network paths stall for up to 2 s',
   file,
   network: calmNetwork,
   run: (mesh, members) => {
@@ -50,7 +50,7 @@ scenario(41, {
 });
 
 scenario(42, {
-  name: 'clocks are set minutes forth and back while people write: nobody is declared dead, and all agree',
+  name: 'converges with no false deaths when clocks jump by minutes during writes',
   file,
   network: calmNetwork,
   clockSkewMsMax: 60_000,
@@ -67,7 +67,7 @@ scenario(42, {
 });
 
 scenario(43, {
-  name: 'a host that stood still itself does not hold it against those whom it suspected before',
+  name: 'a host that stalls does not count that time against its suspects',
   file,
   network: calmNetwork,
   run: (mesh) => {
@@ -85,7 +85,7 @@ scenario(43, {
 });
 
 scenario(44, {
-  name: 'cables are full, so that answers take seconds: soon nobody is suspected any more',
+  name: 'suspicions soon stop when congested links delay acks by seconds',
   file,
   network: { ...calmNetwork, delayMinMs: 700, delayMeanMs: 50 },
   run: (mesh) => {
@@ -98,14 +98,14 @@ scenario(44, {
 });
 
 scenario(45, {
-  name: 'hosts that all have to wait for a processor from one moment on suspect nobody for it',
+  name: 'no host is suspected when all hosts suddenly become short of CPU',
   file,
   network: calmNetwork,
   run: (mesh) => {
     const { world } = mesh;
     world.run(5_000);
     forbid(mesh, 'suspect');
-    // What one message leads to takes several turns.
+    // Handling one message takes several event loop iterations.
     world.network.options = { ...calmNetwork, delayMeanMs: 300 };
     for (const hostId of mesh.ids) waitForTurns(mesh, hostId, world.nowMs + 20_000);
     world.run(25_000);
@@ -113,7 +113,7 @@ scenario(45, {
   },
 });
 
-/** Until then the member gets its turn on a processor only now and then, and does what has come meanwhile. */
+/** Until the given time, the member gets CPU only occasionally and then handles everything that has arrived. */
 function waitForTurns(mesh: MeshWorld, hostId: HostId, untilMs: number): void {
   const { world } = mesh;
   if (world.nowMs >= untilMs) return;

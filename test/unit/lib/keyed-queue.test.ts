@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KeyedQueue } from '../../../agent/lib/keyed-queue.ts';
 
-/** A task that ends when the test says so. */
+/** Creates a task that the test finishes by hand. */
 function gate() {
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   return { run: () => promise, open: resolve, fail: reject };
@@ -10,7 +10,7 @@ function gate() {
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('KeyedQueue', () => {
-  it('runs tasks of one key in order and those of others meanwhile', async () => {
+  it('runs tasks with the same key in order and other tasks concurrently', async () => {
     const queue = new KeyedQueue(8);
     const [first, other] = [gate(), gate()];
     const order: string[] = [];
@@ -25,7 +25,7 @@ describe('KeyedQueue', () => {
     expect(order).toEqual(['c', 'second']);
   });
 
-  it('goes on after a task that failed, and tells only its own caller', async () => {
+  it('continues after a failed task and reports the error only to its caller', async () => {
     const queue = new KeyedQueue(8);
     const failing = gate();
     const first = queue.run('a', failing.run);
@@ -35,7 +35,7 @@ describe('KeyedQueue', () => {
     await expect(second).resolves.toBe('fine');
   });
 
-  it('turns away what is one too many for a key, and takes it later', async () => {
+  it('rejects a task when the queue for its key is full, and accepts it later', async () => {
     const queue = new KeyedQueue(2);
     const first = gate();
     const waiting = [queue.run('a', first.run), queue.run('a', async () => 'second')];

@@ -4,7 +4,7 @@ import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
 
 const never = new AbortController().signal;
 
-/** Takes a turn at a time for ever, and counts. */
+/** Takes one turn after another in a loop and counts the bytes. */
 function sender(bucket: TokenBucket, signal: AbortSignal, chunkBytes?: number) {
   const count = { bytes: 0, end: undefined as unknown };
   const run = async () => {
@@ -23,10 +23,10 @@ function sender(bucket: TokenBucket, signal: AbortSignal, chunkBytes?: number) {
 describe('a token bucket', () => {
   it.each([
     { name: 'a slow rate', rate: 10_000, chunk: undefined },
-    { name: 'a usual rate', rate: 10_000_000, chunk: undefined },
+    { name: 'a typical rate', rate: 10_000_000, chunk: undefined },
     { name: 'chunks larger than a burst', rate: 100_000, chunk: 1_000_000 },
-    { name: 'chunks that do not divide it', rate: 99_991, chunk: 7_919 },
-  ])('lets through as many bytes as the rate says: $name', async ({ rate, chunk }) => {
+    { name: 'chunks that do not divide the rate', rate: 99_991, chunk: 7_919 },
+  ])('passes bytes at the configured rate: $name', async ({ rate, chunk }) => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, rate);
     const stop = new AbortController();
@@ -38,7 +38,7 @@ describe('a token bucket', () => {
     expect(count.bytes).toBeGreaterThanOrEqual(rate * 60 - (chunk ?? 2 * bucket.turnBytes));
   });
 
-  it('shares evenly among those that take', async () => {
+  it('shares the rate evenly among callers', async () => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, 1_000_000);
     const stop = new AbortController();
@@ -49,7 +49,7 @@ describe('a token bucket', () => {
     expect(Math.max(...bytes) - Math.min(...bytes)).toBeLessThanOrEqual(2 * bucket.turnBytes);
   });
 
-  it('saves up no more than a tenth of a second', async () => {
+  it('allows a burst of at most 100 ms', async () => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, 1_000_000);
     await clock.advance(3_600_000);
@@ -60,7 +60,7 @@ describe('a token bucket', () => {
     expect(count.bytes).toBe(100_000);
   });
 
-  it('takes a new rate at once, also for those that wait', async () => {
+  it('applies a new rate at once, also to waiting callers', async () => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, 1_024);
     await clock.advance(10_000);
@@ -75,7 +75,7 @@ describe('a token bucket', () => {
     expect(count.bytes).toBeGreaterThan(9_000_000);
   });
 
-  it('lets everybody go when there is no bound any more', async () => {
+  it('releases all waiting callers when the limit is removed', async () => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, 1);
     const waiting = Promise.all([bucket.take(1_000_000, never), bucket.take(1_000_000, never)]);
@@ -85,7 +85,7 @@ describe('a token bucket', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('forgets one that gives up, and serves the next', async () => {
+  it('removes a caller that aborts and serves the next', async () => {
     const clock = new VirtualClock();
     const bucket = new TokenBucket(clock, 1_024);
     await clock.advance(10_000);
@@ -105,7 +105,7 @@ describe('a token bucket', () => {
     expect([isServed, owing, bucket.waiting, clock.pending]).toEqual([true, undefined, 0, 0]);
   });
 
-  it('refuses a signal that has ended', async () => {
+  it('rejects if the signal is already aborted', async () => {
     const bucket = new TokenBucket(new VirtualClock(), 1);
     await expect(bucket.take(1_024, AbortSignal.abort(new Error('over')))).rejects.toThrow('over');
   });

@@ -3,10 +3,10 @@ import { connect, createServer, type Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { writeOut } from '../../../agent/lib/write-out.ts';
 
-/** More than the system takes for somebody who does not read. */
+/** More bytes than the kernel buffers for a client that does not read. */
 const LOTS = new Uint8Array(64 * 1_048_576);
 
-it('bytes for somebody who leaves end with the reason that the stream is closed for, not with a fault of the connection', async () => {
+it('rejects with the abort reason, not a socket error, when the client disconnects', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();

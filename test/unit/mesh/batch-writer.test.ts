@@ -7,7 +7,7 @@ import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
 
 const put = (key: string, value = key): StoreOp => ({ type: 'put', key, value: new TextEncoder().encode(value) });
 
-/** A disk that notes what each write held, and fails as often as it is told to. */
+/** A store that records each batch and fails a given number of times. */
 class Disk extends MemoryStore {
   readonly writes: string[][] = [];
   failures = 0;
@@ -28,7 +28,7 @@ class Disk extends MemoryStore {
 }
 
 describe('BatchWriter', () => {
-  it('writes what comes in one turn together, and what comes during a write in the next', async () => {
+  it('batches changes added together, and puts changes added during a write into the next batch', async () => {
     const disk = new Disk();
     const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
     writer.add([put('a')]);
@@ -41,7 +41,7 @@ describe('BatchWriter', () => {
     expect(disk.writes).toEqual([['a', 'b'], ['c']]);
   });
 
-  it('writes what nobody waits for a little later, in one go', async () => {
+  it('writes changes in one delayed batch if flushed is not called', async () => {
     const disk = new Disk();
     const clock = new VirtualClock();
     const writer = new BatchWriter(disk, clock, silentLog);
@@ -54,7 +54,7 @@ describe('BatchWriter', () => {
     expect(disk.writes).toEqual([['a', 'b', 'c']]);
   });
 
-  it('writes only the last of several changes of one key', async () => {
+  it('writes only the last of several changes to a key', async () => {
     const disk = new Disk();
     const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
     writer.add([put('a', 'old'), { type: 'del', key: 'a' }, put('a', 'new')]);
@@ -63,11 +63,11 @@ describe('BatchWriter', () => {
     expect(await disk.text('a')).toBe('new');
   });
 
-  it('has nothing to wait for when nothing was added', async () => {
+  it('resolves at once when nothing was added', async () => {
     await expect(new BatchWriter(new Disk(), new VirtualClock(), silentLog).flushed()).resolves.toBeUndefined();
   });
 
-  it('says that a write failed, keeps what was in it and writes it with the next', async () => {
+  it('reports a failed write and retries its changes with the next batch', async () => {
     const disk = new Disk();
     const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
     disk.failures = 1;
@@ -78,7 +78,7 @@ describe('BatchWriter', () => {
     expect([await disk.text('a'), await disk.text('b')]).toEqual(['a', 'b']);
   });
 
-  it('never calls a record safe that is not: also when nothing new came since the failure', async () => {
+  it('keeps rejecting flushed while changes are unwritten, even if nothing was added since', async () => {
     const disk = new Disk();
     const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
     disk.failures = 2;
@@ -89,7 +89,7 @@ describe('BatchWriter', () => {
     expect(await disk.text('a')).toBe('a');
   });
 
-  it('tries again by itself until it succeeds, and says that it fails until then', async () => {
+  it('retries automatically and reports isFailing until a write succeeds', async () => {
     const disk = new Disk();
     const clock = new VirtualClock();
     const writer = new BatchWriter(disk, clock, silentLog);
@@ -103,7 +103,7 @@ describe('BatchWriter', () => {
     expect(disk.writes).toHaveLength(4);
   });
 
-  it('does not put back what was changed since', async () => {
+  it('does not overwrite a newer change when it retries', async () => {
     const disk = new Disk();
     const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
     disk.failures = 1;

@@ -13,7 +13,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as HostId[] as [HostId, HostId, HostId, HostId];
 
-/** A host record of this size. */
+/** Creates a host record delta of the given size. */
 const change = (sequence: number, sizeBytes = 10): Delta => ({
   kind: 'host',
   record: {
@@ -27,7 +27,7 @@ const change = (sequence: number, sizeBytes = 10): Delta => ({
 
 const packet = (delta: Delta, hops = 1): GossipMessage => ({ type: 'delta', id: deltaId(delta), hops, delta });
 
-/** One member with neighbours, `tree` of them eager. */
+/** Creates a member with neighbours, of which those in `tree` are eager. */
 function bench(peers: readonly HostId[], tree: readonly HostId[] = peers) {
   const state = createGossip();
   const at = { nowMs: 0 };
@@ -38,7 +38,7 @@ function bench(peers: readonly HostId[], tree: readonly HostId[] = peers) {
     state,
     step,
     hear,
-    /** A change arrives, is current and goes on. */
+    /** Delivers a delta and forwards it as current. */
     pass(from: HostId, delta: Delta): GossipEffect[] {
       const delivered = hear(from, packet(delta)).find((effect) => effect.type === 'deliver');
       return delivered === undefined ? [] : step({ ...delivered, type: 'forward' });
@@ -55,15 +55,15 @@ const sends = (effects: readonly GossipEffect[]): string[] =>
 
 const links = ({ eager, lazy }: GossipState) => ({ eager: [...eager].sort(), lazy: [...lazy].sort() });
 
-describe('the tree', () => {
-  it('carries a change to all eager neighbours but the one it came from, and its name to the lazy ones', () => {
+describe('the broadcast tree', () => {
+  it('pushes a delta to all eager peers except the sender, and announces it to lazy peers', () => {
     const { pass, tick } = bench([a, b, c, d], [a, b, c]);
     expect(sends(pass(a, change(1)))).toEqual(['delta to b', 'delta to c']);
     expect(sends(tick(100))).toEqual(['ihave to d']);
     expect(sends(tick(100))).toEqual([]);
   });
 
-  it('loses a link that brings what another one brought before, and only that one', () => {
+  it('prunes only the link that delivered a duplicate', () => {
     const { state, pass, hear } = bench([a, b, c]);
     pass(a, change(1));
     expect(sends(hear(b, packet(change(1))))).toEqual(['prune to b']);
@@ -71,7 +71,7 @@ describe('the tree', () => {
     expect(links(state)).toEqual({ eager: [a, c], lazy: [b] });
   });
 
-  it('does not answer every duplicate that was on its way already', () => {
+  it('does not send a prune for every duplicate that was already in flight', () => {
     const { pass, hear, tick } = bench([a, b, c]);
     for (const sequence of [1, 2, 3]) pass(a, change(sequence));
     expect(sends([1, 2, 3].flatMap((sequence) => hear(b, packet(change(sequence)))))).toEqual(['prune to b']);
@@ -80,13 +80,13 @@ describe('the tree', () => {
     expect(sends(hear(b, packet(change(4))))).toEqual(['prune to b']);
   });
 
-  it('loses a link whose other end asks for that', () => {
+  it('removes a link when the peer sends prune', () => {
     const { state, hear } = bench([a, b]);
     hear(b, { type: 'prune' });
     expect(links(state)).toEqual({ eager: [a], lazy: [b] });
   });
 
-  it('loses one link at a time: what several members say at once shows the same circle at each of its links', () => {
+  it('prunes one link at a time, because concurrent broadcasts reveal the same cycle on each of its links', () => {
     const { state, pass, hear, tick } = bench([a, b, c]);
     pass(a, change(1));
     expect(sends(hear(b, packet(change(1))))).toEqual(['prune to b']);
@@ -96,7 +96,7 @@ describe('the tree', () => {
     expect(sends(hear(c, packet(change(1))))).toEqual(['prune to c']);
   });
 
-  it('never loses its last link: a peer that gives it up is asked to take it back', () => {
+  it('responds with graft when a peer prunes the last eager link', () => {
     const { state, pass, hear } = bench([a, b], [a]);
     pass(b, change(1));
     hear(b, { type: 'prune' });
@@ -105,14 +105,14 @@ describe('the tree', () => {
     expect(links(state)).toEqual({ eager: [a], lazy: [b] });
   });
 
-  it('is whole again after it lost a link for good', () => {
+  it('reconnects after an eager peer is gone', () => {
     const { state, step, hear } = bench([a, b, c, d], [b, c]);
     hear(b, { type: 'prune' });
     step({ type: 'neighbours', peers: [a, b, d], tree: [a, b] });
     expect(links(state)).toEqual({ eager: [a, b], lazy: [d] });
   });
 
-  it('keeps what it learned when somebody comes', () => {
+  it('keeps its eager and lazy sets when a neighbour is added', () => {
     const { state, step, hear } = bench([a, b], [a, b]);
     hear(b, { type: 'prune' });
     step({ type: 'neighbours', peers: [a, b, c, d], tree: [a, c] });
@@ -121,7 +121,7 @@ describe('the tree', () => {
 });
 
 describe('repair', () => {
-  it('asks for an announced change that did not come, one announcer after the other, and then no more', () => {
+  it('requests a missing delta from each announcer in turn, then stops', () => {
     const { state, hear, tick } = bench([a, b, c], [c]);
     const ids = [deltaId(change(1))];
     hear(a, { type: 'ihave', ids });
@@ -134,14 +134,14 @@ describe('repair', () => {
     expect(state.missing.size).toBe(0);
   });
 
-  it('does not ask for what came in the meantime', () => {
+  it('does not request a delta that has arrived in the meantime', () => {
     const { hear, pass, tick } = bench([a, b]);
     hear(b, { type: 'ihave', ids: [deltaId(change(1))] });
     pass(a, change(1));
     expect(sends(tick(bounds.missingMs)).filter((text) => text.startsWith('graft'))).toEqual([]);
   });
 
-  it('gives a change to those who ask while it is kept, and they are in the tree from then on', () => {
+  it('serves a cached delta on graft and makes the peer eager', () => {
     const { state, pass, hear, tick } = bench([a, b], [a]);
     pass(a, change(1));
     const ids = [deltaId(change(1)), 'h/unknown/1/1'];
@@ -152,8 +152,8 @@ describe('repair', () => {
   });
 });
 
-describe('a neighbour that comes back into the tree', () => {
-  it('gets what was to be announced to it', () => {
+describe('a grafted peer', () => {
+  it('receives the deltas that were queued for announcement to it', () => {
     const { pass, hear, tick } = bench([a, b], [a]);
     pass(a, change(1));
     expect(sends(hear(b, { type: 'graft', ids: [] }))).toEqual(['delta to b']);
@@ -161,7 +161,7 @@ describe('a neighbour that comes back into the tree', () => {
   });
 });
 
-describe('what comes from the network', () => {
+describe('a received delta', () => {
   it('is delivered once', () => {
     const { hear } = bench([a, b]);
     const delivered = [a, b, a]
@@ -170,18 +170,18 @@ describe('what comes from the network', () => {
     expect(delivered).toHaveLength(1);
   });
 
-  it('is dropped when its name is not that of its content', () => {
+  it('is dropped if its id does not match its content', () => {
     const { hear } = bench([a]);
     expect(hear(a, { ...packet(change(2)), id: deltaId(change(1)) } as GossipMessage)).toEqual([]);
   });
 
-  it('is not passed on unless somebody found it current', () => {
+  it('is forwarded only if it is current', () => {
     const { hear, tick } = bench([a, b, c], [a, b]);
     expect(sends(hear(a, packet(change(1))))).toEqual([]);
     expect(sends(tick(100))).toEqual([]);
   });
 
-  it('takes bounded memory, whatever it is', () => {
+  it('uses limited memory, whatever its content', () => {
     const { state, pass, hear, tick } = bench([a, b]);
     for (let sequence = 0; sequence < 100; sequence++) pass(a, change(sequence, 256 * 1024));
     expect(state.seen.keptBytes).toBeLessThanOrEqual(bounds.keptBytes);
@@ -203,7 +203,7 @@ describe('what comes from the network', () => {
     expect([state.seen.kept.size, state.seen.keptBytes]).toEqual([0, 0]);
   });
 
-  it('changes nothing when it comes from somebody who is no neighbour', () => {
+  it('does not change the tree if the sender is not a neighbour', () => {
     const { state, hear } = bench([a], [a]);
     hear(d, { type: 'graft', ids: [] });
     hear(d, { type: 'prune' });
@@ -211,12 +211,12 @@ describe('what comes from the network', () => {
   });
 });
 
-describe('names of changes', () => {
+describe('delta ids', () => {
   const update = { hostId: a, incarnation: 3, by: b } as const;
   const record = { key: 'apps/g/x', hlc: '01-00-a', author: a, deleted: false, value: '{}', ancestors: [] } as const;
   it.each([
     {
-      name: 'a death, whoever says so',
+      name: 'a death, regardless of who reports it',
       delta: { kind: 'liveness', update: { ...update, status: 'dead' } },
       id: 'l/a/3/dead',
     },
@@ -227,7 +227,7 @@ describe('names of changes', () => {
     },
     { name: 'a host record, by its version', delta: change(7), id: 'h/origin/1/7' },
     {
-      name: 'records, by the first stamp and their number',
+      name: 'catalog records, by the first timestamp and their count',
       delta: { kind: 'catalog', records: [record] },
       id: 'c/01-00-a-1',
     },

@@ -17,7 +17,7 @@ import { type HostId, newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
 
-/** A mesh service with what it told its listener. */
+/** A mesh service and the notifications that its listener received. */
 class Node {
   readonly identity: MemoryIdentity;
   readonly store = new MemoryStore();
@@ -99,7 +99,7 @@ function recordsOf(key: string, value: object): readonly CatalogRecord[] {
   return drafted.ok ? drafted.records : [];
 }
 
-/** The record of a group, as this node would write it. */
+/** Creates a group record written by this node. */
 function groupOf(node: Node, clock: VirtualClock): readonly CatalogRecord[] {
   const value = JSON.stringify({ name: 'team', createdAt: 'now' });
   const writes = [{ key: keys.group('team'), value }];
@@ -112,14 +112,14 @@ const publish = (node: Node, name: string) => {
   return node.mesh?.publishHost(record, JSON.stringify(record));
 };
 
-describe('a member that starts', () => {
-  it('has caught up at once when it is the only one', async () => {
+describe('a starting member', () => {
+  it('is caught up at once if it is the only member', async () => {
     const world = new World(1);
     const mesh = await world.node(0).start();
     expect([mesh.isCaughtUp(), mesh.isIsolated()]).toEqual([true, false]);
   });
 
-  it('lacks its own record until it has looked at its engine', async () => {
+  it('lacks its own record until it has inspected its engine', async () => {
     const world = new World(1);
     const mesh = await world.node(0).start();
     expect(mesh.hasEveryRecord()).toBe(false);
@@ -127,7 +127,7 @@ describe('a member that starts', () => {
     expect(mesh.hasEveryRecord()).toBe(true);
   });
 
-  it('has caught up no sooner than its catalog equals that of another, whatever was queued for it', async () => {
+  it('is not caught up until its catalog equals that of a peer, and ignores stale summaries', async () => {
     const world = new World(2);
     await world.node(1).start();
     await world.clock.advance(6_000);
@@ -138,7 +138,7 @@ describe('a member that starts', () => {
     expect(world.clock.monotonicMs()).toBeLessThan(10_000);
   });
 
-  it('goes on alone when nobody answers, and takes itself for cut off for half a minute', async () => {
+  it('continues alone when no peer responds, and considers itself isolated for 30 s', async () => {
     const world = new World(3);
     const mesh = await world.node(0).start();
     await world.clock.advance(4_900);
@@ -149,7 +149,7 @@ describe('a member that starts', () => {
     expect(mesh.isIsolated()).toBe(false);
   });
 
-  it('counts on nobody that it has not heard from', async () => {
+  it('treats members that it has not heard from as dead', async () => {
     const world = new World(2);
     const mesh = await world.node(0).start();
     const other = world.node(1).identity.hostId;
@@ -160,7 +160,7 @@ describe('a member that starts', () => {
     expect(world.node(0).liveness[0]).toEqual([other, 'alive', undefined]);
   });
 
-  it('lacks a record as long as a member that runs has not said what is on its host', async () => {
+  it('lacks a record until every running member has published one', async () => {
     const world = new World(2);
     const mesh = await world.node(0).start();
     await publish(world.node(0), 'n0');
@@ -181,7 +181,7 @@ describe('host records', () => {
     return { hostId, incarnation: 1, sequence: 1, payload, signature: new Uint8Array(32) };
   };
 
-  it('are not believed without the signature of their host', async () => {
+  it('are rejected without a valid signature of their host', async () => {
     const world = new World(3);
     const mesh = await world.node(0).start();
     const liar = world.network.transport(world.node(2).identity.hostId);
@@ -192,7 +192,7 @@ describe('host records', () => {
     expect(mesh.state.hosts.get(world.node(1).identity.hostId)).toBeUndefined();
   });
 
-  it('reach the others in the order in which they were published', async () => {
+  it('reach other members in publication order', async () => {
     const world = new World(2);
     await world.node(0).start();
     await world.node(1).start();
@@ -224,7 +224,7 @@ describe('host records', () => {
     expect(mesh.hasEveryRecord()).toBe(true);
   });
 
-  it('are said once more when somebody says late that the host was dead, however many do', async () => {
+  it('are republished once after late reports of death, however many arrive', async () => {
     const world = new World(2);
     const { hostId } = world.node(0).identity;
     const mesh = await world.node(0).start();
@@ -242,7 +242,7 @@ describe('host records', () => {
     expect(world.node(0).records).toHaveLength(3);
   });
 
-  it('of a host that lost its disk are told again above what the others hold', async () => {
+  it('are republished with a higher version after a host has lost its disk', async () => {
     const world = new World(2);
     await world.node(0).start();
     await world.node(1).start();
@@ -250,7 +250,7 @@ describe('host records', () => {
     await publish(world.node(1), 'before');
     await world.clock.advance(1_000);
     await world.node(1).mesh?.stop();
-    // Its clock is a year back, and it knows of no earlier start.
+    // Its clock is a year behind, and it has no stored incarnation.
     const { clock } = world;
     const now = clock.nowMs.bind(clock);
     clock.nowMs = () => now() - 365 * 86_400_000;
@@ -262,8 +262,8 @@ describe('host records', () => {
   });
 });
 
-describe('a machine whose disk was copied', () => {
-  it('is noticed when the copy goes on, not when its own disk was lost once', async () => {
+describe('a duplicate host identity from a copied disk', () => {
+  it('is reported if the copy keeps publishing, but not after a single disk loss', async () => {
     const world = new World(2);
     const { identity } = world.node(0);
     const mesh = await world.node(0).start();
@@ -288,7 +288,7 @@ describe('a machine whose disk was copied', () => {
 });
 
 describe('the catalog', () => {
-  it('is on disk when a commit resolves, and is there at the next start', async () => {
+  it('is on disk when a commit resolves, and survives a restart', async () => {
     const world = new World(1);
     const mesh = await world.node(0).start();
     await mesh.commit(groupOf(world.node(0), world.clock));
@@ -297,7 +297,7 @@ describe('the catalog', () => {
     expect(again.state.catalog.records.has(keys.group('team'))).toBe(true);
   });
 
-  it('commits nothing for as long as the disk refuses', async () => {
+  it('fails commits while the disk rejects writes', async () => {
     const world = new World(1);
     const node = world.node(0);
     const mesh = await node.start();
@@ -323,7 +323,7 @@ describe('the catalog', () => {
 });
 
 describe('loadMesh', () => {
-  it('starts above every earlier start, also when the clock was set back', async () => {
+  it('uses a higher incarnation than every previous run, even if the clock was set back', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const first = await loadMesh(store, clock, silentLog);
@@ -333,7 +333,7 @@ describe('loadMesh', () => {
     expect(isNewRun(second.startIncarnation, second.startIncarnation + 20)).toBe(false);
   });
 
-  it('leaves what it can not read on the disk, and starts with the rest', async () => {
+  it('leaves unreadable records on disk and loads the rest', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
@@ -343,7 +343,7 @@ describe('loadMesh', () => {
     expect(await store.get('catalog/groups/odd')).toBeDefined();
   });
 
-  it('says that it can not read something', async () => {
+  it('logs that records are unreadable', async () => {
     const store = new MemoryStore();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
     const warn = vi.fn();
@@ -351,7 +351,7 @@ describe('loadMesh', () => {
     expect(warn).toHaveBeenCalledExactlyOnceWith({ count: 1 }, 'stored records cannot be read');
   });
 
-  it('deletes from the disk what has grown too old meanwhile', async () => {
+  it('deletes expired records from the disk', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const [event, group] = [keys.event(newId('event', 0, Math.random)), keys.group('team')];
@@ -365,7 +365,7 @@ describe('loadMesh', () => {
 });
 
 describe('the address of a member', () => {
-  it('is known after a start at which nobody answers, as that member told it last, until it is evicted', async () => {
+  it('survives a restart at its last published value, until the member is evicted', async () => {
     const world = new World(2);
     const [node, other] = [world.node(0), world.node(1)];
     const { hostId } = other.identity;
@@ -385,8 +385,8 @@ describe('the address of a member', () => {
   });
 });
 
-describe('what is said about pieces', () => {
-  it('reaches whoever asked for it when a member says it', async () => {
+describe('a swarm message', () => {
+  it('reaches the registered handler if it comes from a member', async () => {
     const world = new World(2);
     const mesh = await world.node(0).start();
     const heard: HostId[] = [];

@@ -48,7 +48,7 @@ const recordOf = (
 const packet = (delta: Delta): GossipMessage => ({ type: 'delta', id: deltaId(delta), hops: 1, delta });
 const hostPacket = (record: SignedHostRecord): GossipMessage => packet({ kind: 'host', record });
 
-/** Records as another member writes them. */
+/** Creates records written by another member. */
 function writtenBy(author: HostId, atMs = nowMs, key = 'apps/shop/web') {
   const drafted = draft(newCatalog(), [{ key, value: '{"n":1}' }], author, atMs);
   if (!drafted.ok) throw new Error(drafted.reason);
@@ -60,7 +60,7 @@ const isPassedOn = (effects: readonly MeshEffect[]): boolean =>
   effects.some((effect) => effect.type === 'send' && effect.message.type === 'delta');
 
 describe('host records', () => {
-  it('are delivered and go on; the same one again, and an older one, do not', () => {
+  it('are delivered and forwarded, unless they are duplicate or outdated', () => {
     const { hear } = bench();
     const first = hear(a, hostPacket(recordOf(b, 2)));
     expect(typesOf(first)).toContain('deliver-host');
@@ -71,7 +71,7 @@ describe('host records', () => {
     expect(isPassedOn(older)).toBe(false);
   });
 
-  it('that nobody can read are passed on and reported, and stop nothing', () => {
+  it('that cannot be decoded are reported but still forwarded', () => {
     const { hear } = bench();
     const effects = hear(a, hostPacket(recordOf(b, 1, 'rubbish')));
     expect(typesOf(effects)).toContain('quarantined');
@@ -86,7 +86,7 @@ describe('host records', () => {
     expect(state.hosts.get(b)).toBeUndefined();
   });
 
-  it('of this host come from this host only: a later one is reported, not taken', () => {
+  it('of this host are never overwritten: a newer one is only reported', () => {
     const { state, step, hear } = bench();
     step({ type: 'publish-host', record: recordOf(self, 4) });
     const effects = hear(a, hostPacket(recordOf(self, 9, '{}', 3)));
@@ -95,7 +95,7 @@ describe('host records', () => {
     expect(isPassedOn(effects)).toBe(false);
   });
 
-  it('of strangers and of evicted hosts are not held', () => {
+  it('of non-members and evicted hosts are not stored', () => {
     const { state, admit, hear } = bench();
     hear(a, hostPacket(recordOf('stranger' as HostId, 1)));
     hear(a, hostPacket(recordOf(b, 1)));
@@ -107,7 +107,7 @@ describe('host records', () => {
 });
 
 describe('catalog records', () => {
-  it('go to disk first, then are announced here, and go on', () => {
+  it('are persisted, then announced locally, and forwarded', () => {
     const { hear } = bench();
     const records = writtenBy(a);
     const effects = hear(a, packet({ kind: 'catalog', records }));
@@ -117,14 +117,14 @@ describe('catalog records', () => {
     expect(isPassedOn(effects)).toBe(true);
   });
 
-  it('written here go to disk before they go to others', () => {
+  it('written locally are persisted before they are broadcast', () => {
     const { step } = bench();
     const effects = step({ type: 'publish-catalog', records: writtenBy(self) });
     expect(effects[0]?.type).toBe('persist-catalog');
     expect(isPassedOn(effects)).toBe(true);
   });
 
-  it('from the future are quarantined and not passed on', () => {
+  it('from the future are quarantined and not forwarded', () => {
     const { state, hear } = bench();
     const effects = hear(a, packet({ kind: 'catalog', records: writtenBy(a, nowMs + limits.clockAheadMs + 1_000) }));
     expect(effects.find(({ type }) => type === 'quarantined')).toMatchObject({ reason: 'from-the-future' });
@@ -132,7 +132,7 @@ describe('catalog records', () => {
     expect(state.catalog.records.size).toBe(0);
   });
 
-  it('written at the same time by two members are reported as a conflict, once', () => {
+  it('written concurrently by two members are reported as a conflict once', () => {
     const { hear } = bench();
     hear(a, packet({ kind: 'catalog', records: writtenBy(a) }));
     const effects = hear(b, packet({ kind: 'catalog', records: writtenBy(b, nowMs + 5) }));
@@ -141,7 +141,7 @@ describe('catalog records', () => {
 });
 
 describe('messages', () => {
-  it('of those who are no members change nothing', () => {
+  it('from non-members change nothing', () => {
     const { state, hear, admit } = bench();
     admit([a, b]);
     expect(hear(c, packet({ kind: 'catalog', records: writtenBy(c) }))).toEqual([]);
@@ -149,7 +149,7 @@ describe('messages', () => {
     expect(state.catalog.records.size).toBe(0);
   });
 
-  it('with host records name them for verification, and lose those that are not genuine', () => {
+  it('expose their host records for verification, and lose those that are forged', () => {
     const [good, bad] = [recordOf(a, 1), recordOf(b, 1)];
     const both: GossipMessage = { type: 'host-records', records: [good, bad] };
     expect(hostRecordsIn(both)).toEqual([good, bad]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { advance, createOwnTime } from '../../../agent/mesh/core/own-time.ts';
 
-it('own time runs with the clock, but neither a stall nor a clock that was set moves it by more than a tick', () => {
+it('tick time follows the wall clock, but a stall or a clock change advances it by at most one tick', () => {
   const time = createOwnTime();
   const steps = [
     { wallMs: 1_000_000, ms: 200, isLate: false },

@@ -29,8 +29,8 @@ const foreign = (isReply: boolean, catalog = 'differs'): SyncMessage => ({
   isReply,
 });
 
-describe('the rhythm of anti-entropy', () => {
-  it('asks a neighbour about every second, and about every ten seconds any member', () => {
+describe('the anti-entropy schedule', () => {
+  it('syncs with a neighbour about every second, and with a random member about every 10 s', () => {
     const { tick } = newMember();
     const asked: string[] = [];
     for (let ms = 0; ms < 60_000; ms += 100) asked.push(...sent(tick(START_MS + ms)).map(({ to }) => to));
@@ -38,19 +38,19 @@ describe('the rhythm of anti-entropy', () => {
     expect(asked.filter((to) => to === other).length).toBe(6);
   });
 
-  it('asks any member when it has no neighbour, and nobody when it is alone', () => {
+  it('syncs with any member if it has no neighbour, and does nothing when alone', () => {
     const { tick } = newMember();
     expect(sent(tick(START_MS, [], [other])).map(({ to }) => to)).toEqual([other]);
     expect(tick(START_MS + 5_000, [], [])).toEqual([]);
   });
 
-  it('goes on at once when the wall clock is set back by a day', () => {
+  it('continues at once when the wall clock is set back by a day', () => {
     const { tick } = newMember();
     tick(START_MS);
     expect(sent(tick(START_MS - 86_400_000)).length).toBe(1);
   });
 
-  it('compares again soon after a catalog differed, and ever more rarely when that changes nothing', () => {
+  it('compares again soon after a catalog differed, and backs off if that makes no progress', () => {
     const { receive, tick } = newMember();
     const askedAt: number[] = [];
     for (let ms = 0; ms < 120_000; ms += 50) {
@@ -63,7 +63,7 @@ describe('the rhythm of anti-entropy', () => {
     expect((askedAt.at(-1) ?? 0) - (askedAt.at(-2) ?? 0)).toBeGreaterThan(20_000);
   });
 
-  it('takes up its rhythm again when something changed', () => {
+  it('resets the backoff when something changes', () => {
     const { receive, tick } = newMember();
     let asked = 0;
     for (let ms = 0; ms < 30_000; ms += 50) {
@@ -74,7 +74,7 @@ describe('the rhythm of anti-entropy', () => {
     expect(asked).toBeGreaterThan(30);
   });
 
-  it('does not count a summary that it did not ask for', () => {
+  it('ignores an unsolicited summary reply', () => {
     const { member, receive, tick } = newMember();
     for (let i = 0; i < 10; i++) receive(foreign(true), START_MS, other);
     expect(member.state.peers.get(other)).toBeUndefined();
@@ -82,19 +82,19 @@ describe('the rhythm of anti-entropy', () => {
   });
 });
 
-describe('answers', () => {
-  it('says nothing to an equal summary', () => {
+describe('responses', () => {
+  it('does not respond to an equal summary', () => {
     const { member, receive } = newMember();
     const equal = { ...foreign(false, member.catalog.tree.root()), liveness: '[]' } as SyncMessage;
     expect(receive(equal)).toEqual([]);
   });
 
-  it('answers a different summary with its own and only the parts that differ', () => {
+  it('responds to a different summary with its own and only the parts that differ', () => {
     const { receive } = newMember();
     expect(sent(receive(foreign(false))).map(({ message }) => message.type)).toEqual(['summary', 'catalog-buckets']);
   });
 
-  it('sends back the liveness that it sees otherwise', () => {
+  it('returns the liveness entries that differ', () => {
     const { member, receive } = newMember();
     member.incarnations.set(peer, 3).set(other, 1);
     const known = { hostId: other, status: 'alive', incarnation: 1, by: other } as const;
@@ -105,8 +105,8 @@ describe('answers', () => {
 
   const ageCases = [
     { name: 'a settled record', ageMs: 2_000, sequence: 6, pushed: true },
-    { name: 'a record that is on its way anyway', ageMs: 100, sequence: 6, pushed: false },
-    { name: 'a young record when the peer is far behind', ageMs: 100, sequence: 40, pushed: true },
+    { name: 'a record that the broadcast is still delivering', ageMs: 100, sequence: 6, pushed: false },
+    { name: 'a new record when the peer is far behind', ageMs: 100, sequence: 40, pushed: true },
     { name: 'an equal record', ageMs: 2_000, sequence: 5, pushed: false },
   ];
   it.each(ageCases)('pushes $name: $pushed', ({ ageMs, sequence, pushed }) => {
@@ -117,7 +117,7 @@ describe('answers', () => {
     expect(types).toEqual(pushed ? ['host-records'] : []);
   });
 
-  it('asks for host records that are newer than its own or of hosts it does not know', () => {
+  it('requests host records that are newer or unknown', () => {
     const { member, receive } = newMember();
     member.hosts.put(signed(other, 1, 5), START_MS);
     const versions = [
@@ -152,7 +152,7 @@ describe('hostile peers', () => {
       message: { type: 'catalog-keys', buckets: [-1, 0, 0.5, Number.NaN, ALL_BUCKETS], keys: [], isReply: false },
     },
     {
-      name: 'keys and stamps that are none',
+      name: 'invalid keys and timestamps',
       message: {
         type: 'catalog-keys',
         buckets: [],
@@ -163,14 +163,17 @@ describe('hostile peers', () => {
         isReply: false,
       },
     },
-    { name: 'a wish for keys nobody has', message: { type: 'catalog-want', keys: ['', '__proto__', 'groups/none'] } },
+    {
+      name: 'a request for keys that do not exist',
+      message: { type: 'catalog-want', keys: ['', '__proto__', 'groups/none'] },
+    },
   ];
-  it.each(hostile)('gives no answer to $name', ({ message }) => {
+  it.each(hostile)('does not respond to $name', ({ message }) => {
     const { receive } = newMember();
     expect(receive(message)).toEqual([]);
   });
 
-  it('asks for at most one message of keys when a peer names a million', () => {
+  it('requests at most one message of keys when a peer lists a million', () => {
     const { receive } = newMember();
     const keys = Array.from({ length: 1_000_000 }, (_, i) => ({ key: stranger(i), hlc: stamp(START_MS) }));
     const effects = sent(receive({ type: 'catalog-keys', buckets: [], keys, isReply: false }));
@@ -189,7 +192,7 @@ describe('hostile peers', () => {
     expect(answer?.message).toMatchObject({ type: 'catalog-keys', buckets: [bucket] });
   });
 
-  it('takes in no more host records and liveness than there can be members', () => {
+  it('accepts no more host records and liveness entries than the maximum number of members', () => {
     const { receive } = newMember();
     const records = Array.from({ length: limits.members + 5 }, (_, i) => signed(hostId(i), 1, 1));
     const [hosts] = receive({ type: 'host-records', records });
@@ -199,7 +202,7 @@ describe('hostile peers', () => {
     expect(liveness?.type === 'apply-liveness' && liveness.updates.length).toBe(limits.members);
   });
 
-  it('answers a peer that asks for everything again and again within a budget that grows back', () => {
+  it('limits the responses to a greedy peer with a budget that refills', () => {
     const { member, receive } = newMember();
     for (let i = 0; i < 100; i++) member.write(stranger(i), { text: 'x'.repeat(100_000) }, START_MS);
     const wish: SyncMessage = { type: 'catalog-want', keys: Array.from({ length: 100 }, (_, i) => stranger(i)) };
@@ -212,7 +215,7 @@ describe('hostile peers', () => {
     expect(bytes(START_MS + 1_000)).toBeGreaterThan(bounds.messageBytes);
   });
 
-  it('remembers no more peers than there can be members', () => {
+  it('tracks no more peers than the maximum number of members', () => {
     const { member, receive } = newMember();
     for (let i = 0; i < limits.members + 10; i++) receive(foreign(false), START_MS, hostId(i));
     expect(member.state.peers.size).toBe(limits.members);

@@ -1,27 +1,27 @@
-/** Periods (milliseconds of own time) and bounds of the broadcast. */
+/** Intervals and limits of the Plumtree broadcast. Durations are milliseconds of tick time. */
 export const bounds = {
-  /** Lazy peers that are told of each change. More repair a broken tree sooner and cost that many ids per change. */
+  /** The number of lazy peers that get an `ihave` for each delta. More peers repair the tree sooner but add traffic. */
   lazyFanout: 6,
-  /** Wait for the tree to bring an announced change before asking for it. */
+  /** How long to wait for an announced delta to arrive through the tree before sending `graft`. */
   missingMs: 300,
-  /** Wait before the next announcer is asked. */
+  /** How long to wait before sending `graft` to the next announcer. */
   graftAgainMs: 200,
-  /** Announcers remembered per missing change; each is asked once, then anti-entropy has to bring it. */
+  /** The number of announcers remembered per missing delta. Each is asked once, then anti-entropy takes over. */
   announcers: 6,
   missing: 4_096,
   /**
-   * A peer is told this often at most that its link is not part of the tree: more was on its way before it knew. And a member takes links
-   * out of the tree this far apart.
+   * The minimum interval between prunes. It applies per peer, because more duplicates may already be in flight, and
+   * across peers, so that a member loses one tree link at a time.
    */
   pruneAgainMs: 200,
-  /** Ids in one message. */
+  /** The maximum number of ids in one message. */
   idsPerMessage: 256,
-  /** Ids waiting to be announced to one peer until the next tick; beyond it the oldest are dropped. */
+  /** The maximum number of ids queued for one peer until the next tick. The oldest are dropped first. */
   announcements: 1_024,
-  /** A change is known as seen this long, up to so many. */
+  /** How long, and how many, delta ids are remembered for deduplication. */
   seenMs: 60_000,
   seen: 16_384,
-  /** A change is kept for those who ask this long, up to so many bytes in all. */
+  /** How long, and up to what total size, deltas are cached to serve `graft` requests. */
   keptMs: 10_000,
   keptBytes: 8 * 1024 * 1024,
 } as const;

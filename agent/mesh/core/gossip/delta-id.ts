@@ -1,8 +1,8 @@
 import type { Delta } from '../messages.ts';
 
 /**
- * Names a change by its content, so equal changes from different members are one, and a wrong name is noticed.
- * Suspicions are named with their accuser, since each one counts; any other verdict is the same whoever gives it.
+ * Derives a delta's id from its content, so that equal deltas from different members are deduplicated and a wrong id is
+ * detected. The id of a suspicion includes the accuser, because each accuser counts as a confirmation.
  */
 export function deltaId(delta: Delta): string {
   switch (delta.kind) {

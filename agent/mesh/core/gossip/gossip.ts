@@ -6,7 +6,7 @@ import { bounds } from './bounds.ts';
 import { deltaId } from './delta-id.ts';
 import { addSeen, createSeen, expireSeen, keep, type SeenChanges } from './seen.ts';
 
-/** A change that was announced and has not come yet. */
+/** A delta that was announced with `ihave` but has not arrived. */
 interface Missing {
   readonly announcers: HostId[];
   asked: number;
@@ -14,13 +14,13 @@ interface Missing {
 }
 
 export interface GossipState {
-  /** Neighbours that get changes themselves: the tree. */
+  /** Eager peers receive full deltas. These links form the broadcast tree. */
   readonly eager: Set<HostId>;
-  /** Neighbours that get announcements. */
+  /** Lazy peers receive only `ihave` announcements. */
   readonly lazy: Set<HostId>;
   readonly seen: SeenChanges;
   readonly missing: Map<string, Missing>;
-  /** When links left the tree, by whoever's wish, or a neighbour was last told so again. */
+  /** When a `prune` was last sent to or received from each peer. */
   readonly prunedAtMs: Map<HostId, number>;
   /** Ids to announce at the next tick, by peer. */
   readonly announcements: Map<HostId, string[]>;
@@ -29,11 +29,11 @@ export interface GossipState {
 export type GossipEvent =
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly from: HostId; readonly message: GossipMessage }
-  /** The overlay changed. `tree` are the peers that connect everybody as long as nothing better was learned. */
+  /** The overlay changed. `tree` lists the peers that start as eager, which is enough to reach all members. */
   | { readonly type: 'neighbours'; readonly peers: readonly HostId[]; readonly tree: readonly HostId[] }
-  /** A change of this member's own. */
+  /** Broadcasts a delta that originates at this member. */
   | { readonly type: 'publish'; readonly delta: Delta }
-  /** A delivered change turned out to be current and goes on. */
+  /** Forwards a delivered delta that was found to be current. */
   | {
       readonly type: 'forward';
       readonly id: string;
@@ -44,7 +44,7 @@ export type GossipEvent =
 
 export type GossipEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: GossipMessage }
-  /** A change seen for the first time. Answer with `forward` if it is current. */
+  /** A delta has arrived for the first time. Respond with a `forward` event if it is current. */
   | {
       readonly type: 'deliver';
       readonly id: string;
@@ -53,7 +53,7 @@ export type GossipEffect =
       readonly hops: number;
     };
 
-/** A member without neighbours, that has seen nothing. */
+/** Creates an empty state with no neighbours. */
 export function createGossip(): GossipState {
   return {
     eager: new Set(),
@@ -66,8 +66,8 @@ export function createGossip(): GossipState {
 }
 
 /**
- * Plumtree (Leitao et al. 2007): changes travel along a tree that forms by pruning links which brought duplicates;
- * announcements on the other links repair it. `ctx.nowMs` is the member's own time.
+ * Runs one step of Plumtree (Leitao et al. 2007). Deltas are pushed along a spanning tree, which forms by pruning the
+ * links that deliver duplicates. `ihave` announcements on the other links repair the tree. `ctx.nowMs` is tick time.
  */
 export function gossipStep(state: GossipState, event: GossipEvent, ctx: Context): GossipEffect[] {
   switch (event.type) {
@@ -114,19 +114,21 @@ function onDelta(
   if (deltaId(delta) !== id) return [];
   const before = state.seen.ids.get(id);
   if (before !== undefined) {
-    // The same packet twice from the same peer says nothing against the link.
+    // A duplicate from the same peer does not mean that the link is redundant.
     return before.from === from ? [] : prune(state, from, ctx);
   }
   addSeen(state.seen, id, { atMs: ctx.nowMs, from, hops });
   state.missing.delete(id);
-  // What was on its way when the link left the tree does not bring it back: the other side would not know.
+  // A delta that was in flight during a prune must not make the link eager again: the peer would still treat it as
+  // lazy.
   if (!wasPrunedLately(state, from, ctx)) move(from, state.lazy, state.eager);
   return [{ type: 'deliver', id, delta, from, hops }];
 }
 
 /**
- * This link brought what another one had brought before: it leaves the tree. Changes of several members at once show one circle at
- * several links, and to prune them all would cut somebody off until repair. So a member loses one link at a time, and never its last.
+ * Prunes a link that delivered a duplicate. Concurrent broadcasts reveal the same cycle on several links, and pruning
+ * all of them would disconnect part of the tree until it is repaired. So a member prunes one link at a time, and never
+ * its last one.
  */
 function prune(state: GossipState, from: HostId, ctx: Context): GossipEffect[] {
   const others = state.eager.has(from) ? [...state.prunedAtMs.keys()] : [from];
@@ -145,7 +147,7 @@ function leaveTree(state: GossipState, peer: HostId, { nowMs }: Context): void {
   if (state.lazy.has(peer)) state.prunedAtMs.set(peer, nowMs);
 }
 
-/** Sends a change down the tree, and its name to some of the other neighbours at the next tick. */
+/** Pushes a delta to the eager peers, and queues an `ihave` to some lazy peers for the next tick. */
 function push(
   state: GossipState,
   id: string,
@@ -184,7 +186,7 @@ function onAnnouncement(state: GossipState, from: HostId, ids: readonly string[]
   return [];
 }
 
-/** The peer misses these changes, or a link of the tree. It gets them, and what it would have been told of at the next tick. */
+/** Makes the peer eager, and sends it the requested deltas and those that were queued for announcement to it. */
 function onGraft(state: GossipState, from: HostId, ids: readonly string[]): GossipEffect[] {
   move(from, state.lazy, state.eager);
   const wanted = new Set([...ids.slice(0, bounds.idsPerMessage), ...(state.announcements.get(from) ?? [])]);
@@ -208,7 +210,7 @@ function onTick(state: GossipState, ctx: Context): GossipEffect[] {
   return [...effects, ...askForMissing(state, ctx)];
 }
 
-/** Asks one announcer after the other; the first one asked becomes part of the tree. */
+/** Sends `graft` for overdue deltas, to one announcer at a time. A grafted peer becomes eager. */
 function askForMissing(state: GossipState, ctx: Context): GossipEffect[] {
   const wanted = new Map<HostId, string[]>();
   for (const [id, missing] of state.missing) {
@@ -228,15 +230,15 @@ function askForMissing(state: GossipState, ctx: Context): GossipEffect[] {
   });
 }
 
-/** As many ids per message as one may carry. */
+/** Splits ids into groups that fit into one message. */
 const chunks = (ids: readonly string[]): (readonly string[])[] =>
   Array.from({ length: Math.ceil(ids.length / bounds.idsPerMessage) }, (_, index) =>
     ids.slice(index * bounds.idsPerMessage, (index + 1) * bounds.idsPerMessage),
   );
 
 /**
- * A lost tree link may have been somebody's only one, so all ring links go back to the tree; duplicates prune it again.
- * Otherwise new ring neighbours join the tree and everybody else starts lazy.
+ * Updates the eager and lazy sets. New `tree` peers start as eager and other new peers as lazy. If an eager peer is
+ * gone, the tree may be disconnected, so all `tree` peers become eager again until duplicates prune them.
  */
 function onNeighbours(state: GossipState, peers: readonly HostId[], tree: readonly HostId[]): void {
   const current = new Set(peers);
@@ -254,7 +256,7 @@ function onNeighbours(state: GossipState, peers: readonly HostId[], tree: readon
   }
 }
 
-/** Moves a neighbour between tree and announcements; somebody who is no neighbour is in neither. */
+/** Moves a neighbour between the eager and lazy sets. Does nothing if the peer is not in the source set. */
 function move(peer: HostId, from: Set<HostId>, to: Set<HostId>): void {
   if (from.delete(peer)) to.add(peer);
 }

@@ -4,14 +4,14 @@ import { bounds } from './bounds.ts';
 
 interface Seen {
   readonly atMs: number;
-  /** Who brought it first; undefined for our own. */
+  /** The peer that delivered the delta first, or undefined if it originated here. */
   readonly from: HostId | undefined;
   readonly hops: number;
 }
 
-/** What passed through this member lately: ids for a minute, the changes themselves for some seconds. Both bounded. */
+/** Size-limited caches of recent broadcasts. Ids are kept for a minute and full deltas for a few seconds. */
 export interface SeenChanges {
-  /** In order of arrival, as the eviction needs it. */
+  /** Ordered by arrival, so that the oldest entry is evicted first. */
   readonly ids: Map<string, Seen>;
   readonly kept: Map<string, { readonly delta: Delta; readonly atMs: number; readonly sizeBytes: number }>;
   keptBytes: number;
@@ -24,17 +24,17 @@ export function addSeen(seen: SeenChanges, id: string, entry: Seen): void {
   if (seen.ids.size > bounds.seen) dropFirst(seen.ids);
 }
 
-/** Keeps a change for those who will ask for it. */
+/** Caches a delta to serve `graft` requests. */
 export function keep(seen: SeenChanges, id: string, delta: Delta, nowMs: number): void {
   const sizeBytes = deltaBytes(delta);
-  // A change that is published again counts once, and as the newest.
+  // A delta that is published again is counted once and becomes the newest entry.
   seen.keptBytes += sizeBytes - (seen.kept.get(id)?.sizeBytes ?? 0);
   seen.kept.delete(id);
   seen.kept.set(id, { delta, atMs: nowMs, sizeBytes });
   while (seen.keptBytes > bounds.keptBytes) dropKept(seen);
 }
 
-/** Forgets what is old. Amortised: each entry is dropped once. */
+/** Removes expired entries, in amortised constant time per entry. */
 export function expireSeen(seen: SeenChanges, nowMs: number): void {
   for (const { atMs } of seen.kept.values()) {
     if (nowMs < atMs + bounds.keptMs) break;
@@ -57,7 +57,7 @@ function dropFirst<T>(map: Map<string, T>): T | undefined {
   return first.value[1];
 }
 
-/** About what a change takes in memory and on the wire. Bytes. */
+/** Estimates the size of a delta in memory and on the wire. */
 function deltaBytes(delta: Delta): number {
   switch (delta.kind) {
     case 'liveness':

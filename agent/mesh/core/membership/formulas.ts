@@ -1,21 +1,21 @@
 import { timing } from './timing.ts';
 
-/** Shortest time a suspect has to refute among `members` alive ones. Milliseconds. (memberlist, `suspicionTimeout`) */
+/** Returns the minimum suspicion timeout for `members` live members. Source: memberlist, `suspicionTimeout`. */
 export function suspicionMinMs(members: number): number {
   return timing.suspicionBaseMs * Math.max(1, Math.log10(Math.max(1, members)));
 }
 
 /**
- * Accusers wanted besides the first one. None in a mesh so small that those who could confirm may well be on the other
- * side of a cut: there the minimum counts at once.
+ * Returns how many confirmations, besides the first accuser, reduce a suspicion to its minimum timeout. A small mesh
+ * needs none, because the members that could confirm may all be on the other side of a partition.
  */
 export function confirmationsWanted(members: number): number {
   return members - 2 < 2 * timing.confirmations ? 0 : timing.confirmations;
 }
 
 /**
- * Length of a suspicion: starts at `maxMs` and falls with the logarithm of the confirmations to `minMs`.
- * (Lifeguard, section IV-B; memberlist, `remainingSuspicionTime`)
+ * Returns the suspicion timeout. It starts at `maxMs` and falls logarithmically to `minMs` as confirmations arrive.
+ * Source: Lifeguard, section IV-B; memberlist, `remainingSuspicionTime`.
  */
 export function suspicionTimeoutMs(minMs: number, maxMs: number, wanted: number, confirmed: number): number {
   if (wanted === 0) return minMs;

@@ -4,15 +4,15 @@ import { pickSome } from '../../../lib/core/order.ts';
 import { countRunning, type Member, type MembershipEffect, type MembershipState, type RollCall } from './state.ts';
 import { timing } from './timing.ts';
 
-/** A member that counts, and whether it is here. */
+/** A member that counts towards the majority, and whether it is reachable. */
 interface Counted {
   readonly hostId: HostId;
   readonly isHere: boolean;
 }
 
 /**
- * Whether this member's side is the smaller one: less than half of all, itself included, are here. Of two equal halves
- * the one with the smallest host id is the larger.
+ * Returns whether this member is in the minority: it can reach less than half of the members, counting itself. In an
+ * even split, the half with the lowest host id is the majority.
  */
 export function isMinority(self: HostId, others: Iterable<Counted>): boolean {
   let here = 1;
@@ -27,21 +27,22 @@ export function isMinority(self: HostId, others: Iterable<Counted>): boolean {
 }
 
 /**
- * Asks all neighbours at once who is there, when one of them was not: a member that is cut off knows within seconds,
- * long before anybody is declared dead. Repeated while the answer is bad.
+ * Starts a roll call, which pings all neighbours at once after a probe has timed out. An isolated member detects its
+ * isolation within seconds this way, long before it would declare others dead. The roll call repeats until a majority
+ * responds.
  */
 export function startRollCall(state: MembershipState, ctx: Context): MembershipEffect[] {
   if (state.rollCall !== undefined) return [];
   if (state.isDeaf && isLarge(state)) return startWideRollCall(state, ctx);
-  // Those never heard of can't have vanished.
+  // Skip members that have never been seen: their silence does not indicate a partition.
   const peers = state.neighbours.peers.filter((peer) => (state.members.get(peer)?.incarnation ?? 0) > 0);
   return callRoll(state, peers, false, ctx);
 }
 
-/** Whether only some of the others are neighbours. */
+/** Returns whether the mesh is too large for every member to be a neighbour. */
 const isLarge = (state: MembershipState): boolean => state.members.size + 1 > timing.fullMeshMembers;
 
-/** Asks members from all over a mesh in which few are neighbours: these may vanish together while most others are there. */
+/** Pings a random sample of the whole mesh. In a large mesh, a member's few neighbours can fail together. */
 function startWideRollCall(state: MembershipState, ctx: Context): MembershipEffect[] {
   const ids = ranLately(state, ctx).map(({ hostId }) => hostId);
   return callRoll(state, pickSome(ids.sort(), timing.rollCallMembers, ctx.rng), true, ctx);
@@ -60,7 +61,7 @@ function callOut(state: MembershipState, peers: Iterable<HostId>): MembershipEff
   return [...peers].map((to) => ({ type: 'send', to, message }));
 }
 
-/** Goes on with a roll call, and says when the member starts or stops to think that it is cut off. */
+/** Advances the current roll call, and emits `isolated-changed` when this member becomes or stops being isolated. */
 export function checkIsolation(state: MembershipState, ctx: Context): MembershipEffect[] {
   const effects = state.rollCall === undefined ? [] : continueRollCall(state, state.rollCall, ctx);
   const isIsolated = state.isDeaf || haveMostVanished(state, ctx);
@@ -71,7 +72,7 @@ export function checkIsolation(state: MembershipState, ctx: Context): Membership
 
 function continueRollCall(state: MembershipState, call: RollCall, ctx: Context): MembershipEffect[] {
   const passedMs = ctx.nowMs - call.startedAtMs;
-  // To those who are no neighbours a connection has to be made first.
+  // A wide roll call gets more time, because it must first connect to members that are not neighbours.
   const answerMs = call.isWide ? timing.rollCallEveryMs : timing.rollCallMs;
   if (passedMs < answerMs) {
     if (passedMs < answerMs / 2 || call.isAskedTwice) return [];
@@ -82,7 +83,7 @@ function continueRollCall(state: MembershipState, call: RollCall, ctx: Context):
     state.self,
     call.asked.map((hostId) => ({ hostId, isHere: !call.missing.has(hostId) })),
   );
-  // More than one neighbour gone at once is no accident of a single host.
+  // More than one missing neighbour suggests a partition rather than a single host failure.
   if (call.missing.size > 1 && !call.isWide && isLarge(state)) return startWideRollCall(state, ctx);
   state.isDeaf = isBad;
   if (passedMs < timing.rollCallEveryMs) return [];
@@ -94,9 +95,9 @@ function continueRollCall(state: MembershipState, call: RollCall, ctx: Context):
 }
 
 /**
- * Whether most of those that ran lately are suspect or dead. Ends by itself when the deaths are old: a member can't tell a
- * long partition from hosts that are really gone, so then it acts. Of two members, when one dies, the survivor so acts at
- * once if its id is the smaller one and after half a minute otherwise.
+ * Returns whether most recently running members are suspect or dead. A long partition looks the same as failed hosts,
+ * so deaths stop counting after `timing.isolationMs` and the member resumes acting. If one of two members dies, the
+ * survivor acts at once if it has the lower id, and after 30 s otherwise.
  */
 function haveMostVanished(state: MembershipState, ctx: Context): boolean {
   const alive = countRunning(state) - state.suspects.size;
@@ -107,7 +108,10 @@ function haveMostVanished(state: MembershipState, ctx: Context): boolean {
   );
 }
 
-/** The others that run, or died within `timing.isolationMs`. Not those that left on purpose, or were never heard of. */
+/**
+ * Returns the other members that are running or died within `timing.isolationMs`. Excludes those that left gracefully
+ * or have never been seen.
+ */
 const ranLately = (state: MembershipState, ctx: Context): Member[] =>
   [...state.members.values()].filter(
     ({ status, sinceMs, incarnation }) =>

@@ -16,16 +16,16 @@ import { timing } from './timing.ts';
 
 const rank: Record<Liveness, number> = { alive: 0, suspect: 1, dead: 2, left: 3 };
 
-/** Later than any real incarnation; beyond it a member could not refute any more. */
+/** The highest accepted incarnation. Without a limit, a forged value could be too high for a member to refute. */
 export const INCARNATION_MAX = 2 ** 48;
 
-/** An agent's start takes an incarnation so far above those of its earlier runs at least; to refute a rumour takes the next one. */
+/** A restart increases the incarnation by at least this much. A refutation increases it by one. */
 export const START_STEP = 1_000;
 
-/** Whether a member of a later incarnation started anew, rather than refuted what was said of it: half a step leaves room for refutations. */
+/** Returns whether an incarnation increase was a restart. Less than half of `START_STEP` counts as refutations. */
 export const isNewRun = (before: number, after: number): boolean => after - before >= START_STEP / 2;
 
-/** Whether `update` replaces what is known: a later incarnation wins, within one left > dead > suspect > alive. */
+/** Returns whether `update` overrides `known`. The higher incarnation wins, then left > dead > suspect > alive. */
 export function supersedes(
   update: { readonly status: Liveness; readonly incarnation: number },
   known: { readonly status: Liveness; readonly incarnation: number },
@@ -34,19 +34,19 @@ export function supersedes(
   return rank[update.status] > rank[known.status];
 }
 
-/** A suspicion is transient and either becomes a death or a refutation, so summaries take it for alive. */
+/** Summaries count a suspect as alive, because a suspicion soon ends in either a death or a refutation. */
 const summarized = (status: Liveness): Liveness => (status === 'suspect' ? 'alive' : status);
 
-/** One member's share of the summary; shares are XORed, so order does not matter. */
+/** Hashes one member's state. The summary is the XOR of these hashes, so their order does not matter. */
 const summaryShare = (hostId: HostId, status: Liveness, incarnation: number): Hash64 =>
   hash64(`${hostId} ${summarized(status)} ${incarnation}`);
 
-/** Adds a member's share to the summary, or takes it out again. */
+/** Adds a member's hash to the summary, or removes it if it was added before. */
 export function toggleSummary(state: MembershipState, hostId: HostId, status: Liveness, incarnation: number): void {
   state.summary = xor64(state.summary, summaryShare(hostId, status, incarnation));
 }
 
-/** Changes a member's status, with everything that is kept by status. */
+/** Sets a member's status and incarnation, and updates the summary and the per-status sets. */
 export function setStatus(
   state: MembershipState,
   member: Member,
@@ -78,8 +78,8 @@ export function setStatus(
 }
 
 /**
- * Takes in what somebody broadcast. `isCurrent` tells whether it is worth passing on: false for what is outdated.
- * A rumour about this member itself is refuted and goes no further: the refutation travels instead.
+ * Applies a liveness update. `isCurrent` is false if the update is outdated and must not be forwarded. Another member's
+ * claim about this member is not forwarded either: a refutation is broadcast instead.
  */
 export function applyUpdate(
   state: MembershipState,
@@ -102,8 +102,8 @@ export function applyUpdate(
 }
 
 /**
- * Somebody holds this member suspect or dead, or knows it from an earlier life: a later incarnation settles it. One that was held
- * dead has to know it also when that was refuted before it heard.
+ * Refutes, with a higher incarnation, a claim that this member is suspect or dead or an update from a previous run. A
+ * death is reported to the services even if it is already refuted, because others may have acted on it.
  */
 function refute(state: MembershipState, update: LivenessUpdate): MembershipEffect[] {
   const { status, incarnation } = update;
@@ -122,7 +122,7 @@ function refute(state: MembershipState, update: LivenessUpdate): MembershipEffec
   ];
 }
 
-/** A first suspicion, or one more accuser. Accusers beyond those wanted tell nobody anything new. */
+/** Starts or confirms a suspicion. Confirmations beyond the wanted number are not forwarded. */
 function suspect(
   state: MembershipState,
   member: Member,
@@ -150,7 +150,7 @@ function suspect(
   return { isCurrent: true, effects: [] };
 }
 
-/** This member's own probe failed. */
+/** Suspects a member after this member's own probe of it has failed. */
 export function accuse(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
   const update: LivenessUpdate = {
     hostId: member.hostId,
@@ -163,7 +163,7 @@ export function accuse(state: MembershipState, member: Member, ctx: Context): Me
   return isCurrent ? [...effects, { type: 'broadcast', update }] : effects;
 }
 
-/** Suspects whose time is over are dead. Their accusers say so first; the others only if nobody did. */
+/** Declares suspects dead when their suspicion times out. Accusers do so first, and other members after a delay. */
 export function expireSuspicions(state: MembershipState, ctx: Context): MembershipEffect[] {
   const effects: MembershipEffect[] = [];
   for (const hostId of [...state.suspects]) {
@@ -181,19 +181,19 @@ export function expireSuspicions(state: MembershipState, ctx: Context): Membersh
   return effects;
 }
 
-/** Equal for equal views, whatever the order in which they came about. Suspicions don't count. */
+/** Returns a hash of this member's view of liveness. It ignores suspicions and the order of updates. */
 export function livenessSummary(state: MembershipState): string {
   const own = ownUpdate(state);
   return toHex(xor64(state.summary, summaryShare(own.hostId, own.status, own.incarnation)));
 }
 
-/** Everything this member would tell another one in a comparison of views. */
+/** Returns this member's full view of liveness, for anti-entropy. */
 export function livenessList(state: MembershipState): LivenessUpdate[] {
   const known = [...state.members.values()].filter((member) => member.incarnation > 0 || member.status !== 'alive');
   return [ownUpdate(state), ...known.map((member) => describe(state, member))];
 }
 
-/** A member as this one sees it. */
+/** Returns a member's state as a liveness update. A suspect is reported as alive. */
 export const describe = (state: MembershipState, member: Member): LivenessUpdate => ({
   hostId: member.hostId,
   status: summarized(member.status),
@@ -202,9 +202,9 @@ export const describe = (state: MembershipState, member: Member): LivenessUpdate
 });
 
 /**
- * Takes in another member's view. A death that only a list tells of may come from the other side of a partition, so the
- * member gets its say first: it is suspected, which reaches it as any suspicion does. Whoever holds this member itself
- * for anything but alive gets the refutation directly, as the broadcast may be lost.
+ * Merges another member's view. A death in the list may come from the other side of a partition, so it only starts a
+ * suspicion, which the member can refute. If the list says that this member is not alive, the refutation is also sent
+ * directly to the sender, because the broadcast may be lost.
  */
 export function mergeList(
   state: MembershipState,

@@ -26,8 +26,8 @@ import {
 import { timing } from './timing.ts';
 
 /**
- * SWIM with Lifeguard over the neighbours of the overlay. `ctx.nowMs` is the member's own time: it never jumps and
- * stands still while the event loop does. Ignores messages that are not about membership, and all from strangers.
+ * Runs one step of SWIM with the Lifeguard extensions over the overlay neighbours. `ctx.nowMs` is tick time (see
+ * `TickClock`). Ignores messages from non-members and messages of other protocols.
  */
 export function membershipStep(state: MembershipState, event: MembershipEvent, ctx: Context): MembershipEffect[] {
   switch (event.type) {
@@ -45,7 +45,7 @@ export function membershipStep(state: MembershipState, event: MembershipEvent, c
   }
 }
 
-/** Takes in a broadcast update. `isCurrent` tells whether it is worth passing on. */
+/** Applies a broadcast liveness update. `isCurrent` is true if the update should be forwarded. */
 export function receiveUpdate(
   state: MembershipState,
   update: LivenessUpdate,
@@ -60,7 +60,7 @@ export function receiveUpdate(
 function onTick(state: MembershipState, isLate: boolean, ctx: Context): MembershipEffect[] {
   if (state.hasLeft) return [];
   if (isLate) {
-    // Acks may wait in the socket: what was not answered so far proves nothing.
+    // The event loop stalled. Acks may be waiting in the socket, so the pending probes prove nothing.
     worsenHealth(state);
     state.probes.clear();
     state.relays.clear();
@@ -107,7 +107,7 @@ function onMessage(
   }
 }
 
-/** A member spoke under this incarnation: news if it is a later one, otherwise a chance to tell it what is said of it. */
+/** Marks a member alive if its incarnation is higher than known. Otherwise gives it a chance to refute its status. */
 function hear(state: MembershipState, member: Member, incarnation: number, ctx: Context): MembershipEffect[] {
   if (incarnation > INCARNATION_MAX) return [];
   if (incarnation > member.incarnation) return setStatus(state, member, 'alive', incarnation, ctx);
@@ -129,7 +129,7 @@ function onMembers(
       status: 'alive',
       incarnation: 0,
       sinceMs: ctx.nowMs,
-      // So that not everybody begins with the same one.
+      // Randomized so that members do not all probe the same target first.
       contactAtMs: ctx.nowMs - ctx.rng() * wanted.size * timing.probeIntervalMs,
       toldAtMs: Number.NEGATIVE_INFINITY,
       suspicion: undefined,
@@ -142,7 +142,7 @@ function onMembers(
   return refreshNeighbours(state);
 }
 
-/** Evicted: nothing of it stays. */
+/** Removes all state of an evicted member. */
 function forget(state: MembershipState, member: Member): void {
   toggleSummary(state, member.hostId, member.status, member.incarnation);
   for (const known of [state.members, state.suspects, state.dead, state.left]) known.delete(member.hostId);

@@ -3,23 +3,23 @@ import { compareHash, hash64 } from '../../../lib/core/hash.ts';
 import { timing } from './timing.ts';
 
 /**
- * All members in several circles, each in its own pseudo-random order. Neighbours are those next to oneself: everyone
- * who has the same view chooses the same links, from both ends, without a word; each circle alone connects everybody,
- * and a few together make a random regular graph, whose diameter is logarithmic. When a member goes, its two
- * neighbours on a circle become each other's, and nothing else changes.
+ * The overlay topology: several rings, each with all members in a different pseudo-random order. A member's neighbours
+ * are the members next to it on each ring, so members with the same view choose the same links without coordination.
+ * Each ring alone connects the mesh, and together they form a random regular graph with logarithmic diameter. When a
+ * member is gone, its two neighbours on each ring link up and nothing else changes.
  */
 export interface Rings {
   readonly self: HostId;
   readonly circles: readonly { readonly order: readonly HostId[]; readonly selfAt: number }[];
 }
 
-/** Links a member keeps open, and those of them that carry the broadcast tree until it prunes itself. */
+/** The peers that a member stays connected to, and the subset that forms the initial broadcast tree. */
 export interface Neighbours {
   readonly peers: readonly HostId[];
   readonly tree: readonly HostId[];
 }
 
-/** Puts everybody on the circles. O(n log n); done when members are admitted or evicted. */
+/** Places all members on the rings. It takes O(n log n) and runs when members are admitted or evicted. */
 export function buildRings(self: HostId, others: readonly HostId[]): Rings {
   const circles = Array.from({ length: timing.rings }, (_, ring) => {
     const places = [self, ...others].sort().map((hostId) => ({ hostId, at: hash64(hostId, ring) }));
@@ -30,7 +30,7 @@ export function buildRings(self: HostId, others: readonly HostId[]): Rings {
   return { self, circles };
 }
 
-/** The next usable member on a circle in one direction, or undefined when there is none. */
+/** Returns the next usable member on a ring in one direction, or undefined if there is none. */
 function nextOn(
   order: readonly HostId[],
   from: number,
@@ -44,7 +44,7 @@ function nextOn(
   return undefined;
 }
 
-/** Both neighbours on each of the first `count` circles. */
+/** Returns both neighbours on each of the first `count` rings. */
 function onRings(rings: Rings, isUsable: (hostId: HostId) => boolean, count: number): HostId[] {
   const found = new Set<HostId>();
   for (const { order, selfAt } of rings.circles.slice(0, count)) {
@@ -57,8 +57,8 @@ function onRings(rings: Rings, isUsable: (hostId: HostId) => boolean, count: num
 }
 
 /**
- * Everybody usable in a mesh of up to `timing.fullMeshMembers`, the ring neighbours in a larger one. The number of
- * admitted members decides, not that of the living, so that a death does not make everybody dial everybody.
+ * Chooses all usable members in a mesh of up to `timing.fullMeshMembers`, and the ring neighbours in a larger one. The
+ * size counts admitted members rather than live ones, so that a death cannot make all members dial each other.
  */
 export function chooseNeighbours(rings: Rings, isUsable: (hostId: HostId) => boolean): Neighbours {
   const tree = onRings(rings, isUsable, timing.treeRings);

@@ -20,7 +20,7 @@ const send = (to: HostId, message: GossipMessage): MembershipEffect => ({ type: 
 const isProbed = (state: MembershipState, target: HostId): boolean =>
   [...state.probes.values()].some((probe) => probe.target === target);
 
-/** Pings a member; a missing ack is noticed by `checkProbes`. */
+/** Pings a member. `checkProbes` detects a missing ack. */
 function startProbe(state: MembershipState, target: HostId, ctx: Context): MembershipEffect[] {
   if (state.probes.size >= timing.probesAtOnceMax || isProbed(state, target)) return [];
   state.seq += 1;
@@ -31,7 +31,7 @@ function startProbe(state: MembershipState, target: HostId, ctx: Context): Membe
   return [send(target, { type: 'ping', seq: state.seq, incarnation: state.incarnation })];
 }
 
-/** A neighbour may be in trouble: some of its neighbours look at once, so that few confirm and not all. */
+/** Probes a neighbour that may have failed. This is randomized, so that only a few of its neighbours probe it. */
 export function probeOnHint(state: MembershipState, target: HostId, ctx: Context): MembershipEffect[] {
   const { peers } = state.neighbours;
   if (!peers.includes(target) || ctx.rng() * peers.length >= timing.hintProbes) return [];
@@ -39,9 +39,9 @@ export function probeOnHint(state: MembershipState, target: HostId, ctx: Context
 }
 
 /**
- * The regular probe: of the neighbour that was silent for longest, the more likely the longer that is, and for sure after the time that a
- * round of all takes. So those that talk to each other anyway hardly probe. Who is not well, or has waited long for answers, always does:
- * new answers are what ends that.
+ * Runs the periodic probe of the neighbour that has been silent longest. The chance of a probe grows with the silence
+ * and reaches 1 after a full round, so members that exchange other messages rarely probe each other. A member whose ack
+ * timeout is raised always probes, because only new acks bring the timeout down.
  */
 export function probeNext(state: MembershipState, ctx: Context): MembershipEffect[] {
   if (ctx.nowMs < state.nextProbeAtMs) return [];
@@ -55,7 +55,7 @@ export function probeNext(state: MembershipState, ctx: Context): MembershipEffec
   return isDue ? startProbe(state, target.hostId, ctx) : [];
 }
 
-/** The neighbour that was neither heard nor probed for longest. */
+/** Returns the neighbour that has gone longest without a message or a probe. */
 function mostSilent(state: MembershipState): Member | undefined {
   const [first, ...others] = state.neighbours.peers
     .filter((peer) => !isProbed(state, peer))
@@ -63,7 +63,9 @@ function mostSilent(state: MembershipState): Member | undefined {
   return first && others.reduce((silent, next) => (next.contactAtMs < silent.contactAtMs ? next : silent), first);
 }
 
-/** Probes that are overdue: others are asked to try, then the target is accused. */
+/**
+ * Handles timeouts. A failed direct probe becomes an indirect probe, and a failed indirect probe starts a suspicion.
+ */
 export function checkProbes(state: MembershipState, ctx: Context): MembershipEffect[] {
   const effects: MembershipEffect[] = [];
   for (const [seq, probe] of [...state.probes]) {
@@ -82,7 +84,7 @@ export function checkProbes(state: MembershipState, ctx: Context): MembershipEff
   return effects;
 }
 
-/** The second half of a probe: once more directly, and through others. */
+/** Pings the target again and sends `ping-req` to a few other neighbours. */
 function askOthers(state: MembershipState, seq: number, target: HostId, ctx: Context): MembershipEffect[] {
   const others = state.neighbours.peers.filter((peer) => peer !== target && !state.suspects.has(peer));
   const helpers = pickSome(others, timing.indirectProbes, ctx.rng);
@@ -92,7 +94,7 @@ function askOthers(state: MembershipState, seq: number, target: HostId, ctx: Con
   ];
 }
 
-/** Nobody reached the target. If nobody was heard either, the fault may well be here, so health gets worse. */
+/** Suspects the target. If no member at all was heard during the probe, the problem may be local, so health worsens. */
 function failProbe(state: MembershipState, probe: Probe, ctx: Context): MembershipEffect[] {
   const member = state.members.get(probe.target);
   if (member === undefined || (member.status !== 'alive' && member.status !== 'suspect')) return [];
@@ -107,7 +109,7 @@ function remember({ overdue }: MembershipState, seq: number, probe: Probe): void
   if (overdue.size > timing.overdueMax && oldest !== undefined) overdue.delete(oldest);
 }
 
-/** How long answers take, given up ones included. */
+/** Records the round-trip time of an ack, even if its probe has already timed out. */
 function learn(state: MembershipState, from: HostId, seq: number, nowMs: number): void {
   const probe = state.probes.get(seq) ?? state.overdue.get(seq);
   if (probe?.target !== from) return;
@@ -118,7 +120,7 @@ function learn(state: MembershipState, from: HostId, seq: number, nowMs: number)
   if (state.answersMs.length > timing.answers.kept) state.answersMs.shift();
 }
 
-/** An ack of a probe of ours, or of one that we make for somebody, who gets the answer. */
+/** Handles an ack. If the probe was made for another member (`ping-req`), forwards the ack to that member. */
 export function onAck(
   state: MembershipState,
   from: HostId,
@@ -133,14 +135,14 @@ export function onAck(
   return [send(relay.requester, { type: 'ping-req-ack', seq: relay.requestSeq, target: from, incarnation })];
 }
 
-/** The target of a probe was reached, directly or through a helper. */
+/** Completes a probe whose target responded, directly or indirectly. */
 export function endProbe(state: MembershipState, target: HostId, seq: number): void {
   if (state.probes.get(seq)?.target !== target) return;
   state.probes.delete(seq);
   improveHealth(state);
 }
 
-/** Somebody can't reach `target` and asks us to try. */
+/** Probes `target` on behalf of a member that cannot reach it. */
 export function onPingRequest(
   state: MembershipState,
   requester: HostId,
@@ -155,7 +157,7 @@ export function onPingRequest(
   return [send(target, { type: 'ping', seq: state.seq, incarnation: state.incarnation })];
 }
 
-/** Every now and then one of the dead is tried: the way back for members that were cut off. */
+/** Periodically pings a random dead member, so that the mesh recovers after a partition. */
 export function probeDead(state: MembershipState, ctx: Context): MembershipEffect[] {
   if (ctx.nowMs < state.nextDeadProbeAtMs) return [];
   const isFirst = state.nextDeadProbeAtMs === Number.NEGATIVE_INFINITY;
@@ -170,13 +172,13 @@ export function probeDead(state: MembershipState, ctx: Context): MembershipEffec
   ];
 }
 
-/** Lets a member know what is said of it, so that it can refute. */
+/** Sends a member its own status as seen here, so that it can refute it. */
 function tell(member: Member, update: LivenessUpdate, ctx: Context): MembershipEffect {
   member.toldAtMs = ctx.nowMs;
   return send(member.hostId, { type: 'liveness-list', updates: [update], isReply: true });
 }
 
-/** Accusers remind their suspects until they refute or the time is over. */
+/** Keeps notifying the members that this member accused, until they refute or the suspicion times out. */
 export function tellSuspects(state: MembershipState, ctx: Context): MembershipEffect[] {
   return [...state.suspects].flatMap((hostId) => {
     const member = state.members.get(hostId);
@@ -185,7 +187,7 @@ export function tellSuspects(state: MembershipState, ctx: Context): MembershipEf
   });
 }
 
-/** A member that speaks though it is held suspect, dead or left does not know; it is told now and then. */
+/** Notifies a member that is sending messages although it is marked suspect, dead or left. */
 export function tellSpeaker(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
   return member.status === 'alive' ? [] : tellAgain(state, member, ctx);
 }

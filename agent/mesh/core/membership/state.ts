@@ -5,7 +5,7 @@ import type { GossipMessage, LivenessUpdate } from '../messages.ts';
 import { buildRings, type Neighbours, type Rings } from './neighbours.ts';
 import { timing } from './timing.ts';
 
-/** What is known against a suspect. */
+/** The timer and the accusers of a suspicion. */
 interface Suspicion {
   readonly startedAtMs: number;
   readonly minMs: number;
@@ -14,20 +14,23 @@ interface Suspicion {
   readonly accusers: Set<HostId>;
 }
 
-/** Another member. Incarnation 0: admitted, but never heard of since this agent started; taken for alive until probed. */
+/**
+ * The state of another member. Incarnation 0 means that it is admitted but has not been seen since this agent started.
+ * It counts as alive until it is probed.
+ */
 export interface Member {
   readonly hostId: HostId;
   status: Liveness;
   incarnation: number;
   sinceMs: number;
-  /** When it was heard or probed last. */
+  /** When the member last sent a message or was probed. */
   contactAtMs: number;
-  /** When it was last told what is said of it. */
+  /** When the member was last notified of its own status. */
   toldAtMs: number;
   suspicion: Suspicion | undefined;
 }
 
-/** A probe without an answer so far. */
+/** A probe that is waiting for an ack. */
 export interface Probe {
   readonly target: HostId;
   readonly startedAtMs: number;
@@ -43,13 +46,13 @@ interface Relay {
   readonly expiresAtMs: number;
 }
 
-/** A question to many at once. */
+/** A ping to many members at once, which checks whether this member is isolated. */
 export interface RollCall {
   readonly startedAtMs: number;
-  /** To members from all over the mesh, not to the neighbours. */
+  /** True if it samples the whole mesh instead of the neighbours. */
   readonly isWide: boolean;
   readonly asked: readonly HostId[];
-  /** Those of them that were not heard since, whatever they said. */
+  /** The pinged members that have not sent any message since the roll call started. */
   readonly missing: Set<HostId>;
   isAskedTwice: boolean;
 }
@@ -59,7 +62,7 @@ export interface MembershipState {
   incarnation: number;
   hasLeft: boolean;
   hasAnnounced: boolean;
-  /** Local health of Lifeguard: 0 is well, `timing.healthMax` is overloaded or deaf. */
+  /** Lifeguard's local health score: 0 is healthy, and `timing.healthMax` is overloaded or disconnected. */
   health: number;
   /** Admitted members except this one. */
   readonly members: Map<HostId, Member>;
@@ -71,29 +74,29 @@ export interface MembershipState {
   areNeighboursStale: boolean;
   seq: number;
   readonly probes: Map<number, Probe>;
-  /** Failed probes by number, the latest ones: their answers tell how long answers take. */
+  /** The most recent failed probes by sequence number. Their late acks still provide round-trip times. */
   readonly overdue: Map<number, Probe>;
-  /** How long the last answers took, the latest at the end. */
+  /** The most recent round-trip times, newest last. */
   readonly answersMs: number[];
-  /** How late this member gets its turn these seconds. */
+  /** The recent event loop lag. */
   lagMs: number;
   readonly relays: Map<number, Relay>;
   nextProbeAtMs: number;
   nextDeadProbeAtMs: number;
   lastHeardAtMs: number;
   rollCall: RollCall | undefined;
-  /** Most of those asked did not answer the last roll call. */
+  /** True if a majority did not respond to the last roll call. */
   isDeaf: boolean;
   isIsolated: boolean;
-  /** Order-free hash of the others' status and incarnation, kept up to date by each change. */
+  /** An order-independent hash of the other members' status and incarnation, updated on each change. */
   summary: Hash64;
 }
 
 export type MembershipEvent =
-  /** Own time is in the context; `isLate` when the event loop stood still before this tick. `lagMs`: see `OwnTime`. */
+  /** `isLate` is true if the event loop stalled before this tick. For `lagMs`, see `TickClock`. */
   | { readonly type: 'tick'; readonly isLate: boolean; readonly lagMs: number }
   | { readonly type: 'message'; readonly from: HostId; readonly message: GossipMessage }
-  /** Everybody admitted and not evicted, this member or not included. */
+  /** All members that are admitted and not evicted. The list may include this member. */
   | { readonly type: 'members'; readonly members: readonly { readonly hostId: HostId }[] }
   | { readonly type: 'link-down'; readonly peer: HostId }
   | { readonly type: 'leave' };
@@ -105,7 +108,10 @@ export type MembershipEffect =
   | ({ readonly type: 'liveness-changed' } & LivenessChange)
   | { readonly type: 'isolated-changed'; readonly isIsolated: boolean };
 
-/** Also of this member itself, when others held it for something else than alive, or know it from an earlier life. */
+/**
+ * A change of a member's status or incarnation. It also reports on this member itself, if others considered it not
+ * alive or knew it from a previous run.
+ */
 export interface LivenessChange {
   readonly hostId: HostId;
   readonly status: Liveness;
@@ -113,7 +119,7 @@ export interface LivenessChange {
   readonly previous: Liveness;
 }
 
-/** A member that knows nobody yet. `startIncarnation` is at least 1 and above that of every earlier start. */
+/** Creates an empty state. `startIncarnation` must be at least 1 and higher than in every previous run. */
 export function createMembership(self: HostId, startIncarnation: number): MembershipState {
   return {
     self,
@@ -144,20 +150,21 @@ export function createMembership(self: HostId, startIncarnation: number): Member
   };
 }
 
-/** Members that count as running: alive or only suspected, this one included. */
+/** Counts the members that are alive or suspect, including this one. */
 export const countRunning = (state: MembershipState): number =>
   state.members.size - state.dead.size - state.left.size + 1;
 
-/** What this member would say of itself. */
+/** Returns the liveness update that describes this member. */
 export function ownUpdate(state: MembershipState): LivenessUpdate {
   const status = state.hasLeft ? 'left' : 'alive';
   return { hostId: state.self, status, incarnation: state.incarnation, by: state.self };
 }
 
-/** How long to wait for an answer: longer when this member itself is not well or busy, and when answers take long. */
+/** Returns how long to wait for an ack. It grows with the local health score, the round-trip time and the local lag. */
 export function patienceMs({ health, answersMs, lagMs }: MembershipState): number {
   const { probeTimeoutMs, answers } = timing;
-  // Busy hosts answer at once or late, so the middle says nothing. The slowest one may have had an accident.
+  // Use the second-slowest sample. Busy hosts respond either at once or very late, so the median is misleading, and the
+  // slowest sample may be an outlier.
   const [, slow = 0] = [...answersMs].sort((a, b) => b - a);
   return Math.max(probeTimeoutMs * (health + 1), slow * answers.patience, probeTimeoutMs + lagMs * answers.turns);
 }

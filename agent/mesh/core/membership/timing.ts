@@ -1,57 +1,58 @@
 /**
- * Periods and bounds of failure detection, after SWIM (Das et al. 2002) and Lifeguard (Dadgar et al. 2018).
- * All times are of the member's own time (see `mesh/own-time.ts`), in milliseconds.
+ * Intervals and limits of failure detection, based on SWIM (Das et al. 2002) and Lifeguard (Dadgar et al. 2018).
+ * Durations are milliseconds of tick time (see `TickClock`).
  */
 export const timing = {
   /**
-   * One neighbour at most is probed per interval. Lower finds the dead sooner and costs more messages. A member that is not well
-   * looks no less often, unlike in Lifeguard: answers are what makes it well again, and it waits longer for them.
+   * At most one neighbour is probed per interval. A shorter interval detects failures sooner but sends more messages.
+   * Unlike in Lifeguard, poor local health does not lengthen it, because a member needs acks to recover its health.
    */
   probeIntervalMs: 500,
-  /** Wait for the ack, x (health + 1); the same again for the indirect ones. */
+  /** The base ack timeout, multiplied by (health + 1). It applies to the direct probe and again to the indirect one. */
   probeTimeoutMs: 500,
   /**
-   * Where answers take long, because the cables are full or the hosts busy, the wait is so many times the slowest but one of the last answers.
-   * One that took longer than `mostMs` tells of an outage of who gave it. And whoever has to wait for a processor itself takes others for
-   * as busy, before any answer is late: to ask and to answer takes so many turns.
+   * Adapts the ack timeout to congested links and busy hosts. The timeout is at least `timeoutFactor` times the
+   * second-slowest of the last `samples` round-trip times. Samples above `maxMs` indicate an outage and are ignored. A
+   * member with event loop lag assumes that its peers lag too, and adds `lagFactor` times its lag to the base timeout:
+   * a ping and its ack take about that many event loop iterations.
    */
   answers: { patience: 2, kept: 9, mostMs: 3_000, turns: 8 },
-  /** Probes that failed and whose answers may still come. */
+  /** The number of failed probes remembered in case their acks arrive late. */
   overdueMax: 32,
-  /** Members asked to probe in our place. */
+  /** The number of members that receive a `ping-req`. */
   indirectProbes: 3,
-  /** Probes under way at once. */
+  /** The maximum number of concurrent probes. */
   probesAtOnceMax: 8,
-  /** How many of a member's neighbours check a hint (broken connection, suspicion of somebody else), on average. */
+  /** The average number of neighbours that probe a member after a hint (a broken connection or a new suspicion). */
   hintProbes: 6,
-  /** A suspect has at least this x max(1, log10 N) to refute. */
+  /** The minimum suspicion timeout is this value times max(1, log10 N). */
   suspicionBaseMs: 3_000,
-  /** Without confirmations it has this many times longer. */
+  /** Without confirmations, the suspicion timeout is this many times the minimum. */
   suspicionMaxFactor: 6,
-  /** Independent accusers, besides the first, that bring the suspicion down to its minimum (K of Lifeguard). */
+  /** The number of confirmations that reduce the suspicion timeout to its minimum (K in Lifeguard). */
   confirmations: 3,
-  /** Members that are not among the accusers wait this much longer for somebody's verdict before they give their own. */
+  /** Members that are not accusers wait this much longer before they declare a suspect dead. */
   bystanderMs: 1_500,
-  /** Upper end of the local health score; at 8 a probe waits nine times as long. */
+  /** The maximum local health score. At 8, the ack timeout is nine times the base timeout. */
   healthMax: 8,
-  /** A random dead member is tried every so often, for ever: what heals a partition. */
+  /** The interval between pings to a random dead member. They never stop, so that any partition can heal. */
   deadProbeMs: 2_000,
-  /** A suspect is reminded this often by its accusers, and the dead who speak are told at most this often. */
+  /** The minimum interval between notifications to a member that it is suspect, dead or left. */
   tellAgainMs: 300,
-  /** A roll call has to be answered within this; halfway they are asked again. */
+  /** The timeout of a roll call. Members that have not responded are pinged again halfway through. */
   rollCallMs: 1_000,
-  /** Roll calls are at least this far apart; wide ones have as long to be answered. */
+  /** The minimum interval between roll calls, and the timeout of a wide roll call. */
   rollCallEveryMs: 2_000,
-  /** So many are asked in a mesh where few are neighbours: enough that a third of all is hardly ever taken for most. */
+  /** The sample size of a wide roll call. It is large enough that a third of the mesh rarely looks like a majority. */
   rollCallMembers: 128,
-  /** Members that died longer ago than this no longer count when a member wonders whether it is cut off. */
+  /** Members that have been dead for longer than this are ignored by the isolation check. */
   isolationMs: 30_000,
-  /** Up to this many members everybody is everybody's neighbour. */
+  /** Up to this mesh size, all members are neighbours. */
   fullMeshMembers: 32,
-  /** Rings of neighbours in a larger mesh: two neighbours each. */
+  /** The number of rings in a larger mesh. Each ring provides two neighbours. */
   rings: 4,
-  /** Of these, the ones whose links start as broadcast tree. */
+  /** The number of rings whose links form the initial broadcast tree. */
   treeRings: 2,
-  /** Probes made for others at once. */
+  /** The maximum number of concurrent probes on behalf of other members. */
   relaysMax: 256,
 } as const;

@@ -23,7 +23,7 @@ import { refill, type SyncPeer } from './peers.ts';
 
 type MessageOf<K extends SyncMessage['type']> = Extract<SyncMessage, { type: K }>;
 
-/** About what any message costs to make and to send, and what an entry of a list takes. Bytes. */
+/** The estimated cost of a message and of one list entry, charged to the peer's budget. */
 const MESSAGE_BYTES = 256;
 const ENTRY_BYTES = 96;
 
@@ -35,7 +35,7 @@ export const summaryOf = (view: SyncView, isReply: boolean): MessageOf<'summary'
   isReply,
 });
 
-/** What one message of a peer calls for. Only what is received counts when the peer has used up its budget. */
+/** Handles one anti-entropy message. If the peer's budget is used up, its data is applied but it gets no response. */
 export function answer(
   peer: SyncPeer,
   from: HostId,
@@ -77,7 +77,7 @@ function reply(message: Question, view: SyncView, ctx: Context, totalBytes: numb
   }
 }
 
-/** Answers within the peer's budget. */
+/** Builds the responses and charges them to the peer's budget. */
 function send(
   peer: SyncPeer,
   to: HostId,
@@ -88,12 +88,15 @@ function send(
   if (budgetBytes <= 0) return [];
   const messages = answers(Math.min(budgetBytes, bounds.answerBytes));
   for (const message of messages) peer.budgetBytes -= messageBytes(message);
-  // Also a question without an answer was work.
+  // A request costs work even if it needs no response.
   peer.budgetBytes -= MESSAGE_BYTES;
   return messages.map((message) => ({ type: 'send', to, message }));
 }
 
-/** Equal: nothing to say. Else: so the other side can see whether this leads anywhere, and where we stand in each part. */
+/**
+ * Responds only if the summaries differ. The response has this member's summary, which lets the peer detect progress,
+ * and the first message of the comparison for each part that differs.
+ */
 function onSummary(theirs: MessageOf<'summary'>, view: SyncView): readonly SyncMessage[] {
   const own = summaryOf(view, true);
   const messages: SyncMessage[] = [];
@@ -107,7 +110,7 @@ function onSummary(theirs: MessageOf<'summary'>, view: SyncView): readonly SyncM
   return messages.length === 0 ? [] : [own, ...messages];
 }
 
-/** Only what this member sees otherwise goes back. */
+/** Responds with only the entries that differ from the peer's list. */
 function onLivenessList(theirs: MessageOf<'liveness-list'>, view: SyncView): readonly SyncMessage[] {
   const name = ({ hostId, status, incarnation }: LivenessUpdate) => `${hostId} ${status} ${incarnation}`;
   const known = new Set(theirs.updates.map(name));
@@ -115,7 +118,10 @@ function onLivenessList(theirs: MessageOf<'liveness-list'>, view: SyncView): rea
   return updates.length === 0 ? [] : [{ type: 'liveness-list', updates, isReply: true }];
 }
 
-/** A first list is complete and is answered with what it lacks and what is wanted; a reply names what the peer wants. */
+/**
+ * Compares host record versions. An initial list is complete: the response has the records that the peer lacks and the
+ * versions that this member wants. A reply lists only what the peer wants.
+ */
 function onHostVersions(
   { versions, isReply }: MessageOf<'host-versions'>,
   { hosts }: SyncView,
@@ -131,7 +137,7 @@ function onHostVersions(
   ];
 }
 
-/** Upper buckets lead to leaves, leaves to keys. */
+/** Descends the hash tree: responds to upper buckets with leaf hashes, and to leaves with keys. */
 function onBuckets({ hashes }: MessageOf<'catalog-buckets'>, view: SyncView, ctx: Context): readonly SyncMessage[] {
   const messages: SyncMessage[] = [];
   const below = leafHashes(view.catalog, hashes);
@@ -166,7 +172,7 @@ function hostMessages(records: readonly SignedHostRecord[], totalBytes: number):
   return batches.map((batch) => ({ type: 'host-records', records: batch }));
 }
 
-/** About what a message takes on the wire. Bytes. */
+/** Estimates the encoded size of a message. */
 function messageBytes(message: SyncMessage): number {
   switch (message.type) {
     case 'summary':

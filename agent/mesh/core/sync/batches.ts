@@ -1,6 +1,6 @@
 /**
- * Puts items into messages of at most `messageBytes`, in order, until `totalBytes` are full. An item that is larger than a
- * message gets one of its own, so a large record is late but never stuck.
+ * Splits items, in order, into batches of at most `messageBytes`, and stops at `totalBytes`. An oversized item gets a
+ * batch of its own, so a large record can be delayed but never blocked.
  */
 export function inBatches<T>(
   items: Iterable<T>,

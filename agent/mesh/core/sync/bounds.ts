@@ -1,27 +1,27 @@
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Periods (milliseconds) and sizes (bytes) of anti-entropy. */
+/** Intervals and size limits of anti-entropy. */
 export const bounds = {
-  /** A neighbour is asked about this often. A shorter period repairs lost changes sooner and costs a summary each. */
+  /** The interval between syncs with a neighbour. A shorter one repairs lost deltas sooner but sends more summaries. */
   periodMs: 1_000,
-  /** Now and then any member is asked instead, so that two halves that lost their links find each other. */
+  /** At this interval a random member is chosen instead of a neighbour, so that a split overlay still converges. */
   strangerPeriodMs: 10_000,
-  /** A catalog that differed is compared again this soon: what is still missing did not fit. */
+  /** The delay before a differing catalog is compared again, to fetch what did not fit into the last round. */
   followUpMs: 250,
-  /** A host record this young is probably on its way already and is not pushed yet. */
+  /** A host record newer than this is not pushed, because the broadcast is probably still delivering it. */
   settleMs: 1_000,
-  /** A peer that is this many versions behind does not get them on their way: it is sent even a young record. */
+  /** A peer that is more than this many versions behind is missing broadcasts, so it gets even a new record. */
   settleSequences: 3,
-  /** Longest wait before a peer is asked again with which a comparison changed nothing. */
+  /** The maximum backoff for a peer with which syncing makes no progress. */
   backOffMaxMs: 60_000,
-  /** A message is cut at about this size; the next round takes the rest. */
+  /** The approximate maximum size of a message. */
   messageBytes: 256 * KiB,
-  /** All messages that answer one. */
+  /** The maximum total size of the responses to one message. The next round sends the rest. */
   answerBytes: 1 * MiB,
-  /** What one peer can make this member send, and how fast that grows back per second. */
+  /** The capacity and refill rate of the token bucket that limits the responses to each peer. */
   budgetBytes: 4 * MiB,
   budgetBytesPerS: 2 * MiB,
-  /** Keys looked at in one message of a peer; more are ignored. */
+  /** The maximum number of keys processed per message. Further keys are ignored. */
   keysPerMessage: 16_384,
 } as const;

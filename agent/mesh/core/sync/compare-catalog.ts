@@ -20,14 +20,14 @@ export interface KeyStamp {
 const hashesOf = (catalog: CatalogState, buckets: readonly number[]): readonly BucketHash[] =>
   buckets.map((bucket) => ({ bucket, hash: catalog.tree.hashOf(bucket) ?? '' }));
 
-/** The upper level of the own tree: where a comparison begins. */
+/** Returns the upper level of the local hash tree, where a comparison starts. */
 export const upperHashes = (catalog: CatalogState): readonly BucketHash[] =>
   hashesOf(
     catalog,
     Array.from({ length: UPPER_BUCKETS }, (_, bucket) => bucket),
   );
 
-/** The own hashes of the leaves below the upper buckets in which the peer differs. */
+/** Returns the local leaf hashes under the upper buckets that differ from the peer's. */
 export function leafHashes(catalog: CatalogState, theirs: readonly BucketHash[]): readonly BucketHash[] {
   return hashesOf(
     catalog,
@@ -37,11 +37,11 @@ export function leafHashes(catalog: CatalogState, theirs: readonly BucketHash[])
   );
 }
 
-/** The leaves in which the peer differs. */
+/** Returns the leaves that differ from the peer's. */
 export const differingLeaves = (catalog: CatalogState, theirs: readonly BucketHash[]): readonly number[] =>
   differing(catalog, theirs).filter((bucket) => bucket >= UPPER_BUCKETS);
 
-/** Ascending and each once, whatever the peer sent. */
+/** Returns the differing buckets, sorted and deduplicated, since the peer's list is untrusted. */
 function differing(catalog: CatalogState, theirs: readonly BucketHash[]): readonly number[] {
   const found = theirs.slice(0, ALL_BUCKETS).filter(({ bucket, hash }) => {
     const own = catalog.tree.hashOf(bucket);
@@ -51,10 +51,10 @@ function differing(catalog: CatalogState, theirs: readonly BucketHash[]): readon
 }
 
 /**
- * The own keys in some leaves, whole leaves as far as they fit one message. Begins anywhere, so that leaves that never
- * become equal don't keep the others waiting for ever.
+ * Returns the local keys of as many whole leaves as fit into one message. It starts at a random leaf, so that leaves
+ * that never converge cannot starve the others.
  *
- * @param start in [0, 1)
+ * @param start a random number in [0, 1)
  */
 export function keysOfLeaves(
   catalog: CatalogState,
@@ -80,10 +80,10 @@ export function keysOfLeaves(
 
 const stampOf = ({ key, hlc }: CatalogRecord): KeyStamp => ({ key, hlc });
 
-/** About what a key and its stamp take on the wire. */
+/** Estimates the encoded size of a key and its timestamp. */
 const stampBytes = ({ key, hlc }: KeyStamp): number => key.length + hlc.length + 8;
 
-/** The keys to ask for of those a peer has. */
+/** Returns the peer's keys that this member should request. */
 export function keysWanted(catalog: CatalogState, theirs: readonly KeyStamp[], nowMs: number): readonly string[] {
   const wanted: string[] = [];
   let bytes = 0;
@@ -96,7 +96,7 @@ export function keysWanted(catalog: CatalogState, theirs: readonly KeyStamp[], n
   return wanted;
 }
 
-/** The own records in some leaves that a peer lacks or has an earlier version of, unless they are about to expire. */
+/** Yields the unexpired local records in the given leaves that the peer lacks or has an older version of. */
 export function* recordsLacking(
   catalog: CatalogState,
   buckets: readonly number[],
@@ -113,7 +113,7 @@ export function* recordsLacking(
   }
 }
 
-/** The records of the keys a peer asks for. */
+/** Returns the records for the keys that a peer requested. */
 export function recordsOf(catalog: CatalogState, keys: readonly string[]): readonly CatalogRecord[] {
   const records: CatalogRecord[] = [];
   for (const key of new Set(keys.slice(0, bounds.keysPerMessage))) {
@@ -123,6 +123,6 @@ export function recordsOf(catalog: CatalogState, keys: readonly string[]): reado
   return records;
 }
 
-/** About what a record takes on the wire. Bytes; text that is not ASCII takes up to three times that. */
+/** Estimates the encoded size of a record. Non-ASCII text can take up to three times the estimate. */
 export const recordBytes = ({ key, hlc, value, ancestors }: CatalogRecord): number =>
   key.length + value.length + hlc.length * (2 + ancestors.length) + 32;

@@ -8,7 +8,7 @@ import {
 } from '../records/host-records.ts';
 import { bounds } from './bounds.ts';
 
-/** The own records that a peer with these versions lacks, or has an earlier version of. Hosts it does not name are skipped. */
+/** Returns the local records that are newer than the peer's versions. Hosts not in the peer's list are skipped. */
 export function newerThan(
   hosts: HostRecordStore,
   theirs: readonly HostVersion[],
@@ -22,13 +22,13 @@ export function newerThan(
   return newer;
 }
 
-/** The own records of hosts that a peer with this complete list does not know at all. */
+/** Returns the local records of hosts that are missing from the peer's complete list. */
 export function unknownTo(hosts: HostRecordStore, theirs: readonly HostVersion[]): readonly SignedHostRecord[] {
   const known = new Set(theirs.map(({ hostId }) => hostId));
   return [...hosts.all()].map(({ signed }) => signed).filter(({ hostId }) => !known.has(hostId));
 }
 
-/** The own versions of the hosts of which a peer has newer ones; 0 of 0 where this member has none. */
+/** Returns the local versions that are older than the peer's. A missing record has incarnation 0 and sequence 0. */
 export function olderThan(hosts: HostRecordStore, theirs: readonly HostVersion[]): readonly HostVersion[] {
   const older: HostVersion[] = [];
   for (const their of theirs.slice(0, limits.members)) {
@@ -39,7 +39,7 @@ export function olderThan(hosts: HostRecordStore, theirs: readonly HostVersion[]
   return older;
 }
 
-/** Newer, and not so new that the broadcast is bringing it anyway: most differences are changes in flight. */
+/** Skips records that the broadcast is probably still delivering, since most differences are deltas in flight. */
 function isWorthPushing({ signed, receivedAtMs }: HeldHostRecord, their: HostVersion, nowMs: number): boolean {
   if (compareVersions(signed, their) <= 0) return false;
   const isSettled = Math.abs(nowMs - receivedAtMs) >= bounds.settleMs;
@@ -48,6 +48,6 @@ function isWorthPushing({ signed, receivedAtMs }: HeldHostRecord, their: HostVer
   );
 }
 
-/** About what a host record takes on the wire. Bytes. */
+/** Estimates the encoded size of a host record. */
 export const hostRecordBytes = ({ payload, signature, hostId }: SignedHostRecord): number =>
   payload.length + signature.length + hostId.length + 32;

@@ -16,14 +16,14 @@ const syncTypes = [
   'catalog-records',
 ] as const satisfies readonly GossipMessage['type'][];
 
-/** The messages of anti-entropy. */
+/** The anti-entropy messages. */
 export type SyncMessage = Extract<GossipMessage, { type: (typeof syncTypes)[number] }>;
 
 const isOneOf = <T extends string>(texts: readonly T[], text: string): text is T => texts.some((one) => one === text);
 
 export const isSyncMessage = (message: GossipMessage): message is SyncMessage => isOneOf(syncTypes, message.type);
 
-/** What is compared; read only here. */
+/** The local state that anti-entropy compares. It is only read, never changed. */
 export interface SyncView {
   readonly catalog: CatalogState;
   readonly hosts: HostRecordStore;
@@ -33,6 +33,6 @@ export interface SyncView {
 export type SyncEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: SyncMessage }
   | { readonly type: 'apply-catalog'; readonly from: HostId; readonly records: readonly CatalogRecord[] }
-  /** Signatures are not checked yet. */
+  /** The mesh core checks the version and the membership of each record. */
   | { readonly type: 'apply-hosts'; readonly from: HostId; readonly records: readonly SignedHostRecord[] }
   | { readonly type: 'apply-liveness'; readonly from: HostId; readonly updates: readonly LivenessUpdate[] };

@@ -2,21 +2,21 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { bounds } from './bounds.ts';
 
-/** What this member remembers of one peer it compares itself with. */
+/** The budget and backoff state for one anti-entropy peer. */
 export interface SyncPeer {
-  /** Bytes this member is still willing to answer. */
+  /** The number of bytes that this member may still send in responses. */
   budgetBytes: number;
   budgetAtMs: number;
-  /** Both summaries of the last comparison that found a difference. */
+  /** The local and remote summaries from the last comparison that found a difference. */
   lastPair: string;
-  /** Comparisons in a row that changed nothing on either side. */
+  /** The number of consecutive comparisons that changed nothing on either side. */
   fruitless: number;
   notBeforeMs: number;
 }
 
 export type SyncPeers = Map<HostId, SyncPeer>;
 
-/** The peer's entry, made when missing; the longest known goes when there are too many. */
+/** Returns the peer's state, creating it if necessary. The oldest entry is evicted when the map is full. */
 export function peerOf(peers: SyncPeers, hostId: HostId, nowMs: number): SyncPeer {
   const known = peers.get(hostId);
   if (known !== undefined) return known;
@@ -35,7 +35,7 @@ export function peerOf(peers: SyncPeers, hostId: HostId, nowMs: number): SyncPee
   return peer;
 }
 
-/** What may be answered to a peer now. Bytes; none when not positive. */
+/** Refills the peer's budget and returns it in bytes. The peer gets no response unless it is positive. */
 export function refill(peer: SyncPeer, nowMs: number): number {
   const passedMs = Math.max(0, nowMs - peer.budgetAtMs);
   peer.budgetAtMs = nowMs;
@@ -44,8 +44,8 @@ export function refill(peer: SyncPeer, nowMs: number): number {
 }
 
 /**
- * Notes what a comparison found. When the same two summaries met before, the exchange between changed nothing (say, each
- * refuses what the other holds): the peer is asked less and less often. True when there is something new to exchange.
+ * Records that two summaries differ, and returns true if this pair is new. A repeated pair means that the last sync
+ * made no progress, for example because each side rejects the other's records. The peer then gets exponential backoff.
  */
 export function noteDifference(peer: SyncPeer, pair: string, nowMs: number): boolean {
   if (peer.lastPair !== pair) {
@@ -59,6 +59,9 @@ export function noteDifference(peer: SyncPeer, pair: string, nowMs: number): boo
   return false;
 }
 
-/** Whether a deadline set at most `longestMs` ago has come. One that is further off comes from before the clock was set back. */
+/**
+ * Returns whether a deadline has passed. A deadline more than `longestMs` away also counts as passed, because the clock
+ * must have been set back.
+ */
 export const isDue = (deadlineMs: number, nowMs: number, longestMs: number): boolean =>
   nowMs >= deadlineMs || deadlineMs - nowMs > longestMs;

@@ -5,13 +5,13 @@ import { bounds } from './bounds.ts';
 import type { SyncEffect, SyncMessage, SyncView } from './exchange.ts';
 import { isDue, noteDifference, peerOf, type SyncPeers } from './peers.ts';
 
-/** When to compare next, and how it went with each peer. The comparison itself has no state: each message says all it needs. */
+/** The schedule and per-peer state of anti-entropy. A sync session has no state: every message is self-contained. */
 export interface SyncState {
   readonly peers: SyncPeers;
   nextAtMs: number;
   nextStrangerAtMs: number;
   followUp: { readonly peer: HostId; readonly atMs: number } | undefined;
-  /** Asked last; its summary counts as an answer once. */
+  /** The peer that got the last summary. Only its first reply is counted. */
   asked: HostId | undefined;
 }
 
@@ -26,16 +26,18 @@ export const createSync = (): SyncState => ({
 type SummaryMessage = Extract<SyncMessage, { type: 'summary' }>;
 
 export type SyncEvent =
-  /** `neighbours`: linked peers. `alive`: all other members that may be there. Neither contains this member. */
+  /**
+   * `neighbours` are the linked peers, and `alive` are the members that are alive or suspect. Both exclude this member.
+   */
   | { readonly type: 'tick'; readonly neighbours: readonly HostId[]; readonly alive: readonly HostId[] }
   | { readonly type: 'message'; readonly from: HostId; readonly message: SyncMessage };
 
 /**
- * Anti-entropy: repairs whatever the broadcast lost. Summaries are compared with a neighbour every second or so and with any
- * member now and then; the side that was asked says where it differs, and both send what the other lacks. Answers are
- * bounded in size and in rate, so a peer that asks too much, or for ever, costs little.
+ * Runs one step of anti-entropy, which repairs what the broadcast lost. A member sends its summary to a neighbour about
+ * once a second, and occasionally to a random member. The receiver reports where they differ, and each side sends what
+ * the other lacks. Responses are limited in size and rate, so a misbehaving peer costs little.
  *
- * @param ctx wall clock time
+ * @param ctx provides wall clock time
  */
 export function syncStep(state: SyncState, event: SyncEvent, view: SyncView, ctx: Context): readonly SyncEffect[] {
   switch (event.type) {
@@ -75,7 +77,7 @@ function onTick(
   return effects;
 }
 
-/** Between three quarters and five quarters, so that members don't fall into step. */
+/** Adds 25 % of jitter in either direction, so that members do not synchronize their timers. */
 const jittered = (periodMs: number, ctx: Context): number => periodMs * (0.75 + ctx.rng() / 2);
 
 function pick(state: SyncState, candidates: readonly HostId[], ctx: Context): HostId | undefined {
@@ -90,7 +92,7 @@ function ask(state: SyncState, to: HostId, view: SyncView): SyncEffect {
   return { type: 'send', to, message: summaryOf(view, false) };
 }
 
-/** The answer to a comparison that this member began: it differs. */
+/** Handles the reply to this member's summary. A peer replies only if its summary differs. */
 function onReply(state: SyncState, from: HostId, theirs: SummaryMessage, view: SyncView, ctx: Context): void {
   if (state.asked !== from) return;
   state.asked = undefined;

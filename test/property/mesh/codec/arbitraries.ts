@@ -14,7 +14,7 @@ export const operationId = matching<OperationId>(new RegExp(`^op_${ULID}$`));
 export const reservationId = matching<ReservationId>(new RegExp(`^rs_${ULID}$`));
 export const tokenId = matching<string>(new RegExp(`^tk_${ULID}$`));
 export const name = matching<string>(/^[a-z0-9]([a-z0-9-]{0,20}[a-z0-9])?$/);
-/** Well-formed text: what JSON.stringify and people make. */
+/** Well-formed Unicode text, as produced by JSON.stringify or typed by users. */
 export const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 40 });
 export const anyText = fc.string({ unit: 'grapheme', maxLength: 200 });
 export const count = fc.nat({ max: Number.MAX_SAFE_INTEGER });
@@ -62,7 +62,7 @@ const proof = fc.record({
 const is = <T extends string>(type: T) => fc.constant(type);
 const isReply = fc.boolean();
 
-/** One arbitrary per message type: leaving one out does not compile. */
+/** One arbitrary per message type. A missing type is a compile error. */
 const messages: { [T in GossipMessage['type']]: fc.Arbitrary<Extract<GossipMessage, { type: T }>> } = {
   ping: fc.record({ type: is('ping'), seq: count, incarnation: count }),
   ack: fc.record({ type: is('ack'), seq: count, incarnation: count }),

@@ -144,7 +144,7 @@ const bodies: readonly (readonly [string, BodyCodec<never>, fc.Arbitrary<unknown
 );
 
 describe.each(bodies)('the body of %s', (_, codec, values) => {
-  it('gives back exactly what went in', () => {
+  it('survives an encode and decode round trip', () => {
     fc.assert(
       fc.property(values, (value) => {
         expect(codec.decode(codec.encode(value as never))).toEqual(value);
@@ -152,7 +152,7 @@ describe.each(bodies)('the body of %s', (_, codec, values) => {
     );
   });
 
-  it('is refused with a code when it is anything else', () => {
+  it('is rejected with an error code if it is malformed', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         try {

@@ -5,14 +5,14 @@ import { FrameReader, withLength } from '../../../../agent/mesh/libp2p/framing.t
 const MAX_BYTES = 1_000;
 const frames = fc.array(fc.uint8Array({ maxLength: MAX_BYTES }), { maxLength: 8 });
 
-/** Cuts at the given places (taken modulo the length). */
+/** Splits bytes at the given offsets, taken modulo the length. */
 function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
   const ends = [...places.map((place) => place % (bytes.length + 1)), bytes.length].sort((x, y) => x - y);
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }
 
 describe('length-prefixed frames', () => {
-  it('come out as they went in, however the bytes are cut', () => {
+  it('are decoded unchanged, however the bytes are split', () => {
     fc.assert(
       fc.property(frames, fc.array(fc.nat(), { maxLength: 20 }), (sent, places) => {
         const reader = new FrameReader(MAX_BYTES);
@@ -23,7 +23,7 @@ describe('length-prefixed frames', () => {
     );
   });
 
-  it('end with an error or stay within the bound, whatever bytes arrive', () => {
+  it('either throw or stay within the size limit, for any input', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 3_000 }), { maxLength: 4 }), (chunks) => {
         const reader = new FrameReader(MAX_BYTES);

@@ -12,7 +12,7 @@ import { gossipMessage } from './arbitraries.ts';
 const frame = fc.array(gossipMessage, { maxLength: 6 });
 
 describe('gossip frames', () => {
-  it('give back exactly the messages that went in, in order', () => {
+  it('survive an encode and decode round trip, in order', () => {
     fc.assert(
       fc.property(frame, (messages) => {
         expect(decodeFrame(encodeFrame(messages))).toEqual({ isValid: true, messages, rejected: 0, unknown: 0 });
@@ -20,7 +20,7 @@ describe('gossip frames', () => {
     );
   });
 
-  it('are as long as their messages say', () => {
+  it('have the total size of their messages', () => {
     fc.assert(
       fc.property(frame, (messages) => {
         const sum = messages.reduce((bytes, message) => bytes + messageBytes(message), 0);
@@ -29,18 +29,18 @@ describe('gossip frames', () => {
     );
   });
 
-  it('never throw and never invent, whatever bytes arrive', () => {
+  it('never throw and never yield an invalid message, for any input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), (bytes) => {
         const { isValid, messages } = decodeFrame(bytes);
         expect(isValid || messages.length === 0).toBe(true);
-        // What was accepted is a message that we could have sent ourselves.
+        // Every accepted message must be one that the encoder could have produced.
         expect(decodeFrame(encodeFrame(messages)).messages).toEqual(messages);
       }),
     );
   });
 
-  it('lose at most the message whose bytes were changed', () => {
+  it('lose at most the message whose bytes were corrupted', () => {
     const damaged = fc.record({
       before: gossipMessage,
       victim: gossipMessage,

@@ -15,7 +15,7 @@ const record: fc.Arbitrary<CatalogRecord> = fc.record({
 });
 
 describe('records on disk', () => {
-  it('reads what it writes', () => {
+  it('survive an encode and decode round trip', () => {
     fc.assert(
       fc.property(record, (one) => {
         expect(decodeRecord(encodeRecord(one))).toEqual({ ok: true, record: one });
@@ -23,7 +23,7 @@ describe('records on disk', () => {
     );
   });
 
-  it('refuses any other bytes without throwing', () => {
+  it('are rejected without throwing if malformed', () => {
     fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodeRecord(bytes).ok));
     fc.assert(fc.property(fc.json(), (json) => !decodeRecord(new TextEncoder().encode(json)).ok));
   });

@@ -7,11 +7,11 @@ import { limits } from '../../../../protocol/limits.ts';
 const NOW_MS = 1_750_000_000_000;
 const author = fc.constantFrom('12D3KooWanna', '12D3KooWbert', '12D3KooWcleo') as fc.Arbitrary<HostId>;
 const parts = fc.record({ ms: fc.nat({ max: 2 ** 48 - 1 }), counter: fc.nat({ max: 0xffff }), author });
-/** A wall clock that jumps both ways. */
+/** A wall clock that jumps forwards and backwards. */
 const wall = fc.integer({ min: NOW_MS - 3_600_000, max: NOW_MS + 3_600_000 });
 
 describe('hybrid logical clock', () => {
-  it('reads what it writes', () => {
+  it('parses what it formats', () => {
     fc.assert(
       fc.property(parts, (stamp) => {
         expect(parseHlc(formatHlc(stamp))).toEqual(stamp);
@@ -19,7 +19,7 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('orders texts as it orders time, counter and author', () => {
+  it('sorts as text by time, then counter, then author', () => {
     fc.assert(
       fc.property(parts, parts, (a, b) => {
         const expected =
@@ -29,7 +29,7 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('makes ever later stamps, though the wall clock jumps back', () => {
+  it('issues increasing timestamps even if the wall clock jumps back', () => {
     fc.assert(
       fc.property(fc.array(wall, { minLength: 2, maxLength: 50 }), author, (times, who) => {
         const clock = newClock();
@@ -39,7 +39,7 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('makes stamps later than any it has received', () => {
+  it('issues timestamps later than any that it has received', () => {
     fc.assert(
       fc.property(parts, wall, author, (remote, nowMs, who) => {
         const clock = newClock();
@@ -50,13 +50,13 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('goes on when the counter is full', () => {
+  it('continues when the counter overflows', () => {
     const clock = { ms: NOW_MS, counter: 0xffff };
     const stamp = tick(clock, NOW_MS - 1, '12D3KooWanna' as HostId);
     expect(parseHlc(stamp)).toEqual({ ms: NOW_MS + 1, counter: 0, author: '12D3KooWanna' });
   });
 
-  it('is not moved by a stamp from the future', () => {
+  it('is not advanced by a timestamp from the future', () => {
     const clock = newClock();
     const remote = { ms: NOW_MS + limits.clockAheadMs + 1, counter: 0, author: '12D3KooWanna' as HostId };
     expect(receive(clock, remote, NOW_MS)).toEqual({ ok: false, reason: 'from-the-future' });
@@ -74,11 +74,11 @@ describe('hybrid logical clock', () => {
     ' 0197fd6f0c00-0000-a',
     '0197fd6f0c00-0000-a\n',
     `0197fd6f0c00-0000-${'a'.repeat(129)}`,
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseHlc(text)).toBeUndefined();
   });
 
-  it('refuses or reads any text without throwing', () => {
+  it('parses or rejects any text without throwing', () => {
     fc.assert(
       fc.property(fc.string(), (text) => {
         const stamp = parseHlc(text);

@@ -9,7 +9,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { heldRecords } from '../../../unit/mesh/records/records.ts';
 import { catalogOf, NOW_MS, recordsOf, script } from './scripts.ts';
 
-/** Records of a mesh twice: in two orders, some more than once. */
+/** Generates the same records in two different orders, with some duplicates. */
 const deliveries = fc.tuple(script(40), fc.infiniteStream(fc.nat())).map(([happenings, picks]) => {
   const written = recordsOf(happenings);
   const order = [...written, ...written.filter((_, i) => i % 3 === 0)]
@@ -20,7 +20,7 @@ const deliveries = fc.tuple(script(40), fc.infiniteStream(fc.nat())).map(([happe
 });
 
 describe('merge', () => {
-  it('gives the same records and the same tree, whatever the order and however often', () => {
+  it('gives the same records and hash tree regardless of order and duplicates', () => {
     fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const [a, b] = [catalogOf(written), catalogOf(order)];
@@ -31,7 +31,7 @@ describe('merge', () => {
     );
   });
 
-  it('changes nothing the second time', () => {
+  it('is idempotent', () => {
     fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const state = catalogOf(written);
@@ -41,7 +41,7 @@ describe('merge', () => {
     );
   });
 
-  it('gives the same in parts: members that exchange what they hold end equal', () => {
+  it('is associative: members that exchange their records converge', () => {
     fc.assert(
       fc.property(deliveries, fc.nat(), ({ order }, cut) => {
         const at = order.length === 0 ? 0 : cut % order.length;
@@ -55,7 +55,7 @@ describe('merge', () => {
     );
   });
 
-  it('keeps the latest stamp, and every version that nobody built on in the history', () => {
+  it('keeps the latest version, and every version without a successor in the history', () => {
     fc.assert(
       fc.property(script(30), (happenings) => {
         const written = recordsOf(happenings);
@@ -77,7 +77,7 @@ describe('merge', () => {
     );
   });
 
-  it('has a tree that is the tree of what it holds', () => {
+  it('keeps the hash tree consistent with the records', () => {
     fc.assert(
       fc.property(deliveries, ({ order }) => {
         const state = catalogOf(order);
@@ -88,7 +88,7 @@ describe('merge', () => {
     );
   });
 
-  it('never throws and takes in nothing broken, whatever a peer sends', () => {
+  it('never throws and accepts no invalid record, whatever a peer sends', () => {
     const text = fc.oneof(
       fc.string(),
       fc.constantFrom('groups/a', 'history/groups/a/x', '{}', '[]', 'null', '12D3KooWanna'),

@@ -22,7 +22,7 @@ const anyRecord = fc
     }),
   );
 
-it('gives back what a map of records would, after any puts and deletions', () => {
+it('behaves like a map of records after any sequence of puts and deletes', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(anyRecord, anyKey), { maxLength: 20 }), (changes) => {
       const table = new RecordTable();
@@ -51,7 +51,7 @@ it('gives back what a map of records would, after any puts and deletions', () =>
   );
 });
 
-it('gives back tombstones of more authors than it has numbers for', () => {
+it('restores tombstones even when the author table is full', () => {
   const table = new RecordTable();
   const tombstones = Array.from({ length: 5 * limits.members }, (_, index) =>
     record({ key: `groups/g${index}`, author: `${index}` as HostId, deleted: true, value: '' }),

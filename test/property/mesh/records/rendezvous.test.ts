@@ -7,7 +7,7 @@ const members = fc.uniqueArray(fc.string({ minLength: 1, maxLength: 20 }), { min
 const asHosts = (names: readonly string[]) => names as readonly HostId[];
 
 describe('rendezvous', () => {
-  it('orders all members, whatever order they come in', () => {
+  it('ranks all members independently of input order', () => {
     fc.assert(
       fc.property(fc.string(), members, (key, names) => {
         const order = rank(key, asHosts(names), names.length);
@@ -19,7 +19,7 @@ describe('rendezvous', () => {
     );
   });
 
-  it('moves nothing but its own keys when a member leaves', () => {
+  it('moves only the keys of a member that leaves', () => {
     fc.assert(
       fc.property(fc.string(), members, fc.nat(), (key, names, at) => {
         const gone = names[at % names.length];
@@ -30,7 +30,7 @@ describe('rendezvous', () => {
     );
   });
 
-  it('spreads keys evenly: with 10 members each is steward of a tenth of 10,000 keys, give or take a fifth', () => {
+  it('spreads 10,000 keys evenly over 10 members, within 20 %', () => {
     const hosts = asHosts(Array.from({ length: 10 }, (_, i) => `12D3KooWhost${i}`));
     const counts = new Map<string, number>();
     for (let i = 0; i < 10_000; i++) {

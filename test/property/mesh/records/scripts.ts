@@ -9,14 +9,14 @@ import { heldRecords } from '../../../unit/mesh/records/records.ts';
 export const NOW_MS = 1_750_000_000_000;
 const authors = ['12D3KooWanna', '12D3KooWbert', '12D3KooWcleo', '12D3KooWdora'] as const;
 
-/** One thing that happens in a mesh whose members hear of each other now and then. */
+/** One step in a mesh whose members sync occasionally. */
 type Happening =
   | { readonly what: 'write' | 'delete'; readonly by: number; readonly key: number }
   | { readonly what: 'hear'; readonly by: number; readonly from: number };
 
 const member = fc.nat({ max: authors.length - 1 });
 
-/** What happens in a mesh, in order. */
+/** Generates a sequence of steps. */
 export const script = (maxLength: number): fc.Arbitrary<readonly Happening[]> =>
   fc.array(
     fc.oneof(
@@ -30,7 +30,7 @@ export const script = (maxLength: number): fc.Arbitrary<readonly Happening[]> =>
     { maxLength },
   );
 
-/** Plays a script and gives back every record that was written on the way, conflicting ones too. */
+/** Runs a script and returns every record that was written, including conflicting ones. */
 export function recordsOf(happenings: readonly Happening[]): readonly CatalogRecord[] {
   const catalogs = authors.map(() => newCatalog());
   const written: CatalogRecord[] = [];
@@ -51,7 +51,7 @@ export function recordsOf(happenings: readonly Happening[]): readonly CatalogRec
   return written;
 }
 
-/** A catalog that was given these records in this order. */
+/** Creates a catalog by merging the records in the given order. */
 export function catalogOf(records: Iterable<CatalogRecord>): CatalogState {
   const state = newCatalog();
   merge(state, records, NOW_MS);

@@ -21,7 +21,7 @@ const versions = fc.array(
 );
 
 describe('anti-entropy', () => {
-  it('makes all members equal, whatever each one knew before, though a third of the messages is lost', () => {
+  it('converges from any initial state, even if a third of the messages are lost', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -40,7 +40,7 @@ describe('anti-entropy', () => {
             member?.hosts.put(signed(hostId(host), incarnation, sequence), START_MS);
             member?.incarnations.set(hostId(host), incarnation);
           }
-          // Six messages in a row have to arrive for a repair, and tries in vain are ever further apart.
+          // A repair needs six consecutive messages to arrive, and failed attempts back off exponentially.
           expect(mesh.converges(3_600_000)).toBe(true);
         },
       ),
@@ -48,7 +48,7 @@ describe('anti-entropy', () => {
     );
   });
 
-  it('gives a new member a catalog of 3,000 records and 3 MB, and cuts messages at 256 KiB', () => {
+  it('transfers a 3 MB catalog of 3,000 records to a new member in messages of at most 256 KiB', () => {
     const mesh = new SmallMesh(2, seeded(1));
     const [full] = mesh.members;
     for (let i = 0; i < 3_000; i++) full?.write(`apps/shop/app-${i}`, { text: 'x'.repeat(1_000) }, START_MS);
@@ -57,12 +57,12 @@ describe('anti-entropy', () => {
     expect(Math.max(...sizes)).toBeLessThan(1.25 * 256 * 1024);
   });
 
-  it('says nothing but summaries when all are equal', () => {
+  it('sends only summaries once all members have converged', () => {
     const mesh = new SmallMesh(3, seeded(2));
     for (const member of mesh.members) member.incarnations.set(hostId(0), 1);
     mesh.run(10_000);
     expect(new Set(mesh.sent.map(({ message }) => message.type))).toEqual(new Set(['summary']));
-    // One per member and second, a quarter more or less for the jitter.
+    // One summary per member per second, with 25 % of jitter.
     expect(mesh.sent.length).toBeGreaterThan(20);
     expect(mesh.sent.length).toBeLessThan(45);
   });

@@ -12,7 +12,7 @@ export const START_MS = 1_750_000_000_000;
 
 export const hostId = (i: number): HostId => `12D3KooWhost${i}` as HostId;
 
-/** Payloads of these tests are the host id alone. */
+/** In these tests, a payload is just the host id. */
 const newHostStore = (): HostRecordStore =>
   new HostRecordStore((payload) => {
     const name = new TextDecoder().decode(payload);
@@ -27,7 +27,7 @@ export const signed = (id: HostId, incarnation: number, sequence: number, payloa
   signature: new Uint8Array(64),
 });
 
-/** A member that has nothing but anti-entropy. */
+/** A member that runs only anti-entropy. */
 export class SyncMember {
   readonly id: HostId;
   readonly state: SyncState = createSync();
@@ -74,7 +74,7 @@ export class SyncMember {
   }
 }
 
-/** Members on a network that loses messages; everything sent at one instant arrives before the next. */
+/** Members on a lossy network with zero latency. */
 export class SmallMesh {
   readonly members: readonly SyncMember[];
   readonly sent: Extract<SyncEffect, { type: 'send' }>[] = [];
@@ -88,7 +88,7 @@ export class SmallMesh {
     this.#loss = loss;
   }
 
-  /** Runs until all members hold the same. False when the time is over before. */
+  /** Runs until all members have converged. Returns false on timeout. */
   converges(withinMs: number): boolean {
     const endMs = this.nowMs + withinMs;
     while (new Set(this.members.map((member) => member.summary())).size > 1) {

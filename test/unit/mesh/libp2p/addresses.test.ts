@@ -19,25 +19,30 @@ const interfaces: Interfaces = {
   'br-0123456789ab': [entry('172.18.0.1')],
 };
 
-describe('the addresses told to others', () => {
+describe('advertised addresses', () => {
   it.each([
-    ['a chosen address stays', ['/ip4/10.0.0.9/tcp/1'], interfaces, ['/ip4/10.0.0.9/tcp/1']],
-    ['all interfaces mean the outer ones', ['/ip4/0.0.0.0/tcp/1'], interfaces, ['/ip4/10.0.0.5/tcp/1']],
-    ['link-local ones are left out', ['/ip6/::/tcp/1'], interfaces, ['/ip6/2001:db8::5/tcp/1']],
+    ['keep a specific address', ['/ip4/10.0.0.9/tcp/1'], interfaces, ['/ip4/10.0.0.9/tcp/1']],
+    ['expand a wildcard to the external interfaces', ['/ip4/0.0.0.0/tcp/1'], interfaces, ['/ip4/10.0.0.5/tcp/1']],
+    ['exclude link-local addresses', ['/ip6/::/tcp/1'], interfaces, ['/ip6/2001:db8::5/tcp/1']],
     [
-      'loopback beside an outer one is left out',
+      'exclude loopback if there is an external address',
       ['/ip4/127.0.0.1/tcp/1', '/ip4/10.0.0.5/tcp/1'],
       interfaces,
       ['/ip4/10.0.0.5/tcp/1'],
     ],
-    ['loopback alone stays', ['/ip4/0.0.0.0/tcp/1'], { lo: interfaces.lo }, ['/ip4/127.0.0.1/tcp/1']],
-    ['none twice', ['/ip4/0.0.0.0/tcp/1', '/ip4/10.0.0.5/tcp/1'], interfaces, ['/ip4/10.0.0.5/tcp/1']],
+    [
+      'include loopback if there is no other address',
+      ['/ip4/0.0.0.0/tcp/1'],
+      { lo: interfaces.lo },
+      ['/ip4/127.0.0.1/tcp/1'],
+    ],
+    ['contain no duplicates', ['/ip4/0.0.0.0/tcp/1', '/ip4/10.0.0.5/tcp/1'], interfaces, ['/ip4/10.0.0.5/tcp/1']],
   ])('%s', (_, listening, present, expected) => {
     expect(reachableAddresses(listening, present)).toEqual(expected);
   });
 });
 
-it('a port that was left open is the one that it got, of the same family', () => {
+it('replace port 0 with the assigned port of the same IP version', () => {
   const bound = ['/ip4/172.17.0.1/tcp/4001/p2p/x', '/ip6/::1/tcp/4002'];
   expect(withPort('/ip4/0.0.0.0/tcp/0', bound)).toBe('/ip4/0.0.0.0/tcp/4001');
   expect(withPort('/ip6/::/tcp/0', bound)).toBe('/ip6/::/tcp/4002');

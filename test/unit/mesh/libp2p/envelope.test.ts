@@ -16,11 +16,11 @@ describe('call envelopes', () => {
     ['a long method', { ...request, method: 'm'.repeat(129) }],
     ['no deadline', { ...request, timeoutMs: 0 }],
     ['a long id', { ...request, id: 'i'.repeat(129) }],
-  ])('refuse a request with %s', (_, broken) => {
+  ])('reject a request with %s', (_, broken) => {
     expect(decodeRequest(encodeRequest(broken))).toBeUndefined();
   });
 
-  it('refuse bytes that are no envelope', () => {
+  it('reject malformed bytes', () => {
     expect([
       decodeRequest(Uint8Array.of(0xff)),
       decodeReply(Uint8Array.of(0xff)),
@@ -28,12 +28,12 @@ describe('call envelopes', () => {
     ]).toEqual([undefined, undefined, undefined]);
   });
 
-  it('turn a code that this version does not know into internal', () => {
+  it('turn an unknown error code into internal', () => {
     const bytes = shoal.call.CallReply.encode({ error: { code: 'from-the-future', detail: 'd' } }).finish();
     expect(decodeReply(bytes)).toMatchObject({ ok: false, error: { code: 'internal', message: 'd' } });
   });
 
-  it('clip what is too long for an error', () => {
+  it('truncate an error that is too long', () => {
     const fieldErrors = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: 'd'.repeat(9_999) }));
     const reply = decodeReply(
       encodeReply({ ok: false, error: new ShoalError('conflict', 'x'.repeat(9_999), { fieldErrors }) }),

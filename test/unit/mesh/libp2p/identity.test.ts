@@ -12,20 +12,20 @@ describe('the identity of a host', () => {
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  it('is made once, readable by its owner only, and stays the same', async () => {
+  it('is generated once and is readable only by its owner', async () => {
     const path = join(folder, 'identity.key');
     const first = await loadIdentity(path);
     expect((await loadIdentity(path)).hostId).toBe(first.hostId);
     expect((await stat(path)).mode & 0o777).toBe(0o600);
   });
 
-  it('is not replaced when its file is damaged', async () => {
+  it('is not replaced when its file is corrupt', async () => {
     const path = join(folder, 'identity.key');
     await writeFile(path, 'damaged');
     await expect(loadIdentity(path)).rejects.toThrow();
   });
 
-  it('signs so that anybody who knows the host id can check it', async () => {
+  it('creates signatures that can be verified with the host id alone', async () => {
     const [a, b] = [await newIdentity(), await newIdentity()];
     const bytes = Buffer.from('record');
     const signature = await a.sign(bytes);

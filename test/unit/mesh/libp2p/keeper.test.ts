@@ -5,7 +5,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 
 const [low, high] = ['A' as HostId, 'B' as HostId];
 
-/** Time by hand: timers run when `advance` passes them. Chance is always one half. */
+/** A manual clock. Timers fire when `advance` passes them, and `random` always returns 0.5. */
 function manualClock() {
   let now = 0;
   let timers: { readonly atMs: number; readonly callback: () => void }[] = [];
@@ -27,7 +27,7 @@ function manualClock() {
     const due = timers.filter(({ atMs }) => atMs <= now);
     timers = timers.filter(({ atMs }) => atMs > now);
     for (const { callback } of due) callback();
-    // Lets the dial and what follows it settle.
+    // Let the dial and its follow-up promises settle.
     for (let turn = 0; turn < 5; turn++) await Promise.resolve();
   };
   return { clock, advance, nextMs: () => (timers[0] === undefined ? undefined : timers[0].atMs - now) };
@@ -49,7 +49,7 @@ function scene(self: HostId) {
   return { keeper, state, ...time };
 }
 
-describe('the back-off', () => {
+describe('the backoff', () => {
   it.each([
     [0, 1, 100],
     [1, 1, 200],
@@ -57,20 +57,20 @@ describe('the back-off', () => {
     [6, 1, 5_000],
     [1_000, 1, 5_000],
     [9, 0, 0],
-  ])('after %i failures and chance %d is %i ms', (failures, random, expected) => {
+  ])('after %i failures with random value %d is %i ms', (failures, random, expected) => {
     expect(backoffMs(failures, random)).toBe(expected);
   });
 });
 
-describe('the keeper', () => {
-  it('dials at once when its id is the lower one, and lets the other go first when not', () => {
+describe('the reconnector', () => {
+  it('dials at once if it has the lower id, and otherwise lets the peer dial first', () => {
     const [lower, higher] = [scene(low), scene(high)];
     lower.keeper.keep([high]);
     higher.keeper.keep([low]);
     expect([lower.nextMs(), higher.nextMs()]).toEqual([0, 100]);
   });
 
-  it('dials for ever, less and less often', async () => {
+  it('redials indefinitely with growing backoff', async () => {
     const { keeper, state, advance, nextMs } = scene(low);
     keeper.keep([high]);
     const delays: (number | undefined)[] = [];
@@ -82,7 +82,7 @@ describe('the keeper', () => {
     expect(delays).toEqual([100, 200, 400, 800, 1_600, 2_500, 2_500, 2_500, 2_500]);
   });
 
-  it('stops waiting when the peer comes in by itself, and dials at once when a proven link breaks', async () => {
+  it('cancels the dial when the peer connects, and redials at once when a working link breaks', async () => {
     const { keeper, state, advance, nextMs } = scene(low);
     keeper.keep([high]);
     await advance(0);
@@ -96,7 +96,7 @@ describe('the keeper', () => {
     expect(nextMs()).toBe(0);
   });
 
-  it('does not hammer a peer that takes the connection and ends it', async () => {
+  it('backs off from a peer that accepts connections and then closes them', async () => {
     const { keeper, state, advance, nextMs } = scene(low);
     state.answers = true;
     keeper.keep([high]);
@@ -110,7 +110,7 @@ describe('the keeper', () => {
     expect(delays).toEqual([100, 200, 400, 800]);
   });
 
-  it('forgets a peer that is not to be kept any more', async () => {
+  it('stops dialling a peer that is removed from the set', async () => {
     const { keeper, state, advance, nextMs } = scene(low);
     keeper.keep([high]);
     keeper.keep([]);

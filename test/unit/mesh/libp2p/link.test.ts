@@ -10,7 +10,7 @@ let nowMs: number;
 let sent: number;
 let link: Link;
 
-/** A link whose stream takes everything and says nothing. */
+/** Creates a link whose stream accepts all writes and never responds. */
 beforeEach(async () => {
   nowMs = 0;
   sent = 0;
@@ -38,14 +38,14 @@ beforeEach(async () => {
   sent = 0;
 });
 
-it('is broken when nothing comes back for a message', () => {
+it('is broken when a message gets no reply', () => {
   link.push(message);
   link.flush();
   nowMs += LONG_MS;
   expect(link.tick(true, IDLE_MS)).toBe('broken');
 });
 
-it('expects nothing back for an answer', () => {
+it('expects no reply to a reply', () => {
   link.push(message, 'as-answer');
   link.flush();
   nowMs += LONG_MS;
@@ -54,8 +54,8 @@ it('expects nothing back for an answer', () => {
 
 it.each([
   { what: 'a message', isAsking: true, frames: 1 },
-  { what: 'an answer', isAsking: false, frames: 0 },
-])('shows $frames signs of life for $what, once it has said nothing for seconds', ({ isAsking, frames }) => {
+  { what: 'a reply', isAsking: false, frames: 0 },
+])('sends $frames keepalives for $what after a few seconds without traffic', ({ isAsking, frames }) => {
   link.received(isAsking);
   link.tick(true, IDLE_MS);
   expect(sent).toBe(0);
@@ -65,7 +65,7 @@ it.each([
   expect(sent).toBe(frames);
 });
 
-it('shows no sign of life beside something else that it said', () => {
+it('sends no keepalive if it has sent another message', () => {
   link.received(true);
   link.push(message, 'as-answer');
   link.flush();

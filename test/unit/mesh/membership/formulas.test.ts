@@ -5,7 +5,7 @@ import {
   suspicionTimeoutMs,
 } from '../../../../agent/mesh/core/membership/formulas.ts';
 
-describe('the least time to refute grows with the logarithm of the mesh', () => {
+describe('the minimum suspicion timeout grows with the logarithm of the mesh size', () => {
   it.each([
     { members: 0, ms: 3_000 },
     { members: 1, ms: 3_000 },
@@ -17,7 +17,7 @@ describe('the least time to refute grows with the logarithm of the mesh', () => 
   });
 });
 
-describe('confirmations are wanted only where there are enough members to give them', () => {
+describe('confirmations are required only if there are enough members to give them', () => {
   it.each([
     { members: 2, wanted: 0 },
     { members: 5, wanted: 0 },
@@ -29,7 +29,7 @@ describe('confirmations are wanted only where there are enough members to give t
   });
 });
 
-describe('a suspicion falls from its maximum to its minimum with the logarithm of confirmations', () => {
+describe('the suspicion timeout falls logarithmically from its maximum to its minimum with confirmations', () => {
   // The table of memberlist's TestSuspicion_remainingSuspicionTime (k = 3, 2 s to 30 s), which counts whole milliseconds.
   it.each([
     { confirmed: 0, ms: 30_000 },
@@ -42,7 +42,7 @@ describe('a suspicion falls from its maximum to its minimum with the logarithm o
     expect(Math.abs(suspicionTimeoutMs(2_000, 30_000, 3, confirmed) - ms)).toBeLessThan(1);
   });
 
-  it('is at its minimum at once where nobody could confirm', () => {
+  it('starts at its minimum if no confirmations are required', () => {
     expect(suspicionTimeoutMs(3_000, 18_000, 0, 0)).toBe(3_000);
   });
 });

@@ -19,7 +19,7 @@ const said = (hostId: HostId, status: LivenessUpdate['status'], incarnation: num
   by,
 });
 
-/** A member of a mesh of four that has heard of `a` under incarnation 3. */
+/** Creates a member of a four-member mesh that has seen `a` at incarnation 3. */
 function knowing(...updates: LivenessUpdate[]): MembershipState {
   const state = createMembership(self, 5);
   membershipStep(state, { type: 'members', members: [self, a, b, c].map((hostId) => ({ hostId })) }, ctx);
@@ -27,7 +27,7 @@ function knowing(...updates: LivenessUpdate[]): MembershipState {
   return state;
 }
 
-describe('what replaces what', () => {
+describe('precedence of updates', () => {
   const ordered = (['alive', 'suspect', 'dead', 'left'] as const).flatMap((status) => ({ status, incarnation: 1 }));
   it.each(ordered.flatMap((older, at) => ordered.slice(at + 1).map((newer) => ({ older, newer }))))(
     '$newer.status replaces $older.status of the same incarnation, and never the other way round',
@@ -40,7 +40,7 @@ describe('what replaces what', () => {
   );
 });
 
-describe('what a broadcast does', () => {
+describe('applying a broadcast update', () => {
   it.each([
     { name: 'a suspicion', before: [], update: said(a, 'suspect', 3), after: ['suspect', 3], isCurrent: true },
     { name: 'an outdated suspicion', before: [], update: said(a, 'suspect', 2), after: ['alive', 3], isCurrent: false },
@@ -53,14 +53,14 @@ describe('what a broadcast does', () => {
     },
     { name: 'a death', before: [], update: said(a, 'dead', 3), after: ['dead', 3], isCurrent: true },
     {
-      name: 'life of a dead one',
+      name: 'alive at the incarnation of a death',
       before: [said(a, 'dead', 3)],
       update: said(a, 'alive', 3, a),
       after: ['dead', 3],
       isCurrent: false,
     },
     {
-      name: 'a return',
+      name: 'a return at a higher incarnation',
       before: [said(a, 'left', 3)],
       update: said(a, 'alive', 4, a),
       after: ['alive', 4],
@@ -74,7 +74,7 @@ describe('what a broadcast does', () => {
       isCurrent: true,
     },
     {
-      name: 'an incarnation that could not be refuted',
+      name: 'an incarnation too high to refute',
       before: [],
       update: said(a, 'dead', INCARNATION_MAX + 1),
       after: ['alive', 3],
@@ -87,7 +87,7 @@ describe('what a broadcast does', () => {
     expect([member?.status, member?.incarnation]).toEqual(after);
   });
 
-  it('says nothing of hosts that are no members', () => {
+  it('ignores updates about non-members', () => {
     const state = knowing();
     expect(receiveUpdate(state, said('stranger' as HostId, 'alive', 1), ctx)).toEqual({
       isCurrent: false,
@@ -97,13 +97,13 @@ describe('what a broadcast does', () => {
   });
 });
 
-describe('what is said of this member itself', () => {
+describe('an update about this member', () => {
   it.each([
-    { name: 'a suspicion of the present incarnation', update: said(self, 'suspect', 5), incarnation: 6 },
-    { name: 'a death under a later one', update: said(self, 'dead', 9), incarnation: 10 },
-    { name: 'an earlier life with a later incarnation', update: said(self, 'alive', 7), incarnation: 8 },
+    { name: 'a suspicion at the current incarnation', update: said(self, 'suspect', 5), incarnation: 6 },
+    { name: 'a death at a higher incarnation', update: said(self, 'dead', 9), incarnation: 10 },
+    { name: 'a previous run with a higher incarnation', update: said(self, 'alive', 7), incarnation: 8 },
     { name: 'an outdated suspicion', update: said(self, 'suspect', 4), incarnation: 5 },
-    { name: 'its own news coming back', update: said(self, 'alive', 5, self), incarnation: 5 },
+    { name: 'its own update coming back', update: said(self, 'alive', 5, self), incarnation: 5 },
   ])('$name: incarnation $incarnation', ({ update, incarnation }) => {
     const state = knowing();
     const { effects } = receiveUpdate(state, update, ctx);
@@ -112,7 +112,7 @@ describe('what is said of this member itself', () => {
     expect(broadcasts).toHaveLength(incarnation === 5 ? 0 : 1);
   });
 
-  it('is known to it also when it was refuted before: who held it dead waits for its word', () => {
+  it('reports a death that is already refuted, because other members wait for a new host record', () => {
     const state = knowing();
     const change = { type: 'liveness-changed', hostId: self, status: 'alive', incarnation: 5, previous: 'dead' };
     expect(receiveUpdate(state, said(self, 'dead', 4), ctx).effects).toEqual([change]);
@@ -126,15 +126,15 @@ describe('what is said of this member itself', () => {
   });
 });
 
-describe('a death that only a list tells of', () => {
-  it('is a suspicion first, so that the member can refute', () => {
+describe('a death reported in a liveness list', () => {
+  it('starts a suspicion, so that the member can refute it', () => {
     const state = knowing();
     const effects = mergeList(state, b, [said(a, 'dead', 3)], ctx);
     expect(state.members.get(a)?.status).toBe('suspect');
     expect(effects.map(({ type }) => type)).toContain('broadcast');
   });
 
-  it('is believed of a member never heard of since the start', () => {
+  it('is accepted for a member that has not been seen since startup', () => {
     const state = knowing();
     mergeList(state, b, [said(c, 'dead', 4)], ctx);
     expect(state.members.get(c)?.status).toBe('dead');
@@ -142,7 +142,7 @@ describe('a death that only a list tells of', () => {
 });
 
 describe('the summary', () => {
-  it('is equal for equal views whatever came first, and takes a suspicion for life', () => {
+  it('is the same for equal views in any order, and counts a suspect as alive', () => {
     const forth = knowing(said(b, 'dead', 2), said(c, 'alive', 8, c));
     const back = knowing(said(c, 'alive', 8, c), said(b, 'alive', 2, b), said(b, 'dead', 2));
     expect(livenessSummary(back)).toBe(livenessSummary(forth));
@@ -152,7 +152,7 @@ describe('the summary', () => {
     expect(livenessSummary(back)).not.toBe(livenessSummary(forth));
   });
 
-  it('forgets the evicted without a trace', () => {
+  it('is not affected by evicted members', () => {
     const state = knowing(said(b, 'dead', 2));
     const reference = createMembership(self, 5);
     for (const known of [state, reference]) {

@@ -14,7 +14,7 @@ function neighboursOfAll(ids: readonly HostId[], isUsable: (id: HostId) => boole
   return links;
 }
 
-/** Hops from the first member to the farthest; undefined when somebody can't be reached. */
+/** Returns the hop count from the first member to the farthest, or undefined if any member is unreachable. */
 function depth(links: ReadonlyMap<HostId, readonly HostId[]>): number | undefined {
   const [first] = links.keys();
   if (first === undefined) return undefined;
@@ -29,12 +29,12 @@ function depth(links: ReadonlyMap<HostId, readonly HostId[]>): number | undefine
 }
 
 describe('the overlay', () => {
-  it('links everybody with everybody up to the limit of a full mesh', () => {
+  it('is a full mesh up to the size limit', () => {
     const ids = idsOf(timing.fullMeshMembers);
     for (const peers of neighboursOfAll(ids, () => true, 'peers').values()) expect(peers).toHaveLength(ids.length - 1);
   });
 
-  it('keeps to a few links above, chosen alike from both ends', () => {
+  it('has few links per member above the limit, chosen symmetrically', () => {
     const links = neighboursOfAll(idsOf(200), () => true, 'peers');
     for (const [id, peers] of links) {
       expect(peers.length).toBeGreaterThanOrEqual(4);
@@ -44,14 +44,14 @@ describe('the overlay', () => {
   });
 
   it.each([
-    { name: 'everybody lives', isUsable: () => true },
+    { name: 'all are alive', isUsable: () => true },
     { name: 'a third is dead', isUsable: (id: HostId) => Number(id.slice(5)) % 3 !== 0 },
-  ])('connects everybody in few hops, the tree links alone too: $name', ({ isUsable }) => {
+  ])('connects all members in few hops, even with only the tree links: $name', ({ isUsable }) => {
     expect(depth(neighboursOfAll(idsOf(300), isUsable, 'peers'))).toBeLessThanOrEqual(5);
     expect(depth(neighboursOfAll(idsOf(300), isUsable, 'tree'))).toBeLessThanOrEqual(9);
   });
 
-  it('replaces the dead and leaves other links alone', () => {
+  it('replaces dead neighbours and keeps the other links', () => {
     const ids = idsOf(100);
     const before = neighboursOfAll(ids, () => true, 'peers');
     const dead = ids[17];
@@ -62,7 +62,7 @@ describe('the overlay', () => {
     }
   });
 
-  it('leaves nobody alone and needs nobody when there is nobody', () => {
+  it('is empty when there is no other usable member', () => {
     expect(chooseNeighbours(buildRings('host-0' as HostId, []), () => true)).toEqual({ peers: [], tree: [] });
   });
 });

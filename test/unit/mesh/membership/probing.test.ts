@@ -11,7 +11,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 
 const [self, a, b, c, d] = ['self', 'a', 'b', 'c', 'd'] as HostId[] as [HostId, HostId, HostId, HostId, HostId];
 
-/** One member under a clock of its own, and what it sent. */
+/** One member with its own clock and a log of the messages that it sent. */
 class Bench {
   readonly state: MembershipState = createMembership(self, 1);
   nowMs = 0;
@@ -24,7 +24,7 @@ class Bench {
     );
   }
 
-  /** Ticks until then; `answer` says what members send back at once. */
+  /** Ticks until the given time. `respond` returns the immediate responses of other members. */
   run(
     forMs: number,
     answer: (to: HostId, message: GossipMessage) => readonly [HostId, GossipMessage][] = () => [],
@@ -88,7 +88,7 @@ describe('probing', () => {
     expect(bench.sent('ping').length).toBeLessThanOrEqual(6);
   });
 
-  it('leaves out who is heard anyway', () => {
+  it('skips members that are sending other messages', () => {
     const bench = new Bench([a, b, c, d]);
     for (let passedMs = 0; passedMs < 10_000; passedMs += 100) {
       for (const speaker of [a, b, c]) bench.hear(speaker, { type: 'ihave', ids: [] });
@@ -99,7 +99,7 @@ describe('probing', () => {
     expect(probed.length).toBeLessThan(10_000 / timing.probeIntervalMs / 2 + 1);
   });
 
-  it('probes all the same while it is not well: answers are what makes it well', () => {
+  it('keeps probing while its health is poor, because acks restore it', () => {
     const bench = new Bench([a, b, c, d]);
     const talk = (forMs: number) => {
       for (let passedMs = 0; passedMs < forMs; passedMs += 100) {
@@ -115,7 +115,7 @@ describe('probing', () => {
     expect(bench.state.health).toBe(0);
   });
 
-  it('goes on with the others while one does not answer', () => {
+  it('continues with other members while one does not respond', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(6 * timing.probeIntervalMs, ackUnless(a));
     expect(new Set(bench.sent('ping'))).toEqual(new Set([a, b, c, d]));
@@ -128,7 +128,7 @@ describe('probing', () => {
     expect(bench.state.health).toBe(0);
   });
 
-  it('declares a silent member dead after the probe, its second chance and the suspicion', () => {
+  it('declares a silent member dead after the direct probe, the indirect probe and the suspicion timeout', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(8_500, ackUnless(a));
     expect(bench.statusOf(a)).toBe('dead');
@@ -137,7 +137,7 @@ describe('probing', () => {
     expect(bench.state.health).toBe(0);
   });
 
-  it('trusts a helper that reached the target', () => {
+  it('accepts an indirect ack', () => {
     const bench = new Bench([a, b]);
     bench.run(12_000, (to, message) => {
       if (message.type === 'ping-req') {
@@ -148,13 +148,13 @@ describe('probing', () => {
     expect(bench.statusOf(a)).toBe('alive');
   });
 
-  it('looks at once when a link breaks', () => {
+  it('probes at once when a link breaks', () => {
     const bench = new Bench([a, b, c, d]);
     bench.linkDown(c);
     expect(bench.sent('ping')).toEqual([c]);
   });
 
-  it('draws no conclusion from what was unanswered when its own event loop stood still', () => {
+  it('discards pending probes after its own event loop has stalled', () => {
     const bench = new Bench([a]);
     bench.linkDown(a);
     bench.run(900);
@@ -164,13 +164,13 @@ describe('probing', () => {
     expect(bench.state.health).toBe(1);
   });
 
-  it('blames itself when nobody at all is heard, and slows down', () => {
+  it('worsens its health and waits longer when it hears no member at all', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(6_000);
     expect(bench.state.health).toBeGreaterThan(0);
   });
 
-  it('tells a suspect until it refutes', () => {
+  it('notifies a suspect until it refutes', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(4_000, ackUnless(a));
     const told = bench.sent('liveness-list');
@@ -180,7 +180,7 @@ describe('probing', () => {
     expect(bench.statusOf(a)).toBe('alive');
   });
 
-  it('tries the dead for ever, but not those that left', () => {
+  it('pings dead members indefinitely, but not those that left', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(9_000, ackUnless(a));
     bench.effects = [];
@@ -190,7 +190,7 @@ describe('probing', () => {
     expect(tries).toBeLessThanOrEqual(20_000 / timing.deadProbeMs / 0.7);
   });
 
-  it('probes for others, and answers only for the member that was asked about', () => {
+  it('serves ping-req and forwards only the ack of the requested target', () => {
     const bench = new Bench([a, b, c]);
     bench.hear(a, { type: 'ping-req', seq: 77, target: b });
     const ping = bench.effects.find((effect) => effect.type === 'send' && effect.to === b);
@@ -202,8 +202,8 @@ describe('probing', () => {
   });
 });
 
-describe('a member that is cut off', () => {
-  it('knows within three seconds, before it declares anybody dead', () => {
+describe('an isolated member', () => {
+  it('detects its isolation within 3 s, before it declares any member dead', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(3_000, ack);
     expect(bench.state.isIsolated).toBe(false);
@@ -212,7 +212,7 @@ describe('a member that is cut off', () => {
     expect(bench.state.dead.size).toBe(0);
   });
 
-  it('acts again half a minute after the others are dead', () => {
+  it('stops being isolated 30 s after the others are dead', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(3_000, ack);
     bench.run(90_000);

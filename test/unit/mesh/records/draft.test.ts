@@ -11,14 +11,26 @@ const gone = record({ key: 'groups/gone', deleted: true, value: '' });
 describe('preconditions of a write', () => {
   const cases: { name: string; write: CatalogWrite; ok: boolean }[] = [
     { name: 'none given', write: { key: shop.key, value: '{}' }, ok: true },
-    { name: 'the stamp it has', write: { key: shop.key, value: '{}', expected: shop.hlc }, ok: true },
-    { name: 'another stamp', write: { key: shop.key, value: '{}', expected: stamp(1) }, ok: false },
-    { name: 'nothing there, but there is', write: { key: shop.key, value: '{}', expected: null }, ok: false },
-    { name: 'nothing there', write: { key: 'groups/new', value: '{}', expected: null }, ok: true },
-    { name: 'nothing there, it was deleted', write: { key: gone.key, value: '{}', expected: null }, ok: true },
-    { name: 'a stamp where nothing is', write: { key: 'groups/new', value: '{}', expected: stamp(1) }, ok: false },
-    { name: 'the stamp of a tombstone', write: { key: gone.key, value: '{}', expected: gone.hlc }, ok: false },
-    { name: 'deletes the stamp it has', write: { key: shop.key, value: undefined, expected: shop.hlc }, ok: true },
+    { name: 'expects the current timestamp', write: { key: shop.key, value: '{}', expected: shop.hlc }, ok: true },
+    { name: 'expects another timestamp', write: { key: shop.key, value: '{}', expected: stamp(1) }, ok: false },
+    { name: 'expects no record, but one exists', write: { key: shop.key, value: '{}', expected: null }, ok: false },
+    { name: 'expects no record, and none exists', write: { key: 'groups/new', value: '{}', expected: null }, ok: true },
+    { name: 'expects no record, and it was deleted', write: { key: gone.key, value: '{}', expected: null }, ok: true },
+    {
+      name: 'expects a timestamp, but no record exists',
+      write: { key: 'groups/new', value: '{}', expected: stamp(1) },
+      ok: false,
+    },
+    {
+      name: 'expects the timestamp of a tombstone',
+      write: { key: gone.key, value: '{}', expected: gone.hlc },
+      ok: false,
+    },
+    {
+      name: 'deletes at the current timestamp',
+      write: { key: shop.key, value: undefined, expected: shop.hlc },
+      ok: true,
+    },
   ];
   it.each(cases)('$name: $ok', ({ write: one, ok }) => {
     const drafted = draft(catalogOf(shop, gone), [one], bert, NOW_MS);
@@ -26,7 +38,7 @@ describe('preconditions of a write', () => {
     if (!drafted.ok) expect(drafted).toMatchObject({ reason: 'precondition-failed', key: one.key });
   });
 
-  it('holds for all writes or refuses them all', () => {
+  it('accepts all writes or rejects them all', () => {
     const state = catalogOf(shop);
     const writes = [
       { key: 'groups/new', value: '{}' },
@@ -49,7 +61,7 @@ describe('a catalog full of images', () => {
     return state;
   };
 
-  it('takes no more images, and nothing else of the same change', () => {
+  it('rejects new images, and the other writes of the same batch', () => {
     const writes = [shop.key, 'manifests/a/new'].map((key) => ({ key, value: '{}' }));
     expect(draft(full(), writes, bert, NOW_MS)).toMatchObject({
       ok: false,
@@ -58,7 +70,7 @@ describe('a catalog full of images', () => {
     });
   });
 
-  it('takes what is changed, deleted, or needed to make room', () => {
+  it('accepts updates, deletions and the records needed to free space', () => {
     const writes = [
       { key: 'tags/a/old', value: '{}' },
       { key: 'tags/a/older', value: undefined },
@@ -70,7 +82,7 @@ describe('a catalog full of images', () => {
 });
 
 describe('drafts', () => {
-  it('change nothing until they are merged, and are never stamped alike', () => {
+  it('change nothing until they are merged, and never share a timestamp', () => {
     const state = catalogOf(shop);
     const root = state.tree.root();
     const [one, two] = [1, 2].map(() => draft(state, [{ key: 'groups/a', value: '{}' }], anna, NOW_MS));
@@ -79,14 +91,14 @@ describe('drafts', () => {
     expect((two.records[0]?.hlc ?? '') > (one.records[0]?.hlc ?? '')).toBe(true);
   });
 
-  it('win over everything the member has seen, though its clock is an hour behind', () => {
+  it('supersede everything that the member has seen, even if its clock is an hour behind', () => {
     const state = catalogOf(shop);
     write(state, bert, NOW_MS - 3_600_000, { key: shop.key, value: '{"by":"bert"}' });
     expect(getRecord(state, shop.key)?.value).toBe('{"by":"bert"}');
     expect(state.records.size).toBe(1);
   });
 
-  it('know at most eight versions before them, newest first', () => {
+  it('list at most eight ancestors, newest first', () => {
     const state = newCatalog();
     const versions = Array.from({ length: 12 }, (_, i) =>
       write(state, anna, NOW_MS + i, { key: 'groups/a', value: `{"i":${i}}` }),
@@ -99,7 +111,7 @@ describe('drafts', () => {
     );
   });
 
-  it('with two writes of one key make one record, the later', () => {
+  it('keep only the later of two writes to a key', () => {
     const state = newCatalog();
     const records = write(
       state,
@@ -119,12 +131,12 @@ describe('drafts', () => {
     { reason: 'too-large', write: { key: 'groups/a', value: JSON.stringify({ a: 'x'.repeat(limits.recordBytes) }) } },
     { reason: 'eviction-deleted', write: { key: `evictions/${bert}`, value: undefined } },
   ];
-  it.each(refused)('are refused: $reason', ({ reason, write: one }) => {
+  it.each(refused)('are rejected: $reason', ({ reason, write: one }) => {
     expect(draft(newCatalog(), [one], anna, NOW_MS)).toMatchObject({ ok: false, reason, key: one.key });
   });
 });
 
-it('what carries out a record is newer than that, and older than what anybody says later', () => {
+it('order a controller write after the record that it follows, but before any later user edit', () => {
   const state = catalogOf(shop);
   const drafted = draft(state, [{ key: shop.key, value: '{"step":1}', isFollowUp: true }], anna, NOW_MS + 60_000);
   const [progress] = drafted.ok ? drafted.records : [];

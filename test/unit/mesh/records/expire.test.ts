@@ -13,9 +13,9 @@ const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | un
   { name: 'a tombstone', fields: { key: 'groups/a', deleted: true, value: '' }, keptMs: limits.tombstoneMs },
   { name: 'an event', fields: { key: 'events/ev_1' }, keptMs: limits.eventRetentionMs },
   { name: 'an idempotency key', fields: { key: 'idempotency/abc' }, keptMs: limits.idempotencyMs },
-  { name: 'that of a request whose client gave none', fields: { key: keys.slot('a') }, keptMs: limits.retryMs },
+  { name: 'an automatically generated idempotency key', fields: { key: keys.slot('a') }, keptMs: limits.retryMs },
   {
-    name: 'an operation that runs',
+    name: 'a running operation',
     fields: { key: 'operations/op_1', value: '{"state":"running"}' },
     keptMs: undefined,
   },
@@ -23,8 +23,8 @@ const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | un
   { name: 'an eviction', fields: { key: `evictions/${bert}` }, keptMs: undefined },
 ];
 
-describe('what is too old', () => {
-  it.each(cases)('$name is kept for $keptMs ms, and not taken in again', ({ fields, keptMs }) => {
+describe('expiry by age', () => {
+  it.each(cases)('$name is kept for $keptMs ms, and is not accepted again afterwards', ({ fields, keptMs }) => {
     const old = record(fields);
     const state = catalogOf(old);
     const beforeMs = NOW_MS + (keptMs ?? 10 * limits.tombstoneMs);
@@ -38,14 +38,14 @@ describe('what is too old', () => {
     expect(merge(state, [old], afterMs)).toMatchObject({ changed: [], expired: 1 });
   });
 
-  it('changes at the same instants for every member', () => {
+  it('happens at the same time on every member', () => {
     const event = record({ key: 'events/ev_1' });
     const stepMs = Math.ceil((NOW_MS + limits.eventRetentionMs + 1) / RETENTION_STEP_MS) * RETENTION_STEP_MS;
     expect(expire(catalogOf(event), stepMs - 1).removed).toEqual([]);
     expect(expire(catalogOf(event), stepMs).removed).toEqual([event.key]);
   });
 
-  it('leaves a tombstone of an operation, so that who was away while it ran does not bring it back', () => {
+  it('leaves a tombstone for an operation, so that a member that was offline cannot restore it', () => {
     const fields = { key: 'operations/op_1', hlc: stamp(NOW_MS - 5), value: '{"state":"running"}' };
     const running = record(fields);
     const state = catalogOf(record({ key: running.key, value: '{"state":"failed"}', ancestors: [running.hlc] }));
@@ -58,7 +58,7 @@ describe('what is too old', () => {
     expect(expire(state, NOW_MS + limits.tombstoneMs + RETENTION_STEP_MS + 1).removed).toEqual([running.key]);
   });
 
-  it('is dropped at start when it is found on disk, and there too', () => {
+  it('removes expired records from the disk at startup', () => {
     const state = newCatalog();
     const afterMs = NOW_MS + limits.idempotencyMs + RETENTION_STEP_MS + 1;
     const { expired, removed } = merge(state, [record({ key: 'idempotency/abc' })], afterMs, 'disk');
@@ -72,16 +72,16 @@ describe('too many tombstones', () => {
   const nowMs = hour(100) + 1;
 
   it.each([
-    { name: 'as many as may be', hours: [1, 2, 3], floorMs: 0 },
+    { name: 'exactly at the limit', hours: [1, 2, 3], floorMs: 0 },
     { name: 'one too many', hours: [3, 1, 2, 4], floorMs: hour(2) },
     { name: 'the surplus ends within an hour', hours: [1, 2, 2, 3, 4], floorMs: hour(3) },
-    { name: 'all of the last hour', hours: [99, 99, 99, 99], floorMs: hour(99) },
+    { name: 'all within the last hour', hours: [99, 99, 99, 99], floorMs: hour(99) },
   ])('$name', ({ hours, floorMs }) => {
     const stampsMs = hours.map((n) => hour(n) + 5);
     expect(floorOfTombstones(stampsMs, 3, nowMs)).toBe(floorMs);
   });
 
-  it('are forgotten, not taken in again, and nothing live with them', () => {
+  it('are removed and not accepted again, while live records stay', () => {
     const old = { hlc: stamp(NOW_MS - hour(2)) };
     const tombstone = record({ key: 'tags/a/1', deleted: true, value: '', ...old });
     const state = catalogOf(
@@ -100,7 +100,7 @@ describe('too many events', () => {
     record({ key: `events/ev_${(i * 7_919) % 100_000}`, hlc: stamp(NOW_MS + i) }),
   );
 
-  it('leaves the newest, and does not take the dropped ones in again', () => {
+  it('keeps the newest and does not accept the dropped ones again', () => {
     const state = catalogOf(...events.toReversed());
     const dropped = expire(state, NOW_MS).removed;
     const oldest = events.slice(0, 10);
@@ -110,7 +110,7 @@ describe('too many events', () => {
     expect(expire(state, NOW_MS).removed).toEqual([]);
   });
 
-  it('ends the same for members that heard of them in other orders and expired at other times', () => {
+  it('converges for members that received them in different orders and expired them at different times', () => {
     const [a, b] = [newCatalog(), newCatalog()];
     merge(a, events, NOW_MS);
     expire(a, NOW_MS);

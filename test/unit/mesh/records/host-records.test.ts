@@ -6,7 +6,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import type { HostRecord } from '../../../../protocol/schemas/host.ts';
 import { anna, bert, NOW_MS } from './records.ts';
 
-/** Payloads of these tests are `<host id> <zone>`. */
+/** In these tests, a payload is `<host id> <zone>`. */
 const newStore = () =>
   new HostRecordStore((payload) => {
     const [hostId, zone] = new TextDecoder().decode(payload).split(' ');
@@ -31,8 +31,8 @@ describe('host records', () => {
     { name: 'an earlier incarnation', incarnation: 1, sequence: 99, ok: false },
     { name: 'a negative version', incarnation: -1, sequence: 9, ok: false },
     { name: 'a fraction', incarnation: 2, sequence: 5.5, ok: false },
-    { name: 'an incarnation of the far future', incarnation: 2 ** 49, sequence: 0, ok: false },
-    { name: 'a number that can not be counted to', incarnation: 2 ** 60, sequence: 0, ok: false },
+    { name: 'an incarnation above the limit', incarnation: 2 ** 49, sequence: 0, ok: false },
+    { name: 'an unsafe integer', incarnation: 2 ** 60, sequence: 0, ok: false },
   ];
   it.each(cases)('$name replaces 2.5: $ok', ({ incarnation, sequence, ok }) => {
     const store = newStore();
@@ -41,16 +41,16 @@ describe('host records', () => {
     expect(store.get(anna)?.value?.zone).toBe(ok ? 'new' : 'old');
   });
 
-  it('refuse what is too large', () => {
+  it('are rejected if too large', () => {
     const store = newStore();
     const large = { ...signed(1, 1, ''), payload: new Uint8Array(limits.hostRecordBytes + 1) };
     expect(store.put(large, NOW_MS)).toEqual({ ok: false, reason: 'too-large' });
   });
 
   it.each([
-    { name: 'can not be read', payload: 'nonsense', fault: 'no zone' },
+    { name: 'cannot be decoded', payload: 'nonsense', fault: 'no zone' },
     { name: 'names another host', payload: `${bert} zone`, fault: 'names another host' },
-  ])('keep showing the last good one when the newest $name, and pass the newest on', ({ payload, fault }) => {
+  ])('keep the last valid value when the newest $name, and still forward the newest', ({ payload, fault }) => {
     const store = newStore();
     store.put(signed(1, 1, `${anna} good`), NOW_MS);
     const newest = signed(1, 2, payload);
@@ -59,7 +59,7 @@ describe('host records', () => {
     expect(store.versions()).toEqual([{ hostId: anna, incarnation: 1, sequence: 2 }]);
   });
 
-  it('have the same summary for the same versions, however they came', () => {
+  it('have the same summary for the same versions, in any order of arrival', () => {
     const [a, b] = [newStore(), newStore()];
     const records = [signed(1, 1, `${anna} x`), signed(1, 2, `${anna} y`), signed(4, 1, `${bert} z`, bert)];
     for (const record of records) a.put(record, NOW_MS);
@@ -74,7 +74,7 @@ describe('host records', () => {
     expect(b.summary()).toBe(newStore().summary());
   });
 
-  it('are no more than there can be members', () => {
+  it('are limited to the maximum number of members', () => {
     const store = newStore();
     const hosts = Array.from({ length: limits.members + 1 }, (_, i) => `12D3KooWhost${i}` as HostId);
     const outcomes = hosts.map((id) => store.put(signed(1, 1, `${id} z`, id), NOW_MS).ok);

@@ -22,7 +22,7 @@ const cases = [
 ];
 
 describe('keys', () => {
-  it.each(cases)('$key is a key and is taken apart again', ({ key, parsed }) => {
+  it.each(cases)('$key is valid and can be parsed', ({ key, parsed }) => {
     expect(isKey(key)).toBe(true);
     expect(parseKey(key)).toEqual(parsed);
   });
@@ -37,11 +37,11 @@ describe('keys', () => {
     'later/a',
     '',
     'history/x',
-  ])('%j is nothing this version knows', (key) => {
+  ])('%j is parsed as unknown', (key) => {
     expect(parseKey(key)).toEqual({ kind: 'unknown' });
   });
 
-  it('hold the longest repository with its longest tag and digest, also in a history', () => {
+  it('fit the longest repository name with the longest tag or digest, also as history keys', () => {
     const repository = `${'r'.repeat(100)}.corp:5000/${'a'.repeat(REPOSITORY_LENGTH_MAX - 111)}`;
     expect(isRepository(repository)).toBe(true);
     expect(repository).toHaveLength(REPOSITORY_LENGTH_MAX);
@@ -64,7 +64,7 @@ describe('keys', () => {
     expect(sorted).toEqual(numbers.map((number) => keys.version('g', 'a', number)));
   });
 
-  it('hide what a client chose as idempotency key', () => {
+  it('do not reveal the idempotency key that a client chose', () => {
     const key = keys.idempotency('admin', ' /../\n€');
     expect(isKey(key)).toBe(true);
     expect(key).not.toBe(keys.idempotency('other', ' /../\n€'));

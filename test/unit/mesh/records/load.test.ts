@@ -7,11 +7,11 @@ import { anna, bert, catalogOf, heldKeys, heldRecords, NOW_MS, record, stamp } f
 const onDisk = (state: CatalogState) =>
   heldRecords(state).map((one) => [`catalog/${one.key}`, encodeRecord(one)] as const);
 
-/** @returns keys to be deleted on the disk */
+/** @returns the keys to delete from the disk */
 const loadCatalog = (state: CatalogState, entries: readonly (readonly [string, Uint8Array])[], nowMs: number) =>
   entries.flatMap(([name, bytes]) => loadRecord(state, name, bytes, nowMs));
 
-it('is the same catalog after a restart, history and all, and nothing has to be deleted', () => {
+it('restores the same catalog, including history, with nothing to delete', () => {
   const before = catalogOf(record({ author: anna }), record({ author: bert }), record({ key: 'apps/a/b' }));
   const after = newCatalog();
   const outdated = loadCatalog(after, onDisk(before).toReversed(), NOW_MS);
@@ -21,7 +21,7 @@ it('is the same catalog after a restart, history and all, and nothing has to be 
   expect(after.quarantine.list()).toEqual([]);
 });
 
-it('keeps its own records and stamps later ones, though the clock was set back by a year', () => {
+it('keeps its own records and issues later timestamps, even if the clock was set back by a year', () => {
   const held = record({ hlc: stamp(NOW_MS) });
   const after = newCatalog();
   const nowMs = NOW_MS - 365 * 86_400_000;
@@ -30,7 +30,7 @@ it('keeps its own records and stamps later ones, though the clock was set back b
   expect(drafted.ok && (drafted.records[0]?.hlc ?? '') > held.hlc).toBe(true);
 });
 
-it('quarantines each entry that can not be read by itself', () => {
+it('quarantines each unreadable entry individually', () => {
   const good = record({ key: 'groups/good' });
   const entries = [
     ['catalog/groups/torn', encodeRecord(good).slice(0, 20)],

@@ -7,7 +7,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { anna, bert, catalogOf, heldKeys, NOW_MS, record, stamp, write } from './records.ts';
 
-describe('what is not taken in', () => {
+describe('a rejected record', () => {
   const tooMany = Array.from({ length: 9 }, (_, i) => stamp(NOW_MS - 1 - i));
   const cases = [
     { reason: 'bad-key', fields: { key: 'groups' } },
@@ -25,7 +25,7 @@ describe('what is not taken in', () => {
     { reason: 'bad-ancestors', fields: { ancestors: [stamp(NOW_MS)] } },
     { reason: 'bad-ancestors', fields: { ancestors: ['0' as Hlc] } },
     { reason: 'too-large', fields: { value: JSON.stringify({ a: 'x'.repeat(limits.recordBytes) }) } },
-    // Fewer characters than the limit, more bytes.
+    // Within the limit in characters, but not in bytes.
     { reason: 'too-large', fields: { value: JSON.stringify({ a: '€'.repeat(limits.recordBytes / 2) }) } },
     { reason: 'bad-value', fields: { value: '{' } },
     { reason: 'bad-value', fields: { value: '[]' } },
@@ -34,7 +34,7 @@ describe('what is not taken in', () => {
     { reason: 'eviction-deleted', fields: { key: `evictions/${bert}`, deleted: true, value: '' } },
     { reason: 'from-the-future', fields: { hlc: stamp(NOW_MS + limits.clockAheadMs + 1) } },
   ];
-  it.each(cases)('is quarantined by itself: $reason', ({ reason, fields }) => {
+  it.each(cases)('is quarantined individually: $reason', ({ reason, fields }) => {
     const state = newCatalog();
     const good = record({ key: 'groups/good' });
     const outcome = merge(state, [record(fields), good], NOW_MS);
@@ -44,7 +44,7 @@ describe('what is not taken in', () => {
     expect(state.quarantine.list().length).toBe(1);
   });
 
-  it('is remembered up to a bound, in bounded words', () => {
+  it('is remembered in a quarantine of limited size, under a truncated name', () => {
     const state = newCatalog();
     const broken = Array.from({ length: 1_000 }, (_, i) => record({ key: `${i} ${'x'.repeat(10_000)}` }));
     merge(state, broken, NOW_MS);
@@ -54,7 +54,7 @@ describe('what is not taken in', () => {
     expect(Math.max(...listed.map(({ what }) => what.length))).toBeLessThanOrEqual(512);
   });
 
-  it('is taken in and leaves the quarantine once the clocks agree', () => {
+  it('is accepted and leaves the quarantine once the clocks agree', () => {
     const state = newCatalog();
     const early = record({ hlc: stamp(NOW_MS + limits.clockAheadMs + 1) });
     merge(state, [early], NOW_MS);
@@ -66,7 +66,7 @@ describe('what is not taken in', () => {
   });
 });
 
-it('takes in what is from the future by its wall clock, but not by what it has seen', () => {
+it('is accepted if it is ahead of the wall clock but not ahead of the logical clock', () => {
   const state = newCatalog();
   merge(state, [record({ hlc: stamp(NOW_MS) })], NOW_MS);
   const setBackMs = NOW_MS - 86_400_000;
@@ -77,7 +77,7 @@ it('takes in what is from the future by its wall clock, but not by what it has s
 });
 
 describe('conflicts', () => {
-  it('are none when each version was made from the one before', () => {
+  it('do not occur when each version is based on the previous one', () => {
     const state = newCatalog();
     const versions = [1, 2, 3].flatMap((n) =>
       write(state, anna, NOW_MS + n, { key: 'groups/shop', value: `{"n":${n}}` }),
@@ -87,7 +87,7 @@ describe('conflicts', () => {
     expect(heldKeys(other)).toEqual(['groups/shop']);
   });
 
-  it('keep the later stamp, and the loser in the history', () => {
+  it('keep the later timestamp, and the losing version in the history', () => {
     const earlier = record({ hlc: stamp(NOW_MS, anna), author: anna, value: '{"by":"anna"}' });
     const later = record({ hlc: stamp(NOW_MS + 1, bert), author: bert, value: '{"by":"bert"}' });
     for (const order of [
@@ -104,14 +104,14 @@ describe('conflicts', () => {
     }
   });
 
-  it('are told once', () => {
+  it('are reported once', () => {
     const rivals = [record({ author: anna }), record({ author: bert })];
     const state = newCatalog();
     expect(merge(state, rivals, NOW_MS).conflicts.length).toBe(1);
     expect(merge(state, rivals, NOW_MS).conflicts).toEqual([]);
   });
 
-  it('keep no version that turns out to have a successor, and say which key is gone', () => {
+  it('drop a losing version that turns out to have a successor, and report the removed key', () => {
     const [first, second] = [NOW_MS, NOW_MS + 1].map((ms, i) =>
       record({ hlc: stamp(ms), ancestors: i === 0 ? [] : [stamp(NOW_MS)] }),
     );
@@ -123,14 +123,14 @@ describe('conflicts', () => {
     expect(listRecords(state, 'history/').map(({ hlc }) => hlc)).toEqual([second.hlc]);
   });
 
-  it('are not seen where the list of ancestors is too short to tell', () => {
+  it('are not detected when the ancestor list is too short', () => {
     const ancestors = Array.from({ length: 8 }, (_, i) => stamp(NOW_MS - 1 - i));
     const state = catalogOf(record({ ancestors }));
     expect(merge(state, [record({ hlc: stamp(NOW_MS - 100, bert), author: bert })], NOW_MS).conflicts).toEqual([]);
     expect(merge(state, [record({ hlc: stamp(NOW_MS - 3, bert), author: bert })], NOW_MS).conflicts.length).toBe(1);
   });
 
-  it('leave at most eight losers per key, the newest', () => {
+  it('keep only the newest eight losing versions per key', () => {
     const state = newCatalog();
     const authors = Array.from({ length: 20 }, (_, i) => `12D3KooWhost${i}` as HostId);
     const rivals = authors.map((author, i) => record({ author, hlc: stamp(NOW_MS + i, author) }));
@@ -141,23 +141,23 @@ describe('conflicts', () => {
   });
 });
 
-describe('what a member asks for', () => {
+describe('the versions that a member requests', () => {
   const held = record({ hlc: stamp(NOW_MS) });
   const cases = [
     { name: 'an unknown key', key: 'groups/new', hlc: stamp(NOW_MS), wanted: true },
     { name: 'a later version', key: held.key, hlc: stamp(NOW_MS + 1), wanted: true },
     { name: 'the version it has', key: held.key, hlc: held.hlc, wanted: false },
     { name: 'an earlier version', key: held.key, hlc: stamp(NOW_MS - 1), wanted: false },
-    { name: 'something that is no key', key: 'GROUPS', hlc: stamp(NOW_MS), wanted: false },
-    { name: 'something without a stamp', key: 'groups/new', hlc: '' as Hlc, wanted: false },
-    { name: 'an event too old to keep', key: 'events/ev_1', hlc: stamp(NOW_MS - 8 * 86_400_000), wanted: false },
+    { name: 'an invalid key', key: 'GROUPS', hlc: stamp(NOW_MS), wanted: false },
+    { name: 'an invalid timestamp', key: 'groups/new', hlc: '' as Hlc, wanted: false },
+    { name: 'an expired event', key: 'events/ev_1', hlc: stamp(NOW_MS - 8 * 86_400_000), wanted: false },
   ];
   it.each(cases)('$name: $wanted', ({ key, hlc, wanted }) => {
     expect(wants(catalogOf(held), key, hlc, NOW_MS)).toBe(wanted);
   });
 });
 
-it('lists live records of a prefix in key order, while records come and go', () => {
+it('lists live records by prefix in key order, as records are added and removed', () => {
   const keys = ['apps/b/x', 'apps/a/z', 'apps/a/a', 'groups/a', 'apps/ab/a'];
   const state = catalogOf(...keys.map((key) => record({ key })));
   const list = (prefix: string) => listRecords(state, prefix).map(({ key }) => key);
@@ -168,7 +168,7 @@ it('lists live records of a prefix in key order, while records come and go', () 
   expect(list('nothing/')).toEqual([]);
 });
 
-it('has the same summary for the same versions only', () => {
+it('has the same summary only for the same versions', () => {
   const [one, two] = [record({ key: 'groups/one' }), record({ key: 'groups/two' })];
   expect(catalogSummary(catalogOf(one, two))).toBe(catalogSummary(catalogOf(two, one)));
   expect(catalogSummary(catalogOf(one))).not.toBe(catalogSummary(catalogOf(two)));

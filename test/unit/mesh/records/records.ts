@@ -12,7 +12,7 @@ export const bert = '12D3KooWbert' as HostId;
 
 export const stamp = (ms: number, author: HostId = anna): Hlc => formatHlc({ ms, counter: 0, author });
 
-/** A valid record; what is given replaces its fields, and the stamp goes with the author. */
+/** Creates a valid record with the given overrides. Its timestamp matches its author. */
 export function record(fields: Partial<CatalogRecord> = {}): CatalogRecord {
   const author = fields.author ?? anna;
   return {
@@ -32,7 +32,7 @@ export const catalogOf = (...records: readonly CatalogRecord[]): CatalogState =>
   return state;
 };
 
-/** Live records and tombstones, in key order. */
+/** Returns live records and tombstones in key order. */
 export const heldRecords = ({ records }: CatalogState): CatalogRecord[] =>
   [...records.allLive(), ...records.deletions()]
     .flatMap(({ key }) => records.get(key) ?? [])
@@ -40,7 +40,7 @@ export const heldRecords = ({ records }: CatalogState): CatalogRecord[] =>
 
 export const heldKeys = (state: CatalogState): string[] => heldRecords(state).map(({ key }) => key);
 
-/** Drafts and merges; fails the test when the draft is refused. */
+/** Drafts and merges writes. Fails the test if the draft is rejected. */
 export function write(state: CatalogState, author: HostId, nowMs: number, ...writes: readonly CatalogWrite[]) {
   const drafted = draft(state, writes, author, nowMs);
   if (!drafted.ok) throw new Error(drafted.reason);
