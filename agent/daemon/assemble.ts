@@ -256,7 +256,7 @@ export function assemble(adapters: Adapters): Services {
         isMember: (peer) => view.isMember(peer),
         isJoinOpen: () => join.isOpen(),
         addressesOf: (peer) => [...new Set([...adapters.disk.addresses.of(peer), ...view.addressesOf(peer)])],
-        farewell: (peer) => reactions.farewell(peer),
+        evictionNotice: (peer) => reactions.farewell(peer),
       });
       host.onChange((record, json) => void mesh.publishHost(record, json));
       await images.start();

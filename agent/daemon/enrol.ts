@@ -85,7 +85,7 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
     agentVersion: manifest.version,
   });
   const { meshId, addresses: members } = token;
-  const asking = { addresses: members, meshId, privateKey, request, timeoutMs: ANSWER_MS, patienceMs: PATIENCE_MS };
+  const asking = { addresses: members, meshId, privateKey, request, timeoutMs: ANSWER_MS, retryForMs: PATIENCE_MS };
   const answer = await dialJoin(asking).catch((cause: unknown) => {
     if (!(cause instanceof ShoalError) || cause.code !== 'host-unreachable') throw cause;
     const detail = `No member let this host in: ${cause.message} Is the token used up or revoked? "shoal token ls" on a member tells.`;

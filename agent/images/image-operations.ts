@@ -6,7 +6,7 @@ import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { Rounds } from '../lib/rounds.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import { keys } from '../mesh/core/records/keys.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import { runningImageOperations } from './core/image-operations.ts';
@@ -32,11 +32,11 @@ export interface ImageOperationsParts {
 /** Ends image operations, as their steward. All it needs is in the catalog and in host records, so an heir goes on anywhere. */
 export class ImageOperations {
   readonly #parts: ImageOperationsParts;
-  readonly #rounds: Rounds;
+  readonly #rounds: ReconcileLoop;
 
   constructor(parts: ImageOperationsParts) {
     this.#parts = parts;
-    this.#rounds = new Rounds({
+    this.#rounds = new ReconcileLoop({
       ...{ clock: parts.clock, log: parts.log, what: 'ending image operations' },
       ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {

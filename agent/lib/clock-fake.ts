@@ -6,7 +6,7 @@ interface Timer {
 }
 
 /** A fake clock for tests. Time advances only when the test advances it, and random numbers come from a seed. */
-export class VirtualClock implements Clock {
+export class FakeClock implements Clock {
   #nowMs: number;
   readonly #startMs: number;
   #seed: number;

@@ -5,6 +5,6 @@
  */
 export function deadlineAfter(delayMs: number): AbortSignal {
   const late = new AbortController();
-  setTimeout(() => late.abort(new DOMException('The time is up.', 'TimeoutError')), delayMs).unref();
+  setTimeout(() => late.abort(new DOMException('The operation timed out.', 'TimeoutError')), delayMs).unref();
   return late.signal;
 }

@@ -7,7 +7,7 @@ import { makePrivateDirectory, writePrivateFile } from './local-files.ts';
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}$/;
 /** The suffix of a temporary file, which a crash during a write can leave behind. */
-const HALF = '.new';
+const TEMP_SUFFIX = '.new';
 
 /** Implements `Folder` on a directory that only its owner can access. */
 export class DiskFolder implements Folder {
@@ -19,11 +19,11 @@ export class DiskFolder implements Folder {
   }
 
   list(): Promise<readonly FolderFile[]> {
-    return translated(async () => {
-      const names = await readdir(this.#path).catch(absentIs<string[]>([]));
+    return withDiskError(async () => {
+      const names = await readdir(this.#path).catch(ifMissing<string[]>([]));
       const files: FolderFile[] = [];
-      for (const name of names.filter((name) => NAME.test(name) && !name.endsWith(HALF))) {
-        const found = await stat(join(this.#path, name)).catch(absentIs(undefined));
+      for (const name of names.filter((name) => NAME.test(name) && !name.endsWith(TEMP_SUFFIX))) {
+        const found = await stat(join(this.#path, name)).catch(ifMissing(undefined));
         if (found?.isFile() === true) files.push({ name, sizeBytes: found.size });
       }
       return files.sort((a, b) => compareText(a.name, b.name));
@@ -32,8 +32,8 @@ export class DiskFolder implements Folder {
 
   async read(name: string, offset: number, maxBytes: number): Promise<Uint8Array> {
     const path = this.#pathOf(name);
-    return translated(async () => {
-      const file = await open(path, 'r').catch(absentIs(undefined));
+    return withDiskError(async () => {
+      const file = await open(path, 'r').catch(ifMissing(undefined));
       if (file === undefined) return new Uint8Array(0);
       try {
         const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(maxBytes), 0, maxBytes, offset);
@@ -46,7 +46,7 @@ export class DiskFolder implements Folder {
 
   async put(name: string, content: Uint8Array): Promise<void> {
     const path = this.#pathOf(name);
-    return translated(async () => {
+    return withDiskError(async () => {
       await makePrivateDirectory(this.#path);
       await writePrivateFile(path, content);
     });
@@ -54,7 +54,7 @@ export class DiskFolder implements Folder {
 
   async append(name: string, content: Uint8Array): Promise<void> {
     const path = this.#pathOf(name);
-    return translated(async () => {
+    return withDiskError(async () => {
       await makePrivateDirectory(this.#path);
       const file = await open(path, 'a', 0o600);
       try {
@@ -68,27 +68,27 @@ export class DiskFolder implements Folder {
 
   async remove(name: string): Promise<void> {
     const path = this.#pathOf(name);
-    return translated(() => rm(path, { force: true }));
+    return withDiskError(() => rm(path, { force: true }));
   }
 
   #pathOf(name: string): string {
-    if (!NAME.test(name) || name.endsWith(HALF)) throw new RangeError(`"${name}" is no name of a file`);
+    if (!NAME.test(name) || name.endsWith(TEMP_SUFFIX)) throw new RangeError(`"${name}" is not a valid file name`);
     return join(this.#path, name);
   }
 }
 
-const absentIs =
+const ifMissing =
   <T>(value: T) =>
   (error: unknown): T => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return value;
     throw error;
   };
 
-async function translated<T>(act: () => Promise<T>): Promise<T> {
+async function withDiskError<T>(act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (cause) {
-    const words = cause instanceof Error ? cause.message : String(cause);
-    throw new ShoalError('not-stored', `the disk of this host failed: ${words}`, { cause });
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new ShoalError('not-stored', `the disk of this host failed: ${reason}`, { cause });
   }
 }

@@ -2,7 +2,7 @@ import { compareText } from './core/order.ts';
 import type { Folder, FolderFile } from './folder.ts';
 
 /** An in-memory `Folder` for tests. */
-export class MemoryFolder implements Folder {
+export class FakeFolder implements Folder {
   readonly #files = new Map<string, Buffer>();
 
   async list(): Promise<readonly FolderFile[]> {

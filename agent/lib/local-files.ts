@@ -21,15 +21,15 @@ export async function makePrivateDirectory(path: string): Promise<void> {
  * the promise resolves: it writes a temporary file, syncs it, renames it and syncs the directory.
  */
 export async function writePrivateFile(path: string, content: string | Uint8Array): Promise<void> {
-  const beside = `${path}.new`;
-  const file = await open(beside, 'w', 0o600);
+  const tempPath = `${path}.new`;
+  const file = await open(tempPath, 'w', 0o600);
   try {
     await file.writeFile(content);
     await file.sync();
   } finally {
     await file.close();
   }
-  await rename(beside, path);
+  await rename(tempPath, path);
   const folder = await open(dirname(path), 'r');
   try {
     await folder.sync();

@@ -6,7 +6,7 @@ import type { Identity } from './identity.ts';
  * A fake identity for tests. The same name always gives the same host id, and a signature is a single hash. Signatures
  * can be forged from the host id, so tests can show only that they are checked, not that they are secure.
  */
-export class MemoryIdentity implements Identity {
+export class FakeIdentity implements Identity {
   readonly hostId: HostId;
 
   constructor(name: string) {
@@ -15,14 +15,15 @@ export class MemoryIdentity implements Identity {
   }
 
   async sign(bytes: Uint8Array): Promise<Uint8Array> {
-    return seal(this.hostId, bytes);
+    return fakeSignature(this.hostId, bytes);
   }
 
   async verify(hostId: HostId, bytes: Uint8Array, signature: Uint8Array): Promise<boolean> {
-    return seal(hostId, bytes).equals(signature);
+    return fakeSignature(hostId, bytes).equals(signature);
   }
 }
 
 const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest();
 
-const seal = (hostId: HostId, bytes: Uint8Array): Buffer => createHash('sha256').update(hostId).update(bytes).digest();
+const fakeSignature = (hostId: HostId, bytes: Uint8Array): Buffer =>
+  createHash('sha256').update(hostId).update(bytes).digest();

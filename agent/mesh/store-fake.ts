@@ -4,7 +4,7 @@ import type { Store, StoreOp } from './store.ts';
 const byUtf8 = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
 /** An in-memory `Store` for tests and simulations, with the same key order and atomicity as the real one. */
-export class MemoryStore implements Store {
+export class FakeStore implements Store {
   readonly #entries = new Map<string, Uint8Array>();
   #isOpen = true;
 

@@ -11,9 +11,9 @@ import type { Admission, CallHandler, CallOptions, StreamHandler, Transport, Tra
  * sent together arrive together and in order. They are frozen so that sender and receiver cannot share mutable state.
  * Tests can cut links.
  */
-export class MemoryNetwork {
+export class FakeNetwork {
   readonly #clock: Clock;
-  readonly #running = new Map<HostId, MemoryTransport>();
+  readonly #running = new Map<HostId, FakeTransport>();
   readonly #cuts = new Set<string>();
   readonly #sizes = new WeakMap<GossipMessage | Delta, number>();
   readonly #sizeOf: (message: GossipMessage) => number;
@@ -36,7 +36,7 @@ export class MemoryNetwork {
 
   /** Creates a transport for a host. Creating a second one for the same host simulates an agent restart. */
   transport(hostId: HostId): Transport {
-    return new MemoryTransport(this, this.#clock, hostId);
+    return new FakeTransport(this, this.#clock, hostId);
   }
 
   /** Cuts the link between two hosts. */
@@ -59,7 +59,7 @@ export class MemoryNetwork {
   }
 
   /** @internal for the transports */
-  find(hostId: HostId): MemoryTransport | undefined {
+  find(hostId: HostId): FakeTransport | undefined {
     return this.#running.get(hostId);
   }
 
@@ -69,13 +69,13 @@ export class MemoryNetwork {
   }
 
   /** @internal for the transports */
-  register(transport: MemoryTransport): void {
+  register(transport: FakeTransport): void {
     this.#running.set(transport.hostId, transport);
     for (const other of this.#running.values()) if (other !== transport) other.refresh(transport.hostId);
   }
 
   /** @internal for the transports */
-  unregister(transport: MemoryTransport): void {
+  unregister(transport: FakeTransport): void {
     if (this.#running.get(transport.hostId) === transport) this.#running.delete(transport.hostId);
     for (const other of this.#running.values()) other.refresh(transport.hostId);
   }
@@ -103,13 +103,13 @@ interface Outbox {
   isScheduled: boolean;
 }
 
-class MemoryTransport implements Transport {
+class FakeTransport implements Transport {
   readonly hostId: HostId;
-  readonly #network: MemoryNetwork;
+  readonly #network: FakeNetwork;
   readonly #clock: Clock;
   readonly #outboxes = new Map<HostId, Outbox>();
   /** The connected peers, each with the transport instance at the other end, which changes on restart. */
-  readonly #connected = new Map<HostId, MemoryTransport>();
+  readonly #connected = new Map<HostId, FakeTransport>();
   readonly #kept = new Set<HostId>();
   readonly #handlers = new Map<string, CallHandler>();
   readonly #streamHandlers = new Map<string, StreamHandler>();
@@ -121,7 +121,7 @@ class MemoryTransport implements Transport {
   #joinHandler: CallHandler | undefined;
   #admission: Admission | undefined;
 
-  constructor(network: MemoryNetwork, clock: Clock, hostId: HostId) {
+  constructor(network: FakeNetwork, clock: Clock, hostId: HostId) {
     this.#network = network;
     this.#clock = clock;
     this.hostId = hostId;
@@ -157,8 +157,8 @@ class MemoryTransport implements Transport {
     this.#outboxes.set(to, outbox);
     outbox.messages.push(packed);
     outbox.bytes += bytes;
-    const bound = this.#connected.has(to) ? limits.gossipQueueBytes : limits.gossipOfflineQueueBytes;
-    while (outbox.bytes > bound) {
+    const limitBytes = this.#connected.has(to) ? limits.gossipQueueBytes : limits.gossipOfflineQueueBytes;
+    while (outbox.bytes > limitBytes) {
       outbox.bytes -= outbox.messages.shift()?.bytes ?? 0;
       this.#stats.droppedMessages++;
     }
@@ -198,7 +198,7 @@ class MemoryTransport implements Transport {
       stop.abort(error);
     };
     const cancelTimer = this.#clock.after(timeoutMs, () =>
-      fail(new ShoalError('timeout', `No answer within ${timeoutMs} ms.`)),
+      fail(new ShoalError('timeout', `No runHandler within ${timeoutMs} ms.`)),
     );
     const onAbort = () => fail(new ShoalError('cancelled', 'The call was cancelled.'));
     const onEnded = () => fail(unreachable());
@@ -277,7 +277,7 @@ class MemoryTransport implements Transport {
     if (running >= limits.callsPerPeer) throw new ShoalError('rate-limited', 'Too many calls of one host at once.');
     this.#running.set(from, running + 1);
     try {
-      return await answer(handler, from, body, signal, limits.callBodyBytes);
+      return await runHandler(handler, from, body, signal, limits.callBodyBytes);
     } finally {
       this.#running.set(from, (this.#running.get(from) ?? 1) - 1);
     }
@@ -304,7 +304,7 @@ class MemoryTransport implements Transport {
       this.#stats.rejectedPeers++;
       throw unreachable();
     }
-    return answer(
+    return runHandler(
       this.#joinHandler,
       from,
       request.slice(),
@@ -324,15 +324,16 @@ class MemoryTransport implements Transport {
     return true;
   }
 
-  #admits(other: MemoryTransport): boolean {
+  #admits(other: FakeTransport): boolean {
     if (this.#admission?.isMember(other.hostId) === true) return true;
     this.#stats.rejectedPeers++;
-    const farewell = this.#admission?.farewell?.(other.hostId);
-    if (farewell !== undefined) queueMicrotask(() => other.#hear(this.hostId, structuredClone(farewell)));
+    const evictionNotice = this.#admission?.evictionNotice?.(other.hostId);
+    if (evictionNotice !== undefined)
+      queueMicrotask(() => other.#deliver(this.hostId, structuredClone(evictionNotice)));
     return false;
   }
 
-  #attach(other: MemoryTransport): void {
+  #attach(other: FakeTransport): void {
     const peer = other.hostId;
     this.#connected.set(peer, other);
     this.#ended.set(peer, new AbortController());
@@ -373,17 +374,17 @@ class MemoryTransport implements Transport {
 
   #receive(from: HostId, outbox: Outbox): void {
     this.#stats.receivedBytes += outbox.bytes;
-    for (const { message } of outbox.messages) this.#hear(from, message);
+    for (const { message } of outbox.messages) this.#deliver(from, message);
   }
 
-  #hear(from: HostId, message: GossipMessage): void {
+  #deliver(from: HostId, message: GossipMessage): void {
     if (!this.#admission?.isMember(from)) return;
     for (const handler of this.#messageHandlers) handler(from, message);
   }
 }
 
 /** Runs a handler as a remote peer would: a ShoalError is passed on, and any other error becomes `internal`. */
-async function answer(handler: CallHandler, from: HostId, body: Uint8Array, signal: AbortSignal, maxBytes: number) {
+async function runHandler(handler: CallHandler, from: HostId, body: Uint8Array, signal: AbortSignal, maxBytes: number) {
   let reply: Uint8Array;
   try {
     reply = await handler(from, body, signal);

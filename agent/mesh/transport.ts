@@ -10,7 +10,7 @@ export interface Admission {
   /** Returns a member's multiaddrs (without the peer id), best first. */
   addressesOf(hostId: HostId): readonly string[];
   /** Returns the message to send to an evicted host before disconnecting it, or undefined for any other host. */
-  farewell?(hostId: HostId): GossipMessage | undefined;
+  evictionNotice?(hostId: HostId): GossipMessage | undefined;
 }
 
 export interface CallOptions {

@@ -1,5 +1,5 @@
 import type { Clock } from '../../agent/lib/clock.ts';
-import type { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import type { FakeClock } from '../../agent/lib/clock-fake.ts';
 import type { GossipMessage } from '../../agent/mesh/core/messages.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { HostId } from '../../protocol/ids.ts';
@@ -12,11 +12,11 @@ export type Traffic = Map<string, number>;
  * process: instantly, and with calls still in flight.
  */
 export class AgentProcess {
-  readonly #clock: VirtualClock;
+  readonly #clock: FakeClock;
   readonly #timers = new Set<() => void>();
   #isDead = false;
 
-  constructor(clock: VirtualClock) {
+  constructor(clock: FakeClock) {
     this.#clock = clock;
   }
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { StoreOp } from '../../agent/mesh/store.ts';
-import { MemoryStore } from '../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
 /** An in-memory store that counts writes, can simulate a full disk, and can be compared with another. */
-export class FakeDisk extends MemoryStore {
+export class FakeDisk extends FakeStore {
   writes = 0;
   isFull = false;
   readonly #hashes = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { LocalCatalog } from '../../agent/catalog/local-catalog.ts';
-import { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/lib/log.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { HostRecordStore } from '../../agent/mesh/core/records/host-records.ts';
@@ -15,13 +15,13 @@ export const hostIdOf = (name: string): HostId =>
 /** One member's catalog without a mesh around it: what is committed is merged, and nothing else happens. */
 export class CatalogMember {
   readonly hostId: HostId;
-  readonly clock: VirtualClock;
+  readonly clock: FakeClock;
   readonly catalog: LocalCatalog;
   /** Records in the order in which they were committed here. */
   readonly committed: CatalogRecord[] = [];
   readonly logged: string[] = [];
 
-  constructor(name = 'self', clock = new VirtualClock()) {
+  constructor(name = 'self', clock = new FakeClock()) {
     this.hostId = hostIdOf(name);
     this.clock = clock;
     const hosts = new HostRecordStore(() => ({ ok: false, reason: 'not in this test' }));

@@ -4,8 +4,8 @@ import type { MemoryEngine } from '../../agent/docker/engine-fake.ts';
 import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
-import { MemoryFolder } from '../../agent/lib/folder-fake.ts';
-import type { MemoryIdentity } from '../../agent/mesh/identity-fake.ts';
+import { FakeFolder } from '../../agent/lib/folder-fake.ts';
+import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { MemoryMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
@@ -15,14 +15,14 @@ import type { FakeDisk } from './disk-fake.ts';
 /** One host of an in-memory mesh. Its engine and disk survive when its agent is killed. */
 export class MemoryHost {
   readonly number: number;
-  readonly identity: MemoryIdentity;
+  readonly identity: FakeIdentity;
   readonly engine: MemoryEngine;
   readonly disk: FakeDisk;
   /** The blob store on its disk. */
   readonly layers: FakeBlobStore;
   /** The config files that are mounted into containers. */
   readonly files: MemoryMountFiles;
-  readonly folders = { recordings: new MemoryFolder(), lastOutput: new MemoryFolder(), forward: new MemoryFolder() };
+  readonly folders = { recordings: new FakeFolder(), lastOutput: new FakeFolder(), forward: new FakeFolder() };
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */
@@ -39,7 +39,7 @@ export class MemoryHost {
 
   constructor(
     number: number,
-    identity: MemoryIdentity,
+    identity: FakeIdentity,
     engine: MemoryEngine,
     memoryBytes: number,
     disk: FakeDisk,

@@ -5,7 +5,7 @@ import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts'
 import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
-import { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { MemoryCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
 import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
@@ -15,9 +15,9 @@ import { type DecodeHostRecord, HostRecordStore } from '../../agent/mesh/core/re
 import { keys } from '../../agent/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
-import { MemoryIdentity } from '../../agent/mesh/identity-fake.ts';
+import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
-import { MemoryNetwork } from '../../agent/mesh/transport-fake.ts';
+import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { MemoryUsageMeter } from '../../agent/metrics/usage-meter.ts';
 import { MemoryMachine } from '../../agent/runtime/machine.ts';
 import { MemoryMountFiles } from '../../agent/runtime/mount-files-fake.ts';
@@ -58,8 +58,8 @@ export interface MemoryMeshOptions {
  * The seed determines the whole run. Invariants are checked whenever time advances.
  */
 export class MemoryMesh {
-  readonly clock: VirtualClock;
-  readonly network: MemoryNetwork;
+  readonly clock: FakeClock;
+  readonly network: FakeNetwork;
   /** The destinations of forwarded logs. */
   readonly collectors = new MemoryCollectors();
   /** The network for layer transfers. */
@@ -82,8 +82,8 @@ export class MemoryMesh {
       ...options,
     };
     const { hosts, seed, memoryBytes, registry, linkBytesPerS: bytesPerS } = this.#options;
-    this.clock = new VirtualClock({ seed });
-    this.network = new MemoryNetwork(this.clock, messageBytes);
+    this.clock = new FakeClock({ seed });
+    this.network = new FakeNetwork(this.clock, messageBytes);
     this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
     this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
     const contents = new Map<string, Uint8Array>();
@@ -100,7 +100,7 @@ export class MemoryMesh {
         readFile: (path) => files.read(path),
       });
       const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
-      const identity = new MemoryIdentity(`${seed}/${index + 1}`);
+      const identity = new FakeIdentity(`${seed}/${index + 1}`);
       return new MemoryHost(index + 1, identity, engine, memoryBytes, new FakeDisk(contents), layers, files);
     });
   }

@@ -1,9 +1,9 @@
 import { duplexPair } from 'node:stream';
 import { MemoryExec } from '../../agent/docker/engine-exec-fake.ts';
 import type { Happening } from '../../agent/events/event-recorder.ts';
-import { VirtualClock } from '../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
-import { MemoryNetwork } from '../../agent/mesh/transport-fake.ts';
+import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { MeshShells } from '../../agent/terminal/mesh-shells.ts';
 import { ShellCalls } from '../../agent/terminal/shell-calls.ts';
 import { Shells } from '../../agent/terminal/shells.ts';
@@ -19,7 +19,7 @@ export function shellsOfHost() {
   const revoked = new Set<string>();
   /** The recorded events, as "KIND ACTOR". */
   const events: string[] = [];
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   /** `starting` counts the exec calls in progress. They block until `ready` resolves. */
   const engine = { starting: 0, ready: Promise.resolve() };
   const shells = new Shells({
@@ -52,7 +52,7 @@ export function shellsOfHost() {
     shells.redeem(sessionId, shells.ticket(sessionId, { id }).ticket)(far, 0);
     return near.resume().on('error', () => {});
   };
-  const calls = new ShellCalls(new MemoryNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
+  const calls = new ShellCalls(new FakeNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
   /** The same shells, through the interface that the API uses. */
   const platform = new MeshShells(calls, () => seen);
   return { shells, engine, open, attach, clock, revoked, events, platform, container: seen };

@@ -12,7 +12,7 @@ import { intentOf } from '../../hosts/core/hosts.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import { Rounds } from '../../lib/rounds.ts';
+import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { readMoveOperation } from '../core/drains.ts';
@@ -44,11 +44,11 @@ export interface MoveControllerParts {
 export class MoveController {
   readonly #parts: MoveControllerParts;
   readonly #stopped = new AbortController();
-  readonly #rounds: Rounds;
+  readonly #rounds: ReconcileLoop;
 
   constructor(parts: MoveControllerParts) {
     this.#parts = parts;
-    this.#rounds = new Rounds({
+    this.#rounds = new ReconcileLoop({
       ...{ clock: parts.clock, log: parts.log, what: 'moving drains and rebalances on' },
       ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import { Rounds } from '../../lib/rounds.ts';
+import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import type { Blobs } from '../blobs.ts';
 import { isSpare } from '../core/holders.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
@@ -44,12 +44,12 @@ export interface KeeperParts {
 export class Keeper {
   readonly #parts: KeeperParts;
   readonly #stopped = new AbortController();
-  readonly #rounds: Rounds;
+  readonly #rounds: ReconcileLoop;
   #leftBytes: number | undefined;
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
-    this.#rounds = new Rounds({
+    this.#rounds = new ReconcileLoop({
       ...{ clock: parts.clock, log: parts.log, what: 'a round of keeping copies' },
       ...{ soonMs: SOON_MS, everyMs: ROUND_MS, retryMs: ROUND_MS },
       round: async () => {

@@ -1,20 +1,20 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { assertNever, type Context } from '../../lib/core/context.ts';
+import { type Applied, applyHostRecord, applyRecords, catalogEffects } from './apply.ts';
 import type { MeshEffect, MeshEvent } from './events.ts';
 import { type GossipEffect, type GossipEvent, gossipStep } from './gossip/gossip.ts';
 import { mergeList } from './membership/liveness.ts';
 import { membershipStep, receiveUpdate } from './membership/membership.ts';
 import type { MembershipEffect, MembershipEvent } from './membership/state.ts';
 import type { Delta } from './messages.ts';
-import { advance } from './own-time.ts';
 import { expire } from './records/expire.ts';
 import type { CatalogRecord } from './records/record.ts';
 import { type MeshState, runningMembers } from './state.ts';
 import { inBatches } from './sync/batches.ts';
 import { recordBytes } from './sync/compare-catalog.ts';
-import { isSyncMessage, type SyncEffect } from './sync/exchange.ts';
 import { type SyncEvent, syncStep } from './sync/sync.ts';
-import { catalogEffects, type Taken, takeHost, takeRecords } from './take.ts';
+import { isSyncMessage, type SyncEffect } from './sync/sync-messages.ts';
+import { advance } from './tick-clock.ts';
 
 /** The approximate maximum size of one catalog delta. Larger writes are split into several. */
 const DELTA_BYTES = 256 * 1024;
@@ -91,7 +91,7 @@ const isKnownHost = (state: MeshState, hostId: HostId): boolean =>
   hostId === state.self || state.membership.members.has(hostId);
 
 function onPublishCatalog(state: MeshState, records: readonly CatalogRecord[], ctx: Context): MeshEffect[] {
-  const { effects } = takeRecords(state, records, ctx);
+  const { effects } = applyRecords(state, records, ctx);
   const held = records.filter(({ key, hlc }) => state.catalog.records.get(key)?.hlc === hlc);
   const size = { messageBytes: DELTA_BYTES, totalBytes: Number.POSITIVE_INFINITY };
   const batches = inBatches(held, recordBytes, size);
@@ -102,19 +102,19 @@ const publish = (state: MeshState, delta: Delta, ctx: Context): MeshEffect[] =>
   gossip(state, { type: 'publish', delta }, ctx);
 
 /** Returns a context with tick time, which never jumps, for the protocols that only measure durations. */
-const inOwnTime = (state: MeshState, ctx: Context): Context => ({ nowMs: state.time.ms, rng: ctx.rng });
+const inTickTime = (state: MeshState, ctx: Context): Context => ({ nowMs: state.time.ms, rng: ctx.rng });
 
 function membership(state: MeshState, event: MembershipEvent, ctx: Context): MeshEffect[] {
-  return carryOut(state, membershipStep(state.membership, event, inOwnTime(state, ctx)), ctx);
+  return applyMembership(state, membershipStep(state.membership, event, inTickTime(state, ctx)), ctx);
 }
 
-function carryOut(state: MeshState, effects: readonly MembershipEffect[], ctx: Context): MeshEffect[] {
+function applyMembership(state: MeshState, effects: readonly MembershipEffect[], ctx: Context): MeshEffect[] {
   return effects.flatMap((effect): MeshEffect[] => {
     switch (effect.type) {
       case 'broadcast':
         return publish(state, { kind: 'liveness', update: effect.update }, ctx);
       case 'neighbours':
-        gossipStep(state.gossip, { type: 'neighbours', ...effect.neighbours }, inOwnTime(state, ctx));
+        gossipStep(state.gossip, { type: 'neighbours', ...effect.neighbours }, inTickTime(state, ctx));
         return [{ type: 'keep', peers: effect.neighbours.peers }];
       case 'liveness-changed':
         state.running = undefined;
@@ -126,27 +126,27 @@ function carryOut(state: MeshState, effects: readonly MembershipEffect[], ctx: C
 }
 
 function gossip(state: MeshState, event: GossipEvent, ctx: Context): MeshEffect[] {
-  return gossipStep(state.gossip, event, inOwnTime(state, ctx)).flatMap((effect) =>
+  return gossipStep(state.gossip, event, inTickTime(state, ctx)).flatMap((effect) =>
     effect.type === 'send' ? [effect] : deliver(state, effect, ctx),
   );
 }
 
 /** Applies a new delta and forwards it unless it is outdated. */
 function deliver(state: MeshState, change: Extract<GossipEffect, { type: 'deliver' }>, ctx: Context): MeshEffect[] {
-  const { isCurrent, effects } = takeDelta(state, change.delta, ctx);
+  const { isCurrent, effects } = applyDelta(state, change.delta, ctx);
   return isCurrent ? [...gossip(state, { ...change, type: 'forward' }, ctx), ...effects] : effects;
 }
 
-function takeDelta(state: MeshState, delta: Delta, ctx: Context): Taken {
+function applyDelta(state: MeshState, delta: Delta, ctx: Context): Applied {
   switch (delta.kind) {
     case 'liveness': {
-      const { isCurrent, effects } = receiveUpdate(state.membership, delta.update, inOwnTime(state, ctx));
-      return { isCurrent, effects: carryOut(state, effects, ctx) };
+      const { isCurrent, effects } = receiveUpdate(state.membership, delta.update, inTickTime(state, ctx));
+      return { isCurrent, effects: applyMembership(state, effects, ctx) };
     }
     case 'host':
-      return takeHost(state, delta.record, ctx);
+      return applyHostRecord(state, delta.record, ctx);
     case 'catalog':
-      return takeRecords(state, delta.records, ctx);
+      return applyRecords(state, delta.records, ctx);
     default:
       return assertNever(delta);
   }
@@ -162,11 +162,15 @@ function applySync(state: MeshState, effect: SyncEffect, ctx: Context): MeshEffe
     case 'send':
       return [effect];
     case 'apply-liveness':
-      return carryOut(state, mergeList(state.membership, effect.from, effect.updates, inOwnTime(state, ctx)), ctx);
+      return applyMembership(
+        state,
+        mergeList(state.membership, effect.from, effect.updates, inTickTime(state, ctx)),
+        ctx,
+      );
     case 'apply-hosts':
-      return effect.records.flatMap((record) => takeHost(state, record, ctx).effects);
+      return effect.records.flatMap((record) => applyHostRecord(state, record, ctx).effects);
     case 'apply-catalog':
-      return takeRecords(state, effect.records, ctx).effects;
+      return applyRecords(state, effect.records, ctx).effects;
     default:
       return assertNever(effect);
   }

@@ -3,11 +3,11 @@ import type { MeshOptions } from './events.ts';
 import { createGossip, type GossipState } from './gossip/gossip.ts';
 import { livenessList, livenessSummary } from './membership/liveness.ts';
 import { createMembership, type MembershipState } from './membership/state.ts';
-import { createOwnTime, type OwnTime } from './own-time.ts';
 import type { CatalogState } from './records/catalog.ts';
 import type { HostRecordStore } from './records/host-records.ts';
-import type { SyncView } from './sync/exchange.ts';
 import { createSync, type SyncState } from './sync/sync.ts';
+import type { SyncView } from './sync/sync-messages.ts';
+import { createTickClock, type TickClock } from './tick-clock.ts';
 
 /** One member's complete mesh state. Only `meshStep` may change it, and other code may read it. */
 export interface MeshState {
@@ -17,7 +17,7 @@ export interface MeshState {
   readonly hosts: HostRecordStore;
   readonly gossip: GossipState;
   readonly sync: SyncState;
-  readonly time: OwnTime;
+  readonly time: TickClock;
   readonly view: SyncView;
   /** The cached result of `runningMembers`, or undefined if it must be recomputed. */
   running: readonly HostId[] | undefined;
@@ -38,7 +38,7 @@ export function createMesh({ self, startIncarnation, catalog, hosts }: MeshOptio
     hosts,
     gossip: createGossip(),
     sync: createSync(),
-    time: createOwnTime(),
+    time: createTickClock(),
     view: { catalog, hosts, liveness },
     running: undefined,
     nextExpireAtMs: 0,

@@ -1,7 +1,7 @@
 import { Level } from 'level';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { Store, StoreOp } from '../store.ts';
-import { freeBytes, giveUpSpareRoom, keepSpareRoom, OPENING_BYTES } from './spare-room.ts';
+import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './reserved-space.ts';
 
 /** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
@@ -30,26 +30,26 @@ export class LevelStore implements Store {
       ...{ keyEncoding: 'utf8', valueEncoding: 'view' },
       ...MEMORY,
     });
-    await translated(() =>
+    await withShoalError(() =>
       level.open().catch(async (error: unknown) => {
         if (codeOf(reasonOf(error)) !== 'LEVEL_IO_ERROR') throw error;
-        await giveUpSpareRoom(directory);
+        await releaseReservedSpace(directory);
         await level.open();
       }),
     );
-    await keepSpareRoom(directory);
+    await reserveSpace(directory);
     return new LevelStore(directory, level);
   }
 
   get(key: string): Promise<Uint8Array | undefined> {
-    return translated(() => this.#level.get(key));
+    return withShoalError(() => this.#level.get(key));
   }
 
   async *entries(prefix: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
-    const iterator = await translated(async () => this.#level.iterator({ gte: prefix }));
+    const iterator = await withShoalError(async () => this.#level.iterator({ gte: prefix }));
     try {
       for (;;) {
-        const entry = await translated(() => iterator.next());
+        const entry = await withShoalError(() => iterator.next());
         if (!entry?.[0].startsWith(prefix)) return;
         yield entry;
       }
@@ -67,7 +67,7 @@ export class LevelStore implements Store {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#last;
-    await translated(() => this.#level.close());
+    await withShoalError(() => this.#level.close());
   }
 
   /**
@@ -78,11 +78,11 @@ export class LevelStore implements Store {
   async #write(ops: readonly StoreOp[]): Promise<void> {
     if (this.#mustReopen && !this.#isClosed) {
       if ((await freeBytes(this.#directory)) < OPENING_BYTES) notStored(new Error('No space left on device'));
-      await translated(() => this.#level.close());
+      await withShoalError(() => this.#level.close());
       await this.#level.open().catch(notStored);
       this.#mustReopen = false;
     }
-    await translated(() =>
+    await withShoalError(() =>
       this.#level.batch([...ops], { sync: true }).catch((error: unknown) => {
         if (this.#level.status !== 'open') throw error;
         this.#mustReopen = true;
@@ -94,8 +94,8 @@ export class LevelStore implements Store {
 
 /** Throws the error for a full or broken disk. */
 function notStored(error: unknown): never {
-  const words = wordsOf(reasonOf(error));
-  throw new ShoalError('not-stored', `A member could not write to its disk: ${words}.`, { cause: error });
+  const reason = systemTextOf(reasonOf(error));
+  throw new ShoalError('not-stored', `A member could not write to its disk: ${reason}.`, { cause: error });
 }
 
 /** Unwraps an error. When opening fails, LevelDB puts the real reason in `cause`. */
@@ -104,10 +104,10 @@ const reasonOf = (error: unknown): unknown => (error instanceof Error ? (error.c
 const codeOf = (reason: unknown): unknown => (reason instanceof Error && 'code' in reason ? reason.code : undefined);
 
 /** Extracts the operating system's error text, which LevelDB puts after the file name. */
-const wordsOf = (reason: unknown): string =>
+const systemTextOf = (reason: unknown): string =>
   (reason instanceof Error ? reason.message : String(reason)).split(': ').at(-1) ?? '';
 
-async function translated<T>(action: () => Promise<T>): Promise<T> {
+async function withShoalError<T>(action: () => Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
@@ -130,7 +130,7 @@ function toShoalError(error: unknown): ShoalError {
     default:
       return new ShoalError(
         'internal',
-        `The database in the data directory can not be read or written: ${wordsOf(reason)}`,
+        `The database in the data directory can not be read or written: ${systemTextOf(reason)}`,
         cause,
       );
   }

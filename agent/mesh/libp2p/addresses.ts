@@ -1,7 +1,7 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 
 /** Interfaces of this host's own containers and VMs. Other hosts cannot reach their addresses. */
-const INNER = /^(docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|virbr|podman|cni|flannel)/;
+const LOCAL_INTERFACES = /^(docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|virbr|podman|cni|flannel)/;
 
 /** This host's network interfaces by name, as returned by `os.networkInterfaces`. */
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
@@ -39,7 +39,7 @@ export function withPort(listen: string, bound: readonly string[]): string {
 /** Skips IPv6 link-local addresses: dialling one requires an interface name, so other hosts cannot use them. */
 function hostAddresses(interfaces: Interfaces, family: 'IPv4' | 'IPv6'): NetworkInterfaceInfo[] {
   return Object.entries(interfaces)
-    .filter(([name]) => !INNER.test(name))
+    .filter(([name]) => !LOCAL_INTERFACES.test(name))
     .flatMap(([, addresses]) => addresses ?? [])
     .filter((address) => address.family === family && !address.address.startsWith('fe80:'));
 }

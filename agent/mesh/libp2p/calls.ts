@@ -16,12 +16,12 @@ import {
   encodeRequest,
 } from './envelope.ts';
 import { FrameReader, withLength } from './framing.ts';
-import { KEPT_MS } from './kept-streams.ts';
+import { STREAM_IDLE_MS } from './stream-pool.ts';
 
 /** How long a caller has to send its request after it opens a stream. */
 const REQUEST_MS = 10_000;
 /** How long a stream waits for another request. Callers close unused streams well before this. */
-const NEXT_REQUEST_MS = 3 * KEPT_MS;
+const NEXT_REQUEST_MS = 3 * STREAM_IDLE_MS;
 /** The maximum timeout that a caller may request. */
 const CALL_MS_MAX = 3_600_000;
 
@@ -45,13 +45,13 @@ export async function makeCall(
   request: Omit<CallRequest, 'timeoutMs' | 'keepAlive'>,
   options: CallOptions,
 ): Promise<Uint8Array> {
-  const reply = await exchange(streams.take?.(), streams, request, options);
+  const reply = await sendRequest(streams.take?.(), streams, request, options);
   if (!reply.ok) throw reply.error;
   return reply.body;
 }
 
 /** Sends on the pooled stream if there is one. Retries on a new stream if the peer closed it without reading. */
-async function exchange(
+async function sendRequest(
   kept: Stream | undefined,
   streams: CallStreams,
   request: Omit<CallRequest, 'timeoutMs' | 'keepAlive'>,
@@ -78,7 +78,7 @@ async function exchange(
     return reply;
   } catch (cause) {
     stream?.abort(new Error('the call ended'));
-    if (kept !== undefined && cause instanceof EndOfStream) return exchange(undefined, streams, request, options);
+    if (kept !== undefined && cause instanceof EndOfStream) return sendRequest(undefined, streams, request, options);
     if (cancel?.aborted) throw new ShoalError('cancelled', 'The call was cancelled.', { cause });
     if (deadline.aborted) throw new ShoalError('timeout', `No answer within ${timeoutMs} ms.`, { cause });
     if (cause instanceof ShoalError) throw cause;
@@ -102,7 +102,7 @@ export class CallServer {
    * was read and that it can retry.
    */
   stop(): void {
-    for (const stream of this.#busy) stream.abort(new Error('this agent stops'));
+    for (const stream of this.#busy) stream.abort(new Error('the agent is stopping'));
   }
 
   /**
@@ -119,7 +119,7 @@ export class CallServer {
     try {
       while (await this.#serveOne({ stream, from, maxBytes, find }, waitMs)) waitMs = NEXT_REQUEST_MS;
     } catch (error) {
-      this.#log.debug({ peer: from, error: String(error) }, 'a stream for calls ended before a request was complete');
+      this.#log.debug({ peer: from, error: String(error) }, 'call stream closed before the request was complete');
       stream.abort(error instanceof Error ? error : new Error('the request is broken'));
     }
   }
@@ -131,7 +131,8 @@ export class CallServer {
     const request = decodeRequest(frame);
     // This side has already closed the stream, so the caller retries on another one.
     if (stream.writeStatus !== 'writable') return false;
-    const reply = request === undefined ? refusal('The request cannot be read.') : await this.#answer(request, serving);
+    const reply =
+      request === undefined ? refusal('The request cannot be read.') : await this.#respond(request, serving);
     if (stream.writeStatus !== 'writable') return false;
     const isTooLarge = reply.ok && reply.body.length > maxBytes;
     const tooLarge = new ShoalError('too-large', 'The answer is too large for one call.');
@@ -141,7 +142,7 @@ export class CallServer {
     return keepAlive;
   }
 
-  async #answer(request: CallRequest, { stream, from, find }: Serving): Promise<CallReply> {
+  async #respond(request: CallRequest, { stream, from, find }: Serving): Promise<CallReply> {
     const handler = find(request.method);
     if (handler === undefined) return refusal('There is no such method.');
     const running = this.#running.get(from) ?? 0;
@@ -184,7 +185,10 @@ interface Serving {
  */
 async function during<T>(stream: Stream, timeoutMs: number, step: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const end = new AbortController();
-  const timer = setTimeout(() => end.abort(new DOMException('The time is up.', 'TimeoutError')), timeoutMs).unref();
+  const timer = setTimeout(
+    () => end.abort(new DOMException('The operation timed out.', 'TimeoutError')),
+    timeoutMs,
+  ).unref();
   const isGone = () => end.abort(new ShoalError('cancelled', 'The caller is gone.'));
   stream.addEventListener('close', isGone);
   try {
@@ -213,7 +217,7 @@ function readFrame(stream: Stream, maxBytes: number, signal: AbortSignal): Promi
   const reader = new FrameReader(maxBytes);
   const cleanup = new AbortController();
   const options = { signal: cleanup.signal };
-  const isEnded = () => reject(stream.status === 'open' ? new EndOfStream() : new Error('the stream broke off'));
+  const isEnded = () => reject(stream.status === 'open' ? new EndOfStream() : new Error('the stream was aborted'));
   stream.addEventListener(
     'message',
     (event) => {

@@ -24,7 +24,7 @@ export class Connections {
   readonly #dials = new Map<HostId, Promise<Connection>>();
   readonly #idleSince = new WeakMap<Connection, number>();
   /** The number of dials per peer, used to rotate the address that is tried first. */
-  readonly #turns = new Map<HostId, number>();
+  readonly #dialCounts = new Map<HostId, number>();
 
   constructor(node: Libp2p, self: HostId, admission: Admission) {
     this.#node = node;
@@ -99,9 +99,7 @@ export class Connections {
     const all = [...this.#open.values()].flatMap((connections) => [...connections]);
     const signal = AbortSignal.timeout(timeoutMs);
     await Promise.all(
-      all.map((connection) =>
-        connection.close({ signal }).catch(() => endConnection(connection, 'closing takes too long')),
-      ),
+      all.map((connection) => connection.close({ signal }).catch(() => endConnection(connection, 'closing timed out'))),
     );
   }
 
@@ -118,8 +116,8 @@ export class Connections {
   #addresses(peer: HostId): Multiaddr[] {
     if (!this.#admission.isMember(peer)) return [];
     const known = parseAddresses(this.#admission.addressesOf(peer), peer);
-    const turn = this.#turns.get(peer) ?? 0;
-    this.#turns.set(peer, turn + 1);
+    const turn = this.#dialCounts.get(peer) ?? 0;
+    this.#dialCounts.set(peer, turn + 1);
     const first = known.length === 0 ? 0 : turn % known.length;
     return [...known.slice(first), ...known.slice(0, first)];
   }

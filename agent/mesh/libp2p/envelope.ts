@@ -12,12 +12,13 @@ import { MESSAGE_JSON_MAX } from '../../../protocol/messages/template.ts';
 
 const wire = shoal.call;
 const TEXT_MAX = 4_096;
-const FAULTS_MAX = 64;
+const FIELD_ERRORS_MAX = 64;
 
 /** The maximum size of a call frame, excluding its body. */
 export const ENVELOPE_BYTES = 1_024;
 /** The maximum size of an error reply, which carries texts instead of a body. */
-const ERROR_BYTES = (2 * FAULTS_MAX + 1) * (TEXT_MAX * 3 + 8) + (FAULTS_MAX + 1) * (MESSAGE_JSON_MAX * 3 + 8);
+const ERROR_BYTES =
+  (2 * FIELD_ERRORS_MAX + 1) * (TEXT_MAX * 3 + 8) + (FIELD_ERRORS_MAX + 1) * (MESSAGE_JSON_MAX * 3 + 8);
 export const CALL_FRAME_BYTES = Math.max(limits.callBodyBytes + ENVELOPE_BYTES, ERROR_BYTES);
 
 /** A decoded call request. */
@@ -49,8 +50,8 @@ export function encodeReply(reply: CallReply, keepAlive = false): Uint8Array {
   if (reply.ok) return wire.CallReply.encode({ ok: reply.body, keepAlive }).finish();
   const { code, codedMessage, fieldErrors } = reply.error;
   const cut = fieldErrors
-    .slice(0, FAULTS_MAX)
-    .map((fault) => ({ pointer: clip(fault.pointer), ...encodeDetail(fault.detail) }));
+    .slice(0, FIELD_ERRORS_MAX)
+    .map((fieldError) => ({ pointer: clip(fieldError.pointer), ...encodeDetail(fieldError.detail) }));
   return wire.CallReply.encode({ error: { code, ...encodeDetail(codedMessage), faults: cut }, keepAlive }).finish();
 }
 
@@ -63,8 +64,8 @@ export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAliv
   const { code, faults, ...detail } = reply.error ?? {};
   const known: ErrorCode = code && isErrorCode(code) ? code : 'internal';
   const parsed = (faults ?? [])
-    .slice(0, FAULTS_MAX)
-    .map((fault) => ({ pointer: clip(fault.pointer ?? ''), detail: decodeDetail(fault) }));
+    .slice(0, FIELD_ERRORS_MAX)
+    .map((fieldError) => ({ pointer: clip(fieldError.pointer ?? ''), detail: decodeDetail(fieldError) }));
   return { ok: false, error: new ShoalError(known, decodeDetail(detail), { fieldErrors: parsed }), keepAlive };
 }
 

@@ -17,7 +17,7 @@ export const hostIdOf = (peer: PeerId): HostId => peer.toString() as HostId;
 export class Gate {
   readonly #clock: Clock;
   readonly #onRejected: () => void;
-  readonly #strangers = new Set<MultiaddrConnection>();
+  readonly #nonMembers = new Set<MultiaddrConnection>();
   readonly #evicted = new Set<MultiaddrConnection>();
   #admission: Admission | undefined;
 
@@ -39,8 +39,8 @@ export class Gate {
   }
 
   /** Returns the eviction notice for a host, or undefined if it is not evicted. */
-  farewell(hostId: HostId): GossipMessage | undefined {
-    return this.#admission?.farewell?.(hostId);
+  evictionNotice(hostId: HostId): GossipMessage | undefined {
+    return this.#admission?.evictionNotice?.(hostId);
   }
 
   /** The hooks that libp2p calls. Returning true denies the connection. */
@@ -52,8 +52,8 @@ export class Gate {
 
   #admits(hostId: HostId, connection: MultiaddrConnection): boolean {
     if (this.isMember(hostId)) return true;
-    const isEvicted = this.farewell(hostId) !== undefined;
-    const guests = isEvicted ? this.#evicted : this.#strangers;
+    const isEvicted = this.evictionNotice(hostId) !== undefined;
+    const guests = isEvicted ? this.#evicted : this.#nonMembers;
     if ((isEvicted || this.isJoinOpen()) && guests.size < limits.nonMemberConnections) {
       this.#watch(hostId, connection, guests);
       return true;
@@ -67,7 +67,7 @@ export class Gate {
     const cancel = this.#clock.after(limits.nonMemberTimeoutMs, () => {
       // The host may have joined over this connection.
       if (this.isMember(hostId)) guests.delete(connection);
-      else connection.abort(new Error('a stranger stayed too long'));
+      else connection.abort(new Error('the non-member connection timed out'));
     });
     connection.addEventListener('close', () => {
       cancel();

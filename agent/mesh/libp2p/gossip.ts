@@ -9,9 +9,9 @@ import { type Connections, endConnection, IDLE_MS } from './connections.ts';
 import type { Counters } from './counters.ts';
 import { FrameReader } from './framing.ts';
 import { type Gate, hostIdOf } from './gate.ts';
-import type { Keeper } from './keeper.ts';
-import { Link, type Manner } from './link.ts';
+import { Link, type SendMode } from './link.ts';
 import { HANDSHAKE_MS } from './node.ts';
+import type { Reconnector } from './reconnector.ts';
 
 /** The maximum number of concurrent gossip streams per peer: the current one and any that are closing. */
 const STREAMS = 4;
@@ -28,11 +28,11 @@ export interface FrameCodec {
   };
 }
 
-export interface GossipSurroundings {
+export interface GossipDeps {
   readonly protocols: readonly string[];
   readonly codec: FrameCodec;
   readonly connections: Connections;
-  readonly keeper: Keeper;
+  readonly reconnector: Reconnector;
   readonly gate: Gate;
   readonly counters: Counters;
   readonly clock: Clock;
@@ -45,19 +45,19 @@ export interface GossipSurroundings {
 
 /** Manages this member's gossip links. Each link has one outbound and one inbound stream. */
 export class Gossip {
-  readonly #around: GossipSurroundings;
+  readonly #deps: GossipDeps;
   readonly #links = new Map<HostId, Link>();
   readonly #inbound = new Map<HostId, { readonly stream: Stream; readonly connection: Connection }>();
   readonly #up = new Set<HostId>();
   readonly streamLimits = { maxInboundStreams: STREAMS, maxOutboundStreams: STREAMS };
 
-  constructor(around: GossipSurroundings) {
-    this.#around = around;
+  constructor(deps: GossipDeps) {
+    this.#deps = deps;
   }
 
   send(to: HostId, message: GossipMessage): void {
-    const { gate, counters, codec } = this.#around;
-    if (gate.isMember(to)) this.#link(to).push(codec.encodeMessage(message), mannerOf(message));
+    const { gate, counters, codec } = this.#deps;
+    if (gate.isMember(to)) this.#link(to).push(codec.encodeMessage(message), sendModeOf(message));
     else counters.droppedMessages++;
   }
 
@@ -69,8 +69,8 @@ export class Gossip {
   /** Called when the last connection to this peer has closed. */
   disconnected(peer: HostId): void {
     const wasUp = this.#up.delete(peer);
-    this.#around.keeper.disconnected(peer, wasUp);
-    if (wasUp) this.#around.onLink(peer, 'down');
+    this.#deps.reconnector.disconnected(peer, wasUp);
+    if (wasUp) this.#deps.onLink(peer, 'down');
   }
 
   /** Drops the messages queued for this peer and closes the outbound stream. */
@@ -86,13 +86,13 @@ export class Gossip {
 
   /** Sends keepalives and closes links that are broken, idle or lead to a non-member. Called every second. */
   tick(): void {
-    const { gate, keeper, connections, log } = this.#around;
+    const { gate, reconnector, connections, log } = this.#deps;
     for (const [peer, link] of this.#links) {
-      const state = gate.isMember(peer) ? link.tick(keeper.isKept(peer), IDLE_MS) : 'broken';
+      const state = gate.isMember(peer) ? link.tick(reconnector.isKept(peer), IDLE_MS) : 'broken';
       if (state === 'fine') continue;
       if (state === 'broken') {
-        log.debug({ peer }, 'a link is silent and its connections are ended');
-        connections.abort(peer, 'the link is silent');
+        log.debug({ peer }, 'gossip link timed out; closing its connections');
+        connections.abort(peer, 'the link timed out');
       }
       if (state === 'idle' || !gate.isMember(peer)) this.close(peer);
     }
@@ -106,12 +106,12 @@ export class Gossip {
     stream.addEventListener('message', ({ data }) => {
       try {
         for (const chunk of data instanceof Uint8Array ? [data] : data) {
-          this.#around.counters.receivedBytes += chunk.length;
+          this.#deps.counters.receivedBytes += chunk.length;
           for (const frame of reader.push(chunk)) this.#receive(peer, frame);
         }
       } catch (error) {
-        this.#around.counters.rejectedFrames++;
-        this.#around.log.debug({ peer, error: String(error) }, 'a gossip stream is broken and its connection is ended');
+        this.#deps.counters.rejectedFrames++;
+        this.#deps.log.debug({ peer, error: String(error) }, 'invalid gossip stream; closing the connection');
         endConnection(connection, 'broken frame');
       }
     });
@@ -134,16 +134,16 @@ export class Gossip {
   }
 
   #receive(peer: HostId, bytes: Uint8Array): void {
-    const { gate, keeper, codec, counters } = this.#around;
+    const { gate, reconnector, codec, counters } = this.#deps;
     if (!gate.isMember(peer)) throw new ShoalError('evicted', 'The host is no member any more.');
     const frame = codec.decodeFrame(bytes);
     if (!frame.isValid) throw new ShoalError('invalid-request', 'The frame cannot be read.');
     if (frame.rejected > 0) counters.rejectedFrames++;
-    this.#link(peer).received(frame.messages.some((message) => mannerOf(message) !== 'as-answer'));
+    this.#link(peer).received(frame.messages.some((message) => sendModeOf(message) !== 'reply'));
     if (!this.#up.has(peer)) {
       this.#up.add(peer);
-      keeper.proven(peer);
-      this.#around.onLink(peer, 'up');
+      reconnector.proven(peer);
+      this.#deps.onLink(peer, 'up');
     }
     for (const message of frame.messages) this.#deliver(peer, message);
   }
@@ -151,20 +151,20 @@ export class Gossip {
   /** Catches handler errors, so that one bad message cannot close the link or crash the agent. */
   #deliver(peer: HostId, message: GossipMessage): void {
     try {
-      this.#around.onMessage(peer, message);
+      this.#deps.onMessage(peer, message);
     } catch (error) {
-      this.#around.log.error({ error, peer, type: message.type }, 'a gossip handler failed');
+      this.#deps.log.error({ error, peer, type: message.type }, 'gossip handler failed');
     }
   }
 
   #link(peer: HostId): Link {
     const existing = this.#links.get(peer);
     if (existing !== undefined) return existing;
-    const { connections, keeper, codec, counters, clock } = this.#around;
+    const { connections, reconnector, codec, counters, clock } = this.#deps;
     const link = new Link({
       openStream: () => this.#openStream(peer),
       joinFrame: (messages) => codec.joinFrame(messages),
-      mayDial: () => !keeper.isKept(peer) || connections.best(peer) !== undefined,
+      mayDial: () => !reconnector.isKept(peer) || connections.best(peer) !== undefined,
       nowMs: () => clock.monotonicMs(),
       onDropped: (count) => {
         counters.droppedMessages += count;
@@ -179,7 +179,7 @@ export class Gossip {
   }
 
   async #openStream(peer: HostId): Promise<{ stream: Stream; connection: Connection }> {
-    const { connections, protocols } = this.#around;
+    const { connections, protocols } = this.#deps;
     const connection = await connections.get(peer);
     try {
       const stream = await connection.newStream([...protocols], { signal: AbortSignal.timeout(HANDSHAKE_MS) });
@@ -187,14 +187,14 @@ export class Gossip {
     } catch (cause) {
       // Close the unusable connection so that the reconnector dials a new one. The exception is a joining host: it does
       // not serve gossip yet, and is still waiting for the join response.
-      if (!this.#around.isJoining(connection)) endConnection(connection, 'no gossip stream could be opened');
+      if (!this.#deps.isJoining(connection)) endConnection(connection, 'no gossip stream could be opened');
       throw new ShoalError('host-unreachable', 'The host does not accept the link.', { cause });
     }
   }
 }
 
-function mannerOf({ type }: GossipMessage): Manner {
+function sendModeOf({ type }: GossipMessage): SendMode {
   // An `ihave` only announces ids for repair, so it can wait for other traffic.
-  if (type === 'ihave') return 'in-company';
-  return type === 'ack' || type === 'ping-req-ack' ? 'as-answer' : 'at-once';
+  if (type === 'ihave') return 'deferred';
+  return type === 'ack' || type === 'ping-req-ack' ? 'reply' : 'immediate';
 }

@@ -18,14 +18,14 @@ export interface DialJoinOptions {
   /** The timeout for each address. */
   readonly timeoutMs: number;
   /** How long to keep retrying. A member accepts few non-members at once, so hosts that join together take turns. */
-  readonly patienceMs: number;
+  readonly retryForMs: number;
   readonly signal?: AbortSignal;
 }
 
 const WAIT_MAX_MS = 4_000;
 
 /** Errors after which another member or a later attempt may succeed. */
-const passing: readonly string[] = ['host-unreachable', 'timeout', 'not-ready'] satisfies ErrorCode[];
+const transientCodes: readonly string[] = ['host-unreachable', 'timeout', 'not-ready'] satisfies ErrorCode[];
 
 /**
  * Sends the join request to the first member that responds. It is the only call that a non-member may make.
@@ -37,12 +37,12 @@ export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
   const node = await createNode(privateKeyFromProtobuf(privateKey), [], {});
   await node.start();
   try {
-    const untilMs = performance.now() + options.patienceMs;
+    const untilMs = performance.now() + options.retryForMs;
     for (;;) {
       try {
-        return await askEach(node, options);
+        return await tryEachAddress(node, options);
       } catch (error) {
-        if (performance.now() >= untilMs || !isPassing(error)) throw error;
+        if (performance.now() >= untilMs || !isTransient(error)) throw error;
         await setTimeout(WAIT_MAX_MS * Math.random(), undefined, { signal });
       }
     }
@@ -51,7 +51,7 @@ export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
   }
 }
 
-async function askEach(node: Libp2p, options: DialJoinOptions): Promise<Uint8Array> {
+async function tryEachAddress(node: Libp2p, options: DialJoinOptions): Promise<Uint8Array> {
   const { meshId, addresses, request, timeoutMs, signal } = options;
   let last: unknown = new ShoalError('invalid-request', 'The token has no address.');
   for (const address of addresses) {
@@ -66,13 +66,13 @@ async function askEach(node: Libp2p, options: DialJoinOptions): Promise<Uint8Arr
       );
     } catch (error) {
       last = error;
-      if (!isPassing(error)) break;
+      if (!isTransient(error)) break;
     }
   }
   throw last;
 }
 
-const isPassing = (error: unknown): boolean => error instanceof ShoalError && passing.includes(error.code);
+const isTransient = (error: unknown): boolean => error instanceof ShoalError && transientCodes.includes(error.code);
 
 /** Requires a peer id in the address. Without it, any server at that address could receive the join secret. */
 function trusted(address: string) {

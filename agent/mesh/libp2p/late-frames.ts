@@ -18,13 +18,13 @@ export function droppingLateFrames(muxing: () => StreamMuxerFactory): () => Stre
       protocol: factory.protocol,
       createStreamMuxer: (connection) => {
         const muxer = factory.createStreamMuxer(connection);
-        if (!isSending(muxer)) throw new Error('this yamux writes its frames in another way');
+        if (!isSending(muxer)) throw new Error('unsupported yamux version: the muxer has no send method');
         const send = muxer.send.bind(muxer);
         muxer.send = (frame) => {
           try {
             return send(frame);
           } catch (cause) {
-            connection.abort(new Error('the connection takes no more', { cause }));
+            connection.abort(new Error('cannot write to the connection', { cause }));
             return false;
           }
         };

@@ -9,25 +9,25 @@ import { withLength } from './framing.ts';
  */
 const SILENCE_MS = 15_000;
 /** The interval between keepalives on a persistent link without other traffic. */
-const SIGN_MS = 10_000;
+const KEEPALIVE_INTERVAL_MS = 10_000;
 /** A peer that is owed a reply gets a keepalive once nothing was sent to it for this long. */
-const ANSWER_MS = 2_500;
+const KEEPALIVE_REPLY_MS = 2_500;
 /** How long a deferred message waits to be piggybacked on another. A frame costs more CPU than a message in it. */
-const COMPANY_MS = 1_000;
+const PIGGYBACK_WAIT_MS = 1_000;
 
 /**
  * How a message is sent. An `immediate` message goes out in the next event loop iteration, and a `deferred` one waits
  * for other traffic. A `reply` is immediate but needs no reply itself.
  */
-export type Manner = 'at-once' | 'in-company' | 'as-answer';
+export type SendMode = 'immediate' | 'deferred' | 'reply';
 
 interface Queued {
   readonly bytes: Uint8Array;
   /** Whether the peer must send a frame in reply. */
-  readonly isAsking: boolean;
+  readonly needsReply: boolean;
 }
 
-export interface LinkSurroundings {
+export interface LinkDeps {
   /** Opens a gossip stream to the peer, dialling if necessary. Rejects on failure. */
   openStream(): Promise<{ readonly stream: Stream; readonly connection: Connection }>;
   /** Combines encoded messages into one frame. */
@@ -50,7 +50,7 @@ export interface LinkSurroundings {
  * keepalive). This is how the sender detects a half-open connection.
  */
 export class Link {
-  readonly #around: LinkSurroundings;
+  readonly #deps: LinkDeps;
   #queue: Queued[] = [];
   #queuedBytes = 0;
   #stream: Stream | undefined;
@@ -61,13 +61,13 @@ export class Link {
   #sentMs: number;
   #receivedMs: number;
   /** When the oldest message that still awaits a reply was sent. */
-  #unansweredMs: number | undefined;
+  #awaitingReplySinceMs: number | undefined;
   #blockedMs: number | undefined;
-  #owesSign = false;
+  #owesKeepalive = false;
 
-  constructor(around: LinkSurroundings) {
-    this.#around = around;
-    this.#sentMs = around.nowMs();
+  constructor(deps: LinkDeps) {
+    this.#deps = deps;
+    this.#sentMs = deps.nowMs();
     this.#receivedMs = this.#sentMs;
   }
 
@@ -76,17 +76,17 @@ export class Link {
   }
 
   /** Queues an encoded message. If the queue is full, the oldest messages are dropped. */
-  push(message: Uint8Array, manner: Manner = 'at-once'): void {
+  push(message: Uint8Array, mode: SendMode = 'immediate'): void {
     if (message.length + 8 > limits.gossipFrameBytes) {
-      this.#around.onDropped(1);
+      this.#deps.onDropped(1);
       return;
     }
-    this.#queue.push({ bytes: message, isAsking: manner !== 'as-answer' });
+    this.#queue.push({ bytes: message, needsReply: mode !== 'reply' });
     this.#queuedBytes += message.length;
     this.#trim();
     if (this.#stream === undefined) {
-      if (this.#around.mayDial()) this.open();
-    } else if (manner === 'in-company') this.#wait();
+      if (this.#deps.mayDial()) this.open();
+    } else if (mode === 'deferred') this.#wait();
     else this.#scheduleFlush();
   }
 
@@ -96,17 +96,17 @@ export class Link {
   open(): void {
     if (this.#stream !== undefined || this.#isOpening || this.#isClosed) return;
     this.#isOpening = true;
-    this.#around
+    this.#deps
       .openStream()
       .then(({ stream, connection }) => this.#opened(stream, connection))
       .catch(() => this.#failed());
   }
 
   /** Records that a frame has arrived from the peer, and whether it needs a reply. */
-  received(isAsking: boolean): void {
-    this.#receivedMs = this.#around.nowMs();
-    this.#unansweredMs = undefined;
-    this.#owesSign ||= isAsking;
+  received(needsReply: boolean): void {
+    this.#receivedMs = this.#deps.nowMs();
+    this.#awaitingReplySinceMs = undefined;
+    this.#owesKeepalive ||= needsReply;
   }
 
   /**
@@ -114,12 +114,13 @@ export class Link {
    * if the link had no traffic for `idleMs`.
    */
   tick(isKept: boolean, idleMs: number): 'fine' | 'broken' | 'idle' {
-    const now = this.#around.nowMs();
+    const now = this.#deps.nowMs();
     const isOverdue = (since: number | undefined) => since !== undefined && now - since > SILENCE_MS;
-    if (isOverdue(this.#unansweredMs) || isOverdue(this.#blockedMs)) return 'broken';
+    if (isOverdue(this.#awaitingReplySinceMs) || isOverdue(this.#blockedMs)) return 'broken';
     if (!isKept && now - Math.max(this.#sentMs, this.#receivedMs) > idleMs) return 'idle';
     const silentMs = now - this.#sentMs;
-    if ((this.#owesSign && silentMs > ANSWER_MS) || (isKept && silentMs > SIGN_MS)) this.#sign();
+    if ((this.#owesKeepalive && silentMs > KEEPALIVE_REPLY_MS) || (isKept && silentMs > KEEPALIVE_INTERVAL_MS))
+      this.#sendKeepalive();
     return 'fine';
   }
 
@@ -129,13 +130,13 @@ export class Link {
     const stream = this.#stream;
     while (stream !== undefined && stream === this.#stream && this.#queue.length > 0) {
       if (!isWritable(stream)) {
-        this.#blockedMs ??= this.#around.nowMs();
+        this.#blockedMs ??= this.#deps.nowMs();
         return;
       }
       this.#blockedMs = undefined;
       const taken = this.#take();
-      if (taken.some(({ isAsking }) => isAsking)) this.#unansweredMs ??= this.#around.nowMs();
-      this.#write(stream, this.#around.joinFrame(taken.map(({ bytes }) => bytes)));
+      if (taken.some(({ needsReply }) => needsReply)) this.#awaitingReplySinceMs ??= this.#deps.nowMs();
+      this.#write(stream, this.#deps.joinFrame(taken.map(({ bytes }) => bytes)));
     }
   }
 
@@ -152,20 +153,20 @@ export class Link {
   #opened(stream: Stream, connection: Connection): void {
     this.#isOpening = false;
     if (this.#isClosed) {
-      stream.abort(new Error('the link was closed meanwhile'));
+      stream.abort(new Error('the link closed while its stream was opening'));
       return;
     }
     this.#stream = stream;
     stream.addEventListener('close', () => {
       if (this.#stream !== stream) return;
       this.#detach();
-      this.#around.onBroken(connection);
+      this.#deps.onBroken(connection);
     });
     stream.addEventListener('drain', () => this.#drained(stream));
     if (stream.status !== 'open') {
       this.#detach();
-      this.#around.onBroken(connection);
-    } else if (this.#queue.length === 0) this.#write(stream, this.#around.joinFrame([]));
+      this.#deps.onBroken(connection);
+    } else if (this.#queue.length === 0) this.#write(stream, this.#deps.joinFrame([]));
     else this.flush();
   }
 
@@ -173,43 +174,43 @@ export class Link {
   #drained(stream: Stream): void {
     if (stream !== this.#stream) return;
     this.#blockedMs = undefined;
-    if (this.#unansweredMs !== undefined) this.#unansweredMs = this.#around.nowMs();
+    if (this.#awaitingReplySinceMs !== undefined) this.#awaitingReplySinceMs = this.#deps.nowMs();
     this.#scheduleFlush();
   }
 
   #failed(): void {
     this.#isOpening = false;
     // Keep the queue if the reconnector is going to reopen the link.
-    if (this.#around.mayDial()) this.#clear();
+    if (this.#deps.mayDial()) this.#clear();
   }
 
   #detach(): void {
     this.#stream = undefined;
-    this.#unansweredMs = undefined;
+    this.#awaitingReplySinceMs = undefined;
     this.#blockedMs = undefined;
-    this.#owesSign = false;
+    this.#owesKeepalive = false;
     this.#trim();
   }
 
   #clear(): void {
-    if (this.#queue.length > 0) this.#around.onDropped(this.#queue.length);
+    if (this.#queue.length > 0) this.#deps.onDropped(this.#queue.length);
     this.#queue = [];
     this.#queuedBytes = 0;
   }
 
   /** Trims the queue to 90 % of its limit, so that a full queue is not shifted for every new message. */
   #trim(): void {
-    const bound = this.#stream === undefined ? limits.gossipOfflineQueueBytes : limits.gossipQueueBytes;
-    if (this.#queuedBytes <= bound) return;
+    const limitBytes = this.#stream === undefined ? limits.gossipOfflineQueueBytes : limits.gossipQueueBytes;
+    if (this.#queuedBytes <= limitBytes) return;
     let dropped = 0;
-    while (this.#queuedBytes > bound * 0.9) this.#queuedBytes -= this.#queue[dropped++]?.bytes.length ?? 0;
+    while (this.#queuedBytes > limitBytes * 0.9) this.#queuedBytes -= this.#queue[dropped++]?.bytes.length ?? 0;
     this.#queue.splice(0, dropped);
-    this.#around.onDropped(dropped);
+    this.#deps.onDropped(dropped);
   }
 
   #wait(): void {
     if (this.#isFlushScheduled || this.#cancelWait !== undefined) return;
-    const timer = setTimeout(() => this.flush(), COMPANY_MS);
+    const timer = setTimeout(() => this.flush(), PIGGYBACK_WAIT_MS);
     this.#cancelWait = () => {
       clearTimeout(timer);
       this.#cancelWait = undefined;
@@ -240,20 +241,20 @@ export class Link {
     return taken;
   }
 
-  #sign(): void {
+  #sendKeepalive(): void {
     if (this.#stream === undefined) this.open();
-    else if (isWritable(this.#stream)) this.#write(this.#stream, this.#around.joinFrame([]));
+    else if (isWritable(this.#stream)) this.#write(this.#stream, this.#deps.joinFrame([]));
   }
 
   #write(stream: Stream, frame: Uint8Array): void {
     const bytes = withLength(frame);
-    this.#sentMs = this.#around.nowMs();
-    this.#owesSign = false;
-    this.#around.onSentBytes(bytes.length);
+    this.#sentMs = this.#deps.nowMs();
+    this.#owesKeepalive = false;
+    this.#deps.onSentBytes(bytes.length);
     try {
       stream.send(bytes);
     } catch (error) {
-      stream.abort(error instanceof Error ? error : new Error('the stream takes no more'));
+      stream.abort(error instanceof Error ? error : new Error('cannot write to the stream'));
     }
   }
 }

@@ -12,14 +12,14 @@ const BUFFER_BYTES = 64 * 1024;
  */
 export class StreamDuplex extends Duplex {
   readonly #stream: Stream;
-  readonly #pace: TokenBucket;
+  readonly #rateLimit: TokenBucket;
   readonly #ended = new AbortController();
   #wantsData = false;
 
-  constructor(stream: Stream, pace: TokenBucket) {
+  constructor(stream: Stream, rateLimit: TokenBucket) {
     super({ readableHighWaterMark: BUFFER_BYTES, writableHighWaterMark: BUFFER_BYTES });
     this.#stream = stream;
-    this.#pace = pace;
+    this.#rateLimit = rateLimit;
     const { signal } = this.#ended;
     stream.addEventListener(
       'message',
@@ -58,7 +58,7 @@ export class StreamDuplex extends Duplex {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#ended.abort();
     const isOver = this.writableFinished && this.readableEnded;
-    if (!isOver) this.#stream.abort(error ?? new Error('the stream is not wanted any more'));
+    if (!isOver) this.#stream.abort(error ?? new Error('the stream was destroyed'));
     done(error);
   }
 
@@ -66,7 +66,7 @@ export class StreamDuplex extends Duplex {
     const { signal } = this.#ended;
     for (let at = 0; at < chunk.length; at += CHUNK_BYTES) {
       const part = chunk.subarray(at, at + CHUNK_BYTES);
-      await this.#pace.take(part.length, signal);
+      await this.#rateLimit.take(part.length, signal);
       if (!this.#stream.send(part)) await this.#drained(signal);
     }
   }

@@ -67,7 +67,7 @@ export class StreamServer {
   }
 
   async serve(stream: Duplex, from: HostId, find: (method: string) => StreamHandler | undefined): Promise<void> {
-    stream.on('error', (error) => this.#log.debug({ peer: from, error: String(error) }, 'a stream broke'));
+    stream.on('error', (error) => this.#log.debug({ peer: from, error: String(error) }, 'stream failed'));
     const gone = new AbortController();
     stream.once('close', () => gone.abort(new ShoalError('cancelled', 'The caller is gone.')));
     this.#count(from, 1);
@@ -91,7 +91,7 @@ export class StreamServer {
       begin(stream);
     } catch (error) {
       if (!(error instanceof ShoalError))
-        this.#log.debug({ peer: from, error: String(error) }, 'a stream was not opened');
+        this.#log.debug({ peer: from, error: String(error) }, 'failed to accept a stream');
       const known = error instanceof ShoalError ? error : new ShoalError('internal', 'The host failed to answer.');
       stream.end(withLength(encodeReply({ ok: false, error: known })));
       stream.resume();

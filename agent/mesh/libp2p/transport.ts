@@ -15,16 +15,16 @@ import { reachableAddresses, withPort } from './addresses.ts';
 import { CallServer, type CallStreams, makeCall } from './calls.ts';
 import { Connections, endConnection } from './connections.ts';
 import { newCounters } from './counters.ts';
-import { dismiss } from './farewell.ts';
+import { sendEvictionNotice } from './eviction-notice.ts';
 import { Gate, hostIdOf } from './gate.ts';
 import { type FrameCodec, Gossip } from './gossip.ts';
 import { hostIdOfKey } from './identity.ts';
-import { Keeper } from './keeper.ts';
-import { KeptStreams } from './kept-streams.ts';
 import { createNode, HANDSHAKE_MS } from './node.ts';
 import { protocolStrings } from './protocols.ts';
+import { Reconnector } from './reconnector.ts';
 import { StreamDuplex } from './stream-duplex.ts';
 import { openStream, StreamServer } from './stream-opening.ts';
+import { StreamPool } from './stream-pool.ts';
 
 /** The interval between link maintenance runs. */
 const TICK_MS = 1_000;
@@ -59,9 +59,9 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
 interface Running {
   readonly node: Libp2p;
   readonly connections: Connections;
-  readonly keeper: Keeper;
+  readonly reconnector: Reconnector;
   readonly gossip: Gossip;
-  readonly keptStreams: KeptStreams;
+  readonly streamPool: StreamPool;
   readonly stopTicking: () => void;
 }
 
@@ -73,7 +73,7 @@ class Libp2pTransport implements Transport {
   readonly #gate: Gate;
   readonly #server: CallServer;
   readonly #streamServer: StreamServer;
-  readonly #pace: TokenBucket;
+  readonly #rateLimit: TokenBucket;
   readonly #handlers = new Map<string, CallHandler>();
   readonly #streamHandlers = new Map<string, StreamHandler>();
   readonly #messageHandlers: ((from: HostId, message: GossipMessage) => void)[] = [];
@@ -93,12 +93,12 @@ class Libp2pTransport implements Transport {
     });
     this.#server = new CallServer(options.log);
     this.#streamServer = new StreamServer(options.log);
-    this.#pace = new TokenBucket(options.clock, STREAMS_BYTES_PER_S);
+    this.#rateLimit = new TokenBucket(options.clock, STREAMS_BYTES_PER_S);
   }
 
   /** @throws ShoalError conflict if it cannot listen on an address */
   async start(admission: Admission): Promise<void> {
-    if (this.#running !== undefined) throw new Error('the transport runs already');
+    if (this.#running !== undefined) throw new Error('the transport is already running');
     this.#gate.open(admission);
     const node = await createNode(this.#key, this.#options.listen, this.#gate.gater);
     const running = this.#assemble(node, admission);
@@ -118,7 +118,7 @@ class Libp2pTransport implements Transport {
         { cause },
       );
     }
-    running.keeper.keep(this.#kept);
+    running.reconnector.keep(this.#kept);
   }
 
   async stop(): Promise<void> {
@@ -126,7 +126,7 @@ class Libp2pTransport implements Transport {
     if (running === undefined) return;
     this.#running = undefined;
     running.stopTicking();
-    running.keeper.keep([]);
+    running.reconnector.keep([]);
     running.gossip.flush();
     this.#server.stop();
     await running.connections.close(FLUSH_MS);
@@ -153,7 +153,7 @@ class Libp2pTransport implements Transport {
 
   keep(peers: readonly HostId[]): void {
     this.#kept = peers;
-    this.#running?.keeper.keep(peers);
+    this.#running?.reconnector.keep(peers);
     for (const peer of peers) if (this.#running?.connections.best(peer) !== undefined) this.#running.gossip.open(peer);
   }
 
@@ -178,7 +178,7 @@ class Libp2pTransport implements Transport {
   async openStream(to: HostId, method: string, header: Uint8Array, options: CallOptions): Promise<Duplex> {
     const { random, nowMs } = this.#options.clock;
     const open = async (signal: AbortSignal) =>
-      new StreamDuplex(await this.#open(to, 'stream', signal), this.#pace).on('error', () => {});
+      new StreamDuplex(await this.#open(to, 'stream', signal), this.#rateLimit).on('error', () => {});
     return openStream(open, { method, header, id: ulid(nowMs(), random) }, options);
   }
 
@@ -201,7 +201,7 @@ class Libp2pTransport implements Transport {
   #assemble(node: Libp2p, admission: Admission): Running {
     const { clock, log, codec, meshId } = this.#options;
     const connections = new Connections(node, this.hostId, admission);
-    const keeper = new Keeper({
+    const reconnector = new Reconnector({
       self: this.hostId,
       clock,
       isConnected: (peer) => connections.best(peer) !== undefined,
@@ -211,7 +211,7 @@ class Libp2pTransport implements Transport {
       protocols: protocolStrings(meshId, 'gossip'),
       codec,
       connections,
-      keeper,
+      reconnector,
       gate: this.#gate,
       counters: this.#counters,
       clock,
@@ -224,13 +224,13 @@ class Libp2pTransport implements Transport {
         for (const handler of this.#linkHandlers) handler(peer, state);
       },
     });
-    const keptStreams = new KeptStreams(clock);
-    const stopTicking = this.#startTicking(connections, gossip, keptStreams);
-    return { node, connections, keeper, gossip, keptStreams, stopTicking };
+    const streamPool = new StreamPool(clock);
+    const stopTicking = this.#startTicking(connections, gossip, streamPool);
+    return { node, connections, reconnector, gossip, streamPool, stopTicking };
   }
 
   /** Skips a late tick. After a local pause (a busy event loop, a suspended machine), silent peers prove nothing. */
-  #startTicking(connections: Connections, gossip: Gossip, keptStreams: KeptStreams): () => void {
+  #startTicking(connections: Connections, gossip: Gossip, streamPool: StreamPool): () => void {
     const { clock } = this.#options;
     let lastMs = clock.monotonicMs();
     return clock.every(TICK_MS, () => {
@@ -239,18 +239,18 @@ class Libp2pTransport implements Transport {
       lastMs = now;
       if (isLate) return;
       gossip.tick();
-      keptStreams.sweep();
+      streamPool.sweep();
       connections.sweep(now);
     });
   }
 
-  #opened({ connections, keeper, gossip }: Running, connection: Connection): void {
+  #opened({ connections, reconnector, gossip }: Running, connection: Connection): void {
     const peer = hostIdOf(connection.remotePeer);
     // A non-member's connection serves only its join, even if the join succeeds: the host does not serve gossip yet.
     if (!this.#gate.isMember(peer)) return;
     connections.opened(connection);
-    keeper.connected(peer);
-    if (keeper.isKept(peer)) gossip.open(peer);
+    reconnector.connected(peer);
+    if (reconnector.isKept(peer)) gossip.open(peer);
   }
 
   async #serve({ node, gossip }: Running): Promise<void> {
@@ -261,7 +261,7 @@ class Libp2pTransport implements Transport {
     const accept = this.#guarded(isMember, (stream, connection) => gossip.accept(stream, connection));
     await node.handle(
       protocolStrings(meshId, 'gossip'),
-      (stream, connection) => this.#sendAway(connection) ?? accept(stream, connection),
+      (stream, connection) => this.#rejectIfEvicted(connection) ?? accept(stream, connection),
       gossip.streamLimits,
     );
     await node.handle(
@@ -276,7 +276,7 @@ class Libp2pTransport implements Transport {
     await node.handle(
       protocolStrings(meshId, 'stream'),
       this.#guarded(isMember, (stream, _, peer) =>
-        this.#streamServer.serve(new StreamDuplex(stream, this.#pace), peer, (method) =>
+        this.#streamServer.serve(new StreamDuplex(stream, this.#rateLimit), peer, (method) =>
           this.#streamHandlers.get(method),
         ),
       ),
@@ -306,13 +306,13 @@ class Libp2pTransport implements Transport {
   }
 
   /** Sends the eviction notice without reading the host's messages. Returns undefined if the host is not evicted. */
-  #sendAway(connection: Connection): Promise<void> | undefined {
-    const farewell = this.#gate.farewell(hostIdOf(connection.remotePeer));
-    if (farewell === undefined) return undefined;
+  #rejectIfEvicted(connection: Connection): Promise<void> | undefined {
+    const evictionNotice = this.#gate.evictionNotice(hostIdOf(connection.remotePeer));
+    if (evictionNotice === undefined) return undefined;
     const { meshId, codec, clock } = this.#options;
     this.#counters.rejectedPeers++;
-    const frame = codec.joinFrame([codec.encodeMessage(farewell)]);
-    return dismiss(connection, protocolStrings(meshId, 'gossip'), frame, clock);
+    const frame = codec.joinFrame([codec.encodeMessage(evictionNotice)]);
+    return sendEvictionNotice(connection, protocolStrings(meshId, 'gossip'), frame, clock);
   }
 
   #callStreams(to: HostId): CallStreams {
@@ -320,10 +320,10 @@ class Libp2pTransport implements Transport {
     return {
       take: () => {
         const connection = running?.connections.best(to);
-        return connection === undefined ? undefined : running?.keptStreams.take(to, connection);
+        return connection === undefined ? undefined : running?.streamPool.take(to, connection);
       },
       open: (signal) => this.#open(to, 'call', signal),
-      keep: (stream) => running?.keptStreams.keep(to, stream),
+      keep: (stream) => running?.streamPool.keep(to, stream),
     };
   }
 

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import { NetProber } from '../../../agent/runtime/net-prober.ts';
@@ -20,7 +20,7 @@ const DEADLINE_MS = 60_000;
 class RealWorld extends Customer {
   readonly clock = systemClock;
   readonly engine = new DockerEngine(host.socketPath);
-  readonly store = new MemoryStore();
+  readonly store = new FakeStore();
   readonly kinds: string[] = [];
   override readonly image = 'shoal-test:1';
   agent = this.newAgent();

@@ -2,7 +2,7 @@ import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.
 import { FakeBlobs } from '../../../agent/images/blobs-fake.ts';
 import { FakePieceNetwork } from '../../../agent/images/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../../agent/images/upstream/upstream-fake.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { blobsSuite, type FixtureHost } from './blobs.suite.ts';
 
@@ -10,7 +10,7 @@ const QUOTA_BYTES = 64 * 1_024 ** 2;
 const upstreamUrl = 'https://registry.example';
 
 blobsSuite('in-memory twin', async () => {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const network = new FakePieceNetwork({ clock });
   const upstream = new FakeUpstream({ clock });
   const host = (name: string): FixtureHost => {

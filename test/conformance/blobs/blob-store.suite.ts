@@ -2,14 +2,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { BlobStore, BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
 import { readWhole } from '../../../agent/images/blob-store/read-whole.ts';
 import { PieceSet } from '../../../agent/images/core/pieces.ts';
-import type { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import type { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { bodyOf, chunksOf, cut, digestOf, fill, MiB, randomBytes, readAll, sha256Of } from './content.ts';
 
 export interface OpenedStore {
   readonly store: BlobStore;
-  readonly clock: VirtualClock;
+  readonly clock: FakeClock;
   /** Changes one byte behind the store's back. */
   damage(digest: Digest, position: number): Promise<void>;
   dispose(): Promise<void>;

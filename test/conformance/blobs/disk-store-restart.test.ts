@@ -19,7 +19,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
 import { Layout } from '../../../agent/images/blob-store/layout.ts';
 import { PieceSet } from '../../../agent/images/core/pieces.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { isDigest } from '../../../protocol/digest.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
@@ -30,12 +30,12 @@ const PIECE = 256 * 1024;
 describe('DiskStore after an end', () => {
   let directory: string;
   let layout: Layout;
-  let clock: VirtualClock;
+  let clock: FakeClock;
   const stores: DiskStore[] = [];
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'shoal-blobs-'));
     layout = new Layout(directory);
-    clock = new VirtualClock();
+    clock = new FakeClock();
   });
   afterEach(async () => {
     for (const store of stores.splice(0)) await store.close();

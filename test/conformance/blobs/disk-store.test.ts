@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BlobFiles } from '../../../agent/images/blob-store/blob-files.ts';
 import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
 import { Layout } from '../../../agent/images/blob-store/layout.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { chunksOf, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
@@ -13,7 +13,7 @@ import { diskSpaceSuite } from './disk-space.suite.ts';
 
 async function openStore(): Promise<OpenedStore> {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-blobs-'));
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const store = await DiskStore.open({ directory, quotaBytes: 10 * MiB, minFreeBytes: 0, clock, log: silentLog });
   return {
     store,

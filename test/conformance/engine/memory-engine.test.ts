@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { engineSuite } from './engine.suite.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shoal-engine-'));
@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const readFile = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
 
 engineSuite('fake', async () => {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const engine = new MemoryEngine({
     clock,
     images: ['shoal-test:1', 'shoal-test:3'],

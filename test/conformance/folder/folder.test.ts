@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { DiskFolder } from '../../../agent/lib/disk-folder.ts';
 import type { Folder } from '../../../agent/lib/folder.ts';
-import { MemoryFolder } from '../../../agent/lib/folder-fake.ts';
+import { FakeFolder } from '../../../agent/lib/folder-fake.ts';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 const paths: string[] = [];
@@ -18,7 +18,7 @@ const onDisk = async (): Promise<Folder> => {
 };
 
 describe.each<[string, () => Promise<Folder>]>([
-  ['in memory', async () => new MemoryFolder()],
+  ['in memory', async () => new FakeFolder()],
   ['on disk', onDisk],
 ])('a folder %s', (_where, make) => {
   it('is empty at first', async () => {

@@ -2,7 +2,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { createServer, connect as tcpConnect } from 'node:net';
 import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { ask, type Blob, type Host, introduce, randomBlob, World } from './world.ts';
 
@@ -148,7 +148,7 @@ describe('a piece server towards', () => {
 
 describe('a piece client towards', () => {
   /** A member that answers every request with what `answer` does. */
-  async function rogue(blob: Blob, answer: (socket: TLSSocket) => void, clock?: VirtualClock) {
+  async function rogue(blob: Blob, answer: (socket: TLSSocket) => void, clock?: FakeClock) {
     const { sender, receiver } = await world.pair(clock);
     receiver.store.open(blob.digest, blob.bytes.length);
     const { cert, key } = sender.certificate;
@@ -222,7 +222,7 @@ describe('a piece client towards', () => {
   });
 
   it('a member that falls silent half way: stalled', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const blob = randomBlob(1_000);
     let hasBegun = false;
     const begin = (socket: TLSSocket) => {
@@ -243,7 +243,7 @@ describe('a piece client towards', () => {
   });
 
   it('a member that never finishes its handshake: unreachable', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const blob = randomBlob(1_000);
     const { sender, receiver } = await world.pair(clock);
     const server = createServer((socket) => socket.on('error', () => {}).resume());

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { ask, introduce, randomBlob, World } from './world.ts';
 
@@ -78,7 +78,7 @@ describe('pieces between two members', () => {
   });
 
   it('keeps to the caps of both sides, and to a new one at once', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const { sender, receiver } = await world.pair(clock);
     const blob = randomBlob(256 * 1_024);
     sender.store.fill(blob.digest, blob.bytes);
@@ -99,7 +99,7 @@ describe('pieces between two members', () => {
   });
 
   it('has a piece only when its own cap has let all of it through', async () => {
-    const { sender, receiver } = await world.pair(new VirtualClock());
+    const { sender, receiver } = await world.pair(new FakeClock());
     const blob = randomBlob(10_000);
     sender.store.fill(blob.digest, blob.bytes);
     receiver.store.open(blob.digest, blob.bytes.length);

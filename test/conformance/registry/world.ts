@@ -1,6 +1,6 @@
 import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
 import { createRegistry, type ListenOptions, type Registry } from '../../../agent/images/registry/registry.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { RegistryClient } from './client.ts';
 import { FakeRegistryBackend } from './registry-backend-fake.ts';
@@ -12,7 +12,7 @@ const QUOTA_BYTES = 512 * 1024 * 1024;
 export interface MemoryWorld {
   readonly backend: FakeRegistryBackend;
   readonly store: FakeBlobStore;
-  readonly clock: VirtualClock;
+  readonly clock: FakeClock;
   readonly registry: Registry;
   readonly baseUrl: string;
   readonly client: RegistryClient;
@@ -23,7 +23,7 @@ export interface MemoryWorld {
 }
 
 export async function memoryWorld(options: Partial<ListenOptions> = {}): Promise<MemoryWorld> {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const store = new FakeBlobStore({ clock, quotaBytes: QUOTA_BYTES });
   const backend = new FakeRegistryBackend(store);
   const errors: string[] = [];

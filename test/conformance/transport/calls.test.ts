@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { eventually, Mesh, ping, type TestAgent } from './world.ts';
-import { Libp2pWorld, MemoryWorld } from './worlds.ts';
+import { FakeWorld, Libp2pWorld } from './worlds.ts';
 
 const options = { timeoutMs: 5_000 };
 const empty = new Uint8Array();
@@ -11,7 +11,7 @@ const empty = new Uint8Array();
 const patterned = (length: number): Uint8Array => Uint8Array.from({ length }, (_, index) => (index * 31) % 251);
 
 describe.each([
-  ['memory', () => new MemoryWorld()],
+  ['memory', () => new FakeWorld()],
   ['libp2p', () => new Libp2pWorld()],
 ] as const)('calls over %s', (_, newWorld) => {
   let mesh: Mesh;
@@ -157,8 +157,8 @@ describe.each([
 
   it('rejects calls from a non-member', async () => {
     b.transport.handle('any', async () => empty);
-    const stranger = await mesh.stranger();
-    await expect(stranger.transport.call(b.hostId, 'any', empty, options)).rejects.toMatchObject({
+    const nonMember = await mesh.nonMember();
+    await expect(nonMember.transport.call(b.hostId, 'any', empty, options)).rejects.toMatchObject({
       code: 'host-unreachable',
     });
   });

@@ -108,7 +108,7 @@ describe('libp2p transport against hostile peers', () => {
   // An uncaught error would crash an agent. Here it fails the test run.
   it('survives an evicted host that opens a gossip stream and a call in one packet', async () => {
     const hostId = await world.newHost();
-    mesh.farewells.set(hostId, ping(1));
+    mesh.evictionNotices.set(hostId, ping(1));
     const node = await peer(hostId);
     for (let round = 0; round < 10; round++) {
       const connection = await node.dial(target());
@@ -153,7 +153,7 @@ describe('libp2p transport against hostile peers', () => {
     open.isJoinOpen = true;
     const host = await open.member();
     const address = multiaddr(`${host.transport.addresses()[0]}/p2p/${host.hostId}`);
-    const strangers = await Promise.all(
+    const nonMembers = await Promise.all(
       Array.from({ length: limits.nonMemberConnections + 3 }, async () => {
         const node = await createNode(privateKeyFromProtobuf(slow.keyOf(await slow.newHost())), [], {});
         await node.start();
@@ -164,7 +164,7 @@ describe('libp2p transport against hostile peers', () => {
     );
     await eventually(() => host.transport.stats().rejectedPeers === 3, 'those beyond the bound are refused');
     for (const leave of leaving) leave();
-    await eventually(() => strangers.every((node) => node.getConnections().length === 0), 'all are sent away');
+    await eventually(() => nonMembers.every((node) => node.getConnections().length === 0), 'all are sent away');
     await open.stopAll();
   });
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { eventually, lastLink, Mesh, ping, seqsFrom } from './world.ts';
-import { Libp2pWorld, MemoryWorld } from './worlds.ts';
+import { FakeWorld, Libp2pWorld } from './worlds.ts';
 
 const bulky = (seq: number, bytes: number): GossipMessage => ({
   type: 'ihave',
@@ -10,7 +10,7 @@ const bulky = (seq: number, bytes: number): GossipMessage => ({
 });
 
 describe.each([
-  ['memory', () => new MemoryWorld()],
+  ['memory', () => new FakeWorld()],
   ['libp2p', () => new Libp2pWorld()],
 ] as const)('links over %s', (_, newWorld) => {
   let mesh: Mesh;
@@ -109,18 +109,18 @@ describe.each([
   });
 
   it('neither receives from nor sends to a non-member', async () => {
-    const [a, stranger] = [await mesh.member(), await mesh.stranger()];
-    stranger.transport.keep([a.hostId]);
-    stranger.transport.send(a.hostId, ping(1));
-    a.transport.send(stranger.hostId, ping(2));
+    const [a, nonMember] = [await mesh.member(), await mesh.nonMember()];
+    nonMember.transport.keep([a.hostId]);
+    nonMember.transport.send(a.hostId, ping(1));
+    a.transport.send(nonMember.hostId, ping(2));
     await eventually(() => a.transport.stats().rejectedPeers > 0, 'the stranger is refused');
     expect(a.transport.stats().droppedMessages).toBe(1);
-    expect([a.received, a.links, stranger.received, stranger.links]).toEqual([[], [], [], []]);
+    expect([a.received, a.links, nonMember.received, nonMember.links]).toEqual([[], [], [], []]);
   });
 
   it('sends an evicted host the eviction notice and ignores its messages', async () => {
-    const [a, evicted] = [await mesh.member(), await mesh.stranger()];
-    mesh.farewells.set(evicted.hostId, ping(7));
+    const [a, evicted] = [await mesh.member(), await mesh.nonMember()];
+    mesh.evictionNotices.set(evicted.hostId, ping(7));
     evicted.transport.keep([a.hostId]);
     evicted.transport.send(a.hostId, ping(1));
     await eventually(() => seqsFrom(evicted, a.hostId).includes(7), 'the evicted host is told');
@@ -133,7 +133,7 @@ describe.each([
   });
 
   it('closes the links of an evicted member at once and rejects its reconnects', async () => {
-    const [a, evicted] = [await mesh.member(), await mesh.stranger()];
+    const [a, evicted] = [await mesh.member(), await mesh.nonMember()];
     mesh.members.add(evicted.hostId);
     evicted.transport.keep([a.hostId]);
     await eventually(() => lastLink(a, evicted.hostId) === 'up', 'the link is up');

@@ -3,14 +3,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { eventually, Mesh, type TestAgent } from './world.ts';
-import { Libp2pWorld, MemoryWorld } from './worlds.ts';
+import { FakeWorld, Libp2pWorld } from './worlds.ts';
 
 const options = { timeoutMs: 5_000 };
 const empty = new Uint8Array();
 const MiB = 1024 ** 2;
 
 describe.each([
-  ['memory', () => new MemoryWorld()],
+  ['memory', () => new FakeWorld()],
   ['libp2p', () => new Libp2pWorld()],
 ] as const)('streams over %s', (_, newWorld) => {
   let mesh: Mesh;

@@ -23,7 +23,7 @@ export interface World {
 export class Mesh {
   readonly members = new Set<HostId>();
   /** The eviction notice for each evicted host. */
-  readonly farewells = new Map<HostId, GossipMessage>();
+  readonly evictionNotices = new Map<HostId, GossipMessage>();
   isJoinOpen = false;
   readonly #world: World;
   readonly #addresses = new Map<HostId, readonly string[]>();
@@ -41,7 +41,7 @@ export class Mesh {
   }
 
   /** Starts a non-member that considers itself a member and knows all addresses. */
-  async stranger(): Promise<TestAgent> {
+  async nonMember(): Promise<TestAgent> {
     const hostId = await this.#world.newHost();
     return this.#start(hostId, { ...this.#admission(), isMember: () => true });
   }
@@ -88,7 +88,7 @@ export class Mesh {
       isMember: (hostId) => this.members.has(hostId),
       isJoinOpen: () => this.isJoinOpen,
       addressesOf: (hostId) => this.#addresses.get(hostId) ?? [],
-      farewell: (hostId) => this.farewells.get(hostId),
+      evictionNotice: (hostId) => this.evictionNotices.get(hostId),
     };
   }
 

@@ -5,7 +5,7 @@ import * as codec from '../../../agent/mesh/codec/gossip.ts';
 import { type HostIdentity, newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { dialJoin } from '../../../agent/mesh/libp2p/join.ts';
 import { createLibp2pTransport } from '../../../agent/mesh/libp2p/transport.ts';
-import { MemoryNetwork } from '../../../agent/mesh/transport-fake.ts';
+import { FakeNetwork } from '../../../agent/mesh/transport-fake.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import type { World } from './world.ts';
 
@@ -44,7 +44,7 @@ export class Libp2pWorld implements World {
       meshId,
       addresses: [address],
       timeoutMs: 5_000,
-      patienceMs: 0,
+      retryForMs: 0,
       request,
     });
   }
@@ -57,8 +57,8 @@ export class Libp2pWorld implements World {
 }
 
 /** Uses the fake network. Its hosts have real ids so that the codec can measure their messages. */
-export class MemoryWorld implements World {
-  readonly network = new MemoryNetwork(systemClock, codec.messageBytes);
+export class FakeWorld implements World {
+  readonly network = new FakeNetwork(systemClock, codec.messageBytes);
 
   async newHost(): Promise<HostId> {
     return (await newIdentity()).hostId;

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { UpstreamAccess } from '../../../agent/images/upstream/upstream.ts';
 import { UpstreamClient } from '../../../agent/images/upstream/upstream-client.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf, ScriptedRegistry } from './scripted-registry.ts';
@@ -187,7 +187,7 @@ describe('manifests of an upstream', () => {
       },
     },
   ])('of a registry that $name end in time', async ({ begin }) => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const slow = await registry((_request, response) => begin(response));
     const got = client(clock).manifest(at(slow), 'a', 'b', never);
     const ended = got.catch((error: unknown) => error);
@@ -276,7 +276,7 @@ describe('a registry that wants to know who asks', () => {
   const basic = `Basic ${Buffer.from(`${LOGIN.username}:${LOGIN.password}`).toString('base64')}`;
 
   it('gets a token without a login, and the same one again while it holds', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const hub = await tokenRegistry();
     const asking = client(clock);
     await asking.manifest(at(hub), 'a', 'b', never);

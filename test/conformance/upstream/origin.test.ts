@@ -6,7 +6,7 @@ import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
 import { OriginFetcher } from '../../../agent/images/upstream/origin-fetcher.ts';
 import { UpstreamClient } from '../../../agent/images/upstream/upstream-client.ts';
 import type { Clock } from '../../../agent/lib/clock.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
 import { FakePieceStore } from '../../framework/piece-store-fake.ts';
@@ -55,7 +55,7 @@ function fetcherOf(sizeBytes: number, clock: Clock = systemClock) {
 }
 
 /** Passes time on until a promise has ended. */
-async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T | Error> {
+async function inTime<T>(clock: FakeClock, promise: Promise<T>): Promise<T | Error> {
   let end: { value: T | Error } | undefined;
   promise.then(
     (value) => {
@@ -103,7 +103,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is taken up at the next missing piece when the connection breaks, as often as it takes', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(10 * PIECE, clock);
     const cutAfter = PIECE + 10_000;
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter }));
@@ -117,7 +117,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is given up after six attempts that brought nothing', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: 1_000 }));
     expect(await inTime(clock, to.fetch(hub))).toMatchObject({ code: 'upstream-unavailable' });
@@ -126,7 +126,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is given up within a minute when its registry is silent', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub = await registry(() => {});
     const startedMs = clock.monotonicMs();
@@ -136,7 +136,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is asked for once only while its registry is known to be down, and as often as before when that is over', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     let isDown = true;
     const hub = await registry((request, response) => {
@@ -165,7 +165,7 @@ describe('a blob from its origin', () => {
   });
 
   it.each([429, 500, 503])('comes also when the registry first answers %i', async (status) => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => {
       if (hub.asked.length <= 2) response.writeHead(status).end();
@@ -192,7 +192,7 @@ describe('a blob from its origin', () => {
     { name: 'a range of another blob', head: { 'content-range': `bytes ${PIECE}-${PIECE + 9}/99999999` }, status: 206 },
     { name: 'a compressed body', head: { 'content-encoding': 'gzip' }, status: 200 },
   ])('is refused with $name', async ({ head, status }) => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((_request, response) => response.writeHead(status, head).end('0123456789'));
     expect(await inTime(clock, to.fetch(hub, [1]))).toMatchObject({ code: 'upstream-unavailable' });
@@ -219,7 +219,7 @@ describe('a blob from its origin', () => {
     { name: 'to a file', location: () => 'file:///etc/passwd' },
     { name: 'nowhere', location: () => 'http://' },
   ])('is given up when the registry sends us $name', async ({ location }) => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub: ScriptedRegistry = await registry((_request, response) =>
       response.writeHead(302, { location: location(hub.url) }).end(),
@@ -229,7 +229,7 @@ describe('a blob from its origin', () => {
   });
 
   it('is taken up again when it falls silent or trickles', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(3 * PIECE, clock);
     const hub = await registry((request, response) => {
       if (request.headers.range !== undefined) return sendBlob(request, response, to.bytes);
@@ -246,7 +246,7 @@ describe('a blob from its origin', () => {
   });
 
   it('keeps to the cap, and waiting for it is no stall', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     to.origin.setRate(1_024);
@@ -262,7 +262,7 @@ describe('a blob from its origin', () => {
   });
 
   it('ends at once when it is cancelled, also between two attempts', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const cut = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: PIECE + 1 }));
     const cancel = new AbortController();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join.ts';
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
-import { MemoryIdentity } from '../../../agent/mesh/identity-fake.ts';
+import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { CreatedToken } from '../../../protocol/schemas/join-token.ts';
 import { parseJoinToken } from '../../../protocol/token.ts';
@@ -11,7 +11,7 @@ import { onMesh } from '../framework/agent-scenario.ts';
 
 /** So long that the records of a hundred hosts are more than one answer holds. */
 const addresses = Array.from({ length: 16 }, (_, index) => `/memory/${'x'.repeat(200)}${index}`);
-const newcomers = Array.from({ length: 100 }, (_, index) => new MemoryIdentity(`newcomer ${index}`).hostId);
+const newcomers = Array.from({ length: 100 }, (_, index) => new FakeIdentity(`newcomer ${index}`).hostId);
 
 /** Shows the token to h1 and gives back the keys of the records that the host may start with. */
 async function join(mesh: MemoryMesh, hostId: HostId, tokenText: string): Promise<readonly string[]> {

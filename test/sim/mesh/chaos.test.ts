@@ -1,7 +1,7 @@
 import { calmNetwork } from '../framework/network.ts';
 import { sample } from '../framework/rng.ts';
+import { expectAgreement } from './invariants.ts';
 import type { MeshWorld } from './mesh-world.ts';
-import { expectAgreement } from './rules.ts';
 import { anyOf, keepBusy, scenario } from './scenario.ts';
 
 const FOR_MS = 30_000;

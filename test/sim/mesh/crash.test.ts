@@ -4,8 +4,8 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { calmNetwork } from '../framework/network.ts';
 import { sample } from '../framework/rng.ts';
+import { checkEviction, expectAgreement } from './invariants.ts';
 import { MeshWorld } from './mesh-world.ts';
-import { checkEviction, expectAgreement } from './rules.ts';
 import { anyOf, keepBusy, scenario } from './scenario.ts';
 
 const file = 'crash.test.ts';

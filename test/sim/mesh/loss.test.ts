@@ -1,5 +1,5 @@
 import { calmNetwork, roughNetwork } from '../framework/network.ts';
-import { expectAgreement, forbid } from './rules.ts';
+import { expectAgreement, forbid } from './invariants.ts';
 import { keepBusy, scenario } from './scenario.ts';
 
 const file = 'loss.test.ts';

@@ -1,5 +1,5 @@
 import { calmNetwork } from '../framework/network.ts';
-import { expectAgreement, forbid } from './rules.ts';
+import { expectAgreement, forbid } from './invariants.ts';
 import { anyOf, keepBusy, minorityOf, scenario } from './scenario.ts';
 
 const file = 'one-way.test.ts';

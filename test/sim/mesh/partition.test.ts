@@ -1,8 +1,8 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { calmNetwork } from '../framework/network.ts';
+import { expectAgreement } from './invariants.ts';
 import type { MeshWorld } from './mesh-world.ts';
-import { expectAgreement } from './rules.ts';
 import { keepBusy, minorityOf, scenario } from './scenario.ts';
 
 const file = 'partition.test.ts';

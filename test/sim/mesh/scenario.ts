@@ -3,8 +3,8 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { NetworkOptions } from '../framework/network.ts';
 import { intBetween, sample } from '../framework/rng.ts';
 import { runSeed, seedsFor } from '../framework/seeds.ts';
+import { watchInvariants } from './invariants.ts';
 import { MeshWorld } from './mesh-world.ts';
-import { watchRules } from './rules.ts';
 
 const SEEDS = 6;
 /** The number of seeds for the largest mesh, where each seed takes seconds of CPU time. */
@@ -33,7 +33,7 @@ export function scenario(
       it.each(seedsFor(10 * base + index, isLarge ? SEEDS_OF_LARGE : SEEDS))(`${members} members, seed %i`, (seed) => {
         // A simultaneous start of hundreds of members would cost seconds of CPU time.
         const mesh = new MeshWorld({ seed, members, network, clockSkewMsMax, isSettled: isLarge });
-        watchRules(mesh);
+        watchInvariants(mesh);
         runSeed(seed, `test/sim/mesh/${file}`, mesh.world.trace, () => run(mesh, members));
       });
     }

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { calmNetwork } from '../framework/network.ts';
+import { expectAgreement, forbid } from './invariants.ts';
 import type { MeshWorld } from './mesh-world.ts';
-import { expectAgreement, forbid } from './rules.ts';
 import { anyOf, keepBusy, scenario } from './scenario.ts';
 
 const file = 'stall.test.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Efforts } from '../../../agent/apps/controller/efforts.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { RESERVATION_MS } from '../../../agent/placement/core/ledger.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 
@@ -8,7 +8,7 @@ const deployment = (operationId: string): Deployment => ({ cluster: 'default', v
 
 describe('Efforts', () => {
   it('waits about twice as long after each attempt in vain, up to a minute or so', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const efforts = new Efforts(clock);
     for (const about of [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]) {
       const waitMs = efforts.failed();
@@ -21,7 +21,7 @@ describe('Efforts', () => {
   });
 
   it('is not confused by a clock that is set back', () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const efforts = new Efforts(clock);
     efforts.failed();
     clock.nowMs = () => 0;
@@ -29,7 +29,7 @@ describe('Efforts', () => {
   });
 
   it('begins anew once the goal was reached', () => {
-    const efforts = new Efforts(new VirtualClock());
+    const efforts = new Efforts(new FakeClock());
     efforts.failed();
     expect(efforts.waitMs()).toBeGreaterThan(0);
     efforts.reached();
@@ -37,13 +37,13 @@ describe('Efforts', () => {
   });
 
   it('knows what people were told last', () => {
-    const efforts = new Efforts(new VirtualClock());
+    const efforts = new Efforts(new FakeClock());
     const heard = ['no memory', 'no memory', 'no port', 'no memory'].map((text) => efforts.isNews(text));
     expect(heard).toEqual([true, false, true, true]);
   });
 
   it('lets an operation contend until all that others held is decided, with growing pauses, and the next one as long', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const efforts = new Efforts(clock);
     for (const operation of [deployment('op_1'), deployment('op_2')]) {
       const startMs = clock.monotonicMs();

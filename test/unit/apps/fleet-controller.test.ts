@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FleetController } from '../../../agent/apps/controller/fleet-controller.ts';
 import type { OperationWriter } from '../../../agent/apps/controller/operation-writer.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { rank, stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
@@ -18,7 +18,7 @@ interface Step {
 
 /** A fleet of apps that are deleted, one container each: a step begins, waits for the test, and asks a host to remove it. */
 function world(apps: readonly string[]) {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const steps: Step[] = [];
   const state = { isReady: true, isSlow: false, isHostAway: false, isBroken: false, alive: [self] as HostId[] };
   const logged: string[] = [];

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { Removals } from '../../../agent/apps/controller/removals.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 
 const containers = ['ct_a', 'ct_b'].map((id) => ({ id, hostId: 'h1', phase: 'running' }) as PlacedContainer);
 const removal = { type: 'remove', hostId: 'h1' as never, containerId: 'ct_a' as never, why: 'moved' } as const;
 
 function world(power: () => Promise<void>) {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const later: number[] = [];
   const { signal } = new AbortController();
   const removals = new Removals({

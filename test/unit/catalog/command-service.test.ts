@@ -3,7 +3,7 @@ import { CommandService } from '../../../agent/catalog/command-service.ts';
 import { encodeJson } from '../../../agent/catalog/record-body.ts';
 import { type CommandRequest, decodeRequest } from '../../../agent/catalog/request.ts';
 import { Steward } from '../../../agent/catalog/steward.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -18,7 +18,7 @@ function stewardOn({ catalog, clock }: CatalogMember): Steward {
 
 /** A member that asks others, who hear of each other only by what it tells them. */
 function world() {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const [asker, first, second] = ['asker', 'first', 'second'].map((name) => new CatalogMember(name, clock)) as [
     CatalogMember,
     CatalogMember,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type CommitOptions, Replicator } from '../../../agent/catalog/replicator.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -12,8 +12,8 @@ type Serve = (body: Uint8Array) => Promise<Uint8Array>;
 /** A member with two others, each of which serves its catalog or is away; its own disk may fail. */
 function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalError) {
   const startMs = Date.UTC(2030, 0, 1);
-  const self = new CatalogMember('self', new VirtualClock({ startMs: startMs + aheadMs }));
-  const others = ['one', 'two'].map((name) => new CatalogMember(name, new VirtualClock({ startMs })));
+  const self = new CatalogMember('self', new FakeClock({ startMs: startMs + aheadMs }));
+  const others = ['one', 'two'].map((name) => new CatalogMember(name, new FakeClock({ startMs })));
   const serving = new Map<HostId, Serve>();
   const asked: HostId[] = [];
   const alive = others.map(({ hostId }) => hostId);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Watchers } from '../../../agent/catalog/watchers.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 
 function world() {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const watchers = new Watchers(clock, silentLog);
   const told: string[] = [];
   const watch = () => watchers.watch((topics) => told.push(`${clock.monotonicMs()} ${[...topics].sort()}`));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ImageCatalog } from '../../../agent/images/image-catalog.ts';
 import { Garbage, type GarbageParts } from '../../../agent/images/replication/garbage.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { TagRecord } from '../../../protocol/schemas/image.ts';
 import { hostA, newWorld } from '../../framework/model-world.ts';
@@ -13,7 +13,7 @@ const DAY_MS = 24 * HOUR_MS;
 
 /** A host that is the steward of everything and holds no blobs: what it deletes are records. */
 function collecting(nowMs: number) {
-  const clock = new VirtualClock({ startMs: nowMs });
+  const clock = new FakeClock({ startMs: nowMs });
   const world = newWorld(() => clock.nowMs());
   const catalog = {
     get: <T>(key: string) => wrap(world.get<T>(key)),

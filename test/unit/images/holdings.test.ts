@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestOf } from '../../../agent/images/calls.ts';
 import { Holdings } from '../../../agent/images/replication/holdings.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -11,7 +11,7 @@ const [digest, tracker] = [`sha256:${'a'.repeat(64)}` as Digest, 'tracker' as Ho
 
 /** A host and the one tracker that it tells; `answer` ends the call that is under way. */
 function world() {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const told: RequestOf<'images.announce'>[] = [];
   let answer = Promise.withResolvers<unknown>();
   const holdings = new Holdings({

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ImagePeers } from '../../../agent/images/image-peers.ts';
 import { Joining } from '../../../agent/images/swarm/joining.ts';
 import { Want } from '../../../agent/images/swarm/want.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -13,7 +13,7 @@ const [first, heir, peer] = ['first', 'heir', 'peer'] as HostId[] as [HostId, Ho
 
 /** A host that wants a blob whose trackers answer when the test says so. */
 function world() {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const asked: {
     readonly tracker: HostId;
     readonly answer: (reply: object) => void;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Prefetch } from '../../../agent/images/swarm/prefetch.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { blob, factsOf, digestOf as layer, recordOf } from './fixtures.ts';
@@ -12,7 +12,7 @@ const { signal: staying } = new AbortController();
 
 /** A host that has told of an image and holds these of its layers; the others never arrive. */
 function hostWith(...held: readonly number[]) {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const wanted = new Map<Digest, AbortSignal>();
   const never = new Promise<void>(() => {});
   const prefetch = new Prefetch({

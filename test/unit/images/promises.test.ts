@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Promises } from '../../../agent/images/replication/promises.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;
@@ -13,7 +13,7 @@ const [brief, long, copy, later] = ['a', 'b', 'c', 'd'].map((hex) => `sha256:${h
 
 describe('a promised blob', () => {
   it('stays for as long as the longest promise says, while others come and go', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const promises = new Promises(clock);
     const kept = () => [brief, long, copy, later].filter((digest) => promises.has(digest));
     promises.promise(brief);

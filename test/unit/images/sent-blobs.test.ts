@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
 import { SentBlobs } from '../../../agent/images/registry/sent-blobs.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;
 const digestOf = (number: number) => `sha256:${String(number).padStart(64, '0')}` as Digest;
 
 function world() {
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const checked: Digest[] = [];
   const store = {
     stat: () => ({ isComplete: true }),

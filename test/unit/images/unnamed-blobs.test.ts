@@ -1,15 +1,15 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { UnnamedBlobs } from '../../../agent/images/replication/unnamed-blobs.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { digestOf } from './fixtures.ts';
 
 const MINUTE_MS = 60_000;
 const layer = { digest: digestOf(1), sizeBytes: 7 };
 
-let clock: VirtualClock;
+let clock: FakeClock;
 let blobs: UnnamedBlobs;
 beforeEach(() => {
-  clock = new VirtualClock({ startMs: 0 });
+  clock = new FakeClock({ startMs: 0 });
   blobs = new UnnamedBlobs(clock);
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { TokenBucket } from '../../../agent/lib/token-bucket.ts';
 
 const never = new AbortController().signal;
@@ -27,7 +27,7 @@ describe('a token bucket', () => {
     { name: 'chunks larger than a burst', rate: 100_000, chunk: 1_000_000 },
     { name: 'chunks that do not divide the rate', rate: 99_991, chunk: 7_919 },
   ])('passes bytes at the configured rate: $name', async ({ rate, chunk }) => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, rate);
     const stop = new AbortController();
     const count = sender(bucket, stop.signal, chunk);
@@ -39,7 +39,7 @@ describe('a token bucket', () => {
   });
 
   it('shares the rate evenly among callers', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, 1_000_000);
     const stop = new AbortController();
     const counts = Array.from({ length: 10 }, () => sender(bucket, stop.signal));
@@ -50,7 +50,7 @@ describe('a token bucket', () => {
   });
 
   it('allows a burst of at most 100 ms', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, 1_000_000);
     await clock.advance(3_600_000);
     const stop = new AbortController();
@@ -61,7 +61,7 @@ describe('a token bucket', () => {
   });
 
   it('applies a new rate at once, also to waiting callers', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, 1_024);
     await clock.advance(10_000);
     await bucket.take(100 * 1_024, never);
@@ -76,7 +76,7 @@ describe('a token bucket', () => {
   });
 
   it('releases all waiting callers when the limit is removed', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, 1);
     const waiting = Promise.all([bucket.take(1_000_000, never), bucket.take(1_000_000, never)]);
     bucket.setRate(undefined);
@@ -86,7 +86,7 @@ describe('a token bucket', () => {
   });
 
   it('removes a caller that aborts and serves the next', async () => {
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const bucket = new TokenBucket(clock, 1_024);
     await clock.advance(10_000);
     const gone = new AbortController();
@@ -106,7 +106,7 @@ describe('a token bucket', () => {
   });
 
   it('rejects if the signal is already aborted', async () => {
-    const bucket = new TokenBucket(new VirtualClock(), 1);
+    const bucket = new TokenBucket(new FakeClock(), 1);
     await expect(bucket.take(1_024, AbortSignal.abort(new Error('over')))).rejects.toThrow('over');
   });
 });

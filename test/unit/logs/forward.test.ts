@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
-import { MemoryFolder } from '../../../agent/lib/folder-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeFolder } from '../../../agent/lib/folder-fake.ts';
 import { type ForwardedLine, octetCounted, syslogMessage } from '../../../agent/logs/core/forwarded-line.ts';
 import { SEGMENT_BYTES, Segments } from '../../../agent/logs/core/segments.ts';
 import { MemoryCollectors } from '../../../agent/logs/forwarding/collector-fake.ts';
 import { Forwarder } from '../../../agent/logs/forwarding/forwarder.ts';
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 
 const line = (text: string, change: Partial<ForwardedLine> = {}): ForwardedLine => ({
   ...{ at: '2026-01-31T12:00:00.123456789Z', host: 'h1', group: 'team', app: 'web', replica: 2, version: 3 },
@@ -64,8 +64,8 @@ describe('the files of a spool', () => {
 describe('forwarding to one place', () => {
   const URL = 'http://collector/';
   function host() {
-    const [folder, store, collectors] = [new MemoryFolder(), new MemoryStore(), new MemoryCollectors()];
-    const clock = new VirtualClock();
+    const [folder, store, collectors] = [new FakeFolder(), new FakeStore(), new MemoryCollectors()];
+    const clock = new FakeClock();
     const start = (maxBytes = 64 * 1024 ** 2) =>
       new Forwarder({
         ...{ name: 'main', hostName: 'h1', folder, store, clock, maxBytes },

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { BatchWriter } from '../../../agent/mesh/batch-writer.ts';
 import type { StoreOp } from '../../../agent/mesh/store.ts';
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 
 const put = (key: string, value = key): StoreOp => ({ type: 'put', key, value: new TextEncoder().encode(value) });
 
 /** A store that records each batch and fails a given number of times. */
-class Disk extends MemoryStore {
+class Disk extends FakeStore {
   readonly writes: string[][] = [];
   failures = 0;
 
@@ -30,7 +30,7 @@ class Disk extends MemoryStore {
 describe('BatchWriter', () => {
   it('batches changes added together, and puts changes added during a write into the next batch', async () => {
     const disk = new Disk();
-    const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
+    const writer = new BatchWriter(disk, new FakeClock(), silentLog);
     writer.add([put('a')]);
     writer.add([put('b')]);
     const first = writer.flushed();
@@ -43,7 +43,7 @@ describe('BatchWriter', () => {
 
   it('writes changes in one delayed batch if flushed is not called', async () => {
     const disk = new Disk();
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const writer = new BatchWriter(disk, clock, silentLog);
     for (const key of ['a', 'b', 'c']) {
       writer.add([put(key)]);
@@ -56,7 +56,7 @@ describe('BatchWriter', () => {
 
   it('writes only the last of several changes to a key', async () => {
     const disk = new Disk();
-    const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
+    const writer = new BatchWriter(disk, new FakeClock(), silentLog);
     writer.add([put('a', 'old'), { type: 'del', key: 'a' }, put('a', 'new')]);
     await writer.flushed();
     expect(disk.writes).toEqual([['a']]);
@@ -64,12 +64,12 @@ describe('BatchWriter', () => {
   });
 
   it('resolves at once when nothing was added', async () => {
-    await expect(new BatchWriter(new Disk(), new VirtualClock(), silentLog).flushed()).resolves.toBeUndefined();
+    await expect(new BatchWriter(new Disk(), new FakeClock(), silentLog).flushed()).resolves.toBeUndefined();
   });
 
   it('reports a failed write and retries its changes with the next batch', async () => {
     const disk = new Disk();
-    const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
+    const writer = new BatchWriter(disk, new FakeClock(), silentLog);
     disk.failures = 1;
     writer.add([put('a')]);
     await expect(writer.flushed()).rejects.toThrow('no space');
@@ -80,7 +80,7 @@ describe('BatchWriter', () => {
 
   it('keeps rejecting flushed while changes are unwritten, even if nothing was added since', async () => {
     const disk = new Disk();
-    const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
+    const writer = new BatchWriter(disk, new FakeClock(), silentLog);
     disk.failures = 2;
     writer.add([put('a')]);
     await expect(writer.flushed()).rejects.toThrow('no space');
@@ -91,7 +91,7 @@ describe('BatchWriter', () => {
 
   it('retries automatically and reports isFailing until a write succeeds', async () => {
     const disk = new Disk();
-    const clock = new VirtualClock();
+    const clock = new FakeClock();
     const writer = new BatchWriter(disk, clock, silentLog);
     disk.failures = 3;
     writer.add([put('a')]);
@@ -105,7 +105,7 @@ describe('BatchWriter', () => {
 
   it('does not overwrite a newer change when it retries', async () => {
     const disk = new Disk();
-    const writer = new BatchWriter(disk, new VirtualClock(), silentLog);
+    const writer = new BatchWriter(disk, new FakeClock(), silentLog);
     disk.failures = 1;
     writer.add([put('a', 'old'), put('b')]);
     const failed = writer.flushed();

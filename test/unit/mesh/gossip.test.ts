@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { bounds } from '../../../agent/mesh/core/gossip/bounds.ts';
 import { deltaId } from '../../../agent/mesh/core/gossip/delta-id.ts';
 import {
   createGossip,
@@ -8,6 +7,7 @@ import {
   type GossipState,
   gossipStep,
 } from '../../../agent/mesh/core/gossip/gossip.ts';
+import { gossipLimits } from '../../../agent/mesh/core/gossip/gossip-limits.ts';
 import type { Delta, GossipMessage } from '../../../agent/mesh/core/messages.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 
@@ -75,7 +75,7 @@ describe('the broadcast tree', () => {
     const { pass, hear, tick } = bench([a, b, c]);
     for (const sequence of [1, 2, 3]) pass(a, change(sequence));
     expect(sends([1, 2, 3].flatMap((sequence) => hear(b, packet(change(sequence)))))).toEqual(['prune to b']);
-    tick(bounds.pruneAgainMs);
+    tick(gossipLimits.pruneAgainMs);
     pass(a, change(4));
     expect(sends(hear(b, packet(change(4))))).toEqual(['prune to b']);
   });
@@ -92,7 +92,7 @@ describe('the broadcast tree', () => {
     expect(sends(hear(b, packet(change(1))))).toEqual(['prune to b']);
     expect(sends(hear(c, packet(change(1))))).toEqual([]);
     expect(links(state)).toEqual({ eager: [a, c], lazy: [b] });
-    tick(bounds.pruneAgainMs);
+    tick(gossipLimits.pruneAgainMs);
     expect(sends(hear(c, packet(change(1))))).toEqual(['prune to c']);
   });
 
@@ -126,11 +126,11 @@ describe('repair', () => {
     const ids = [deltaId(change(1))];
     hear(a, { type: 'ihave', ids });
     hear(b, { type: 'ihave', ids });
-    expect(sends(tick(bounds.missingMs - 1))).toEqual([]);
+    expect(sends(tick(gossipLimits.missingMs - 1))).toEqual([]);
     expect(sends(tick(1))).toEqual(['graft to a']);
     expect(links(state).eager).toEqual([a, c]);
-    expect(sends(tick(bounds.graftAgainMs))).toEqual(['graft to b']);
-    expect(sends(tick(bounds.graftAgainMs))).toEqual([]);
+    expect(sends(tick(gossipLimits.graftAgainMs))).toEqual(['graft to b']);
+    expect(sends(tick(gossipLimits.graftAgainMs))).toEqual([]);
     expect(state.missing.size).toBe(0);
   });
 
@@ -138,7 +138,7 @@ describe('repair', () => {
     const { hear, pass, tick } = bench([a, b]);
     hear(b, { type: 'ihave', ids: [deltaId(change(1))] });
     pass(a, change(1));
-    expect(sends(tick(bounds.missingMs)).filter((text) => text.startsWith('graft'))).toEqual([]);
+    expect(sends(tick(gossipLimits.missingMs)).filter((text) => text.startsWith('graft'))).toEqual([]);
   });
 
   it('serves a cached delta on graft and makes the peer eager', () => {
@@ -147,7 +147,7 @@ describe('repair', () => {
     const ids = [deltaId(change(1)), 'h/unknown/1/1'];
     expect(sends(hear(b, { type: 'graft', ids }))).toEqual(['delta to b']);
     expect(links(state).eager).toEqual([a, b]);
-    tick(bounds.keptMs);
+    tick(gossipLimits.keptMs);
     expect(sends(hear(b, { type: 'graft', ids }))).toEqual([]);
   });
 });
@@ -184,14 +184,14 @@ describe('a received delta', () => {
   it('uses limited memory, whatever its content', () => {
     const { state, pass, hear, tick } = bench([a, b]);
     for (let sequence = 0; sequence < 100; sequence++) pass(a, change(sequence, 256 * 1024));
-    expect(state.seen.keptBytes).toBeLessThanOrEqual(bounds.keptBytes);
+    expect(state.seen.keptBytes).toBeLessThanOrEqual(gossipLimits.keptBytes);
     for (let round = 0; round < 40; round++) {
       hear(b, { type: 'ihave', ids: Array.from({ length: 1_000 }, (_, i) => `h/x/${round}/${i}`) });
     }
-    expect(state.missing.size).toBeLessThanOrEqual(bounds.missing);
-    for (let sequence = 0; sequence < bounds.seen + 100; sequence++) hear(a, packet(change(1_000 + sequence)));
-    expect(state.seen.ids.size).toBeLessThanOrEqual(bounds.seen);
-    tick(bounds.seenMs);
+    expect(state.missing.size).toBeLessThanOrEqual(gossipLimits.missing);
+    for (let sequence = 0; sequence < gossipLimits.seen + 100; sequence++) hear(a, packet(change(1_000 + sequence)));
+    expect(state.seen.ids.size).toBeLessThanOrEqual(gossipLimits.seen);
+    tick(gossipLimits.seenMs);
     expect([state.seen.ids.size, state.seen.kept.size, state.seen.keptBytes]).toEqual([0, 0, 0]);
   });
 
@@ -199,7 +199,7 @@ describe('a received delta', () => {
     const { state, step, tick } = bench([a, b]);
     for (let i = 0; i < 3; i++) step({ type: 'publish', delta: change(1, 100) });
     expect([state.seen.kept.size, state.seen.keptBytes]).toEqual([1, 356]);
-    tick(bounds.keptMs);
+    tick(gossipLimits.keptMs);
     expect([state.seen.kept.size, state.seen.keptBytes]).toEqual([0, 0]);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { isNewRun } from '../../../agent/mesh/core/membership/liveness.ts';
 import { newCatalog } from '../../../agent/mesh/core/records/catalog.ts';
@@ -7,11 +7,11 @@ import { draft } from '../../../agent/mesh/core/records/draft.ts';
 import type { SignedHostRecord } from '../../../agent/mesh/core/records/host-record.ts';
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
-import { MemoryIdentity } from '../../../agent/mesh/identity-fake.ts';
+import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import { loadMesh, storeRecords } from '../../../agent/mesh/mesh-disk.ts';
 import { type MeshListener, MeshService } from '../../../agent/mesh/mesh-service.ts';
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
-import { MemoryNetwork } from '../../../agent/mesh/transport-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeNetwork } from '../../../agent/mesh/transport-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -19,8 +19,8 @@ import type { HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
 
 /** A mesh service and the notifications that its listener received. */
 class Node {
-  readonly identity: MemoryIdentity;
-  readonly store = new MemoryStore();
+  readonly identity: FakeIdentity;
+  readonly store = new FakeStore();
   readonly records: HostRecord[] = [];
   readonly liveness: [HostId, Liveness, Liveness | undefined][] = [];
   readonly keys: string[] = [];
@@ -29,7 +29,7 @@ class Node {
   mesh: MeshService | undefined;
 
   constructor(name: string, world: World) {
-    this.identity = new MemoryIdentity(name);
+    this.identity = new FakeIdentity(name);
     this.#world = world;
   }
 
@@ -58,8 +58,8 @@ class Node {
 }
 
 class World {
-  readonly clock = new VirtualClock();
-  readonly network = new MemoryNetwork(this.clock);
+  readonly clock = new FakeClock();
+  readonly network = new FakeNetwork(this.clock);
   readonly nodes: readonly Node[];
 
   constructor(count: number) {
@@ -94,13 +94,13 @@ function recordOf(hostId: HostId, name: string): HostRecord {
 const at = '2026-01-01T00:00:00.000Z';
 
 function recordsOf(key: string, value: object): readonly CatalogRecord[] {
-  const author = new MemoryIdentity('admin').hostId;
+  const author = new FakeIdentity('admin').hostId;
   const drafted = draft(newCatalog(), [{ key, value: JSON.stringify(value) }], author, Date.parse(at));
   return drafted.ok ? drafted.records : [];
 }
 
 /** Creates a group record written by this node. */
-function groupOf(node: Node, clock: VirtualClock): readonly CatalogRecord[] {
+function groupOf(node: Node, clock: FakeClock): readonly CatalogRecord[] {
   const value = JSON.stringify({ name: 'team', createdAt: 'now' });
   const writes = [{ key: keys.group('team'), value }];
   const drafted = draft(node.mesh?.state.catalog ?? newCatalog(), writes, node.identity.hostId, clock.nowMs());
@@ -324,8 +324,8 @@ describe('the catalog', () => {
 
 describe('loadMesh', () => {
   it('uses a higher incarnation than every previous run, even if the clock was set back', async () => {
-    const store = new MemoryStore();
-    const clock = new VirtualClock();
+    const store = new FakeStore();
+    const clock = new FakeClock();
     const first = await loadMesh(store, clock, silentLog);
     clock.nowMs = () => 1_000;
     const second = await loadMesh(store, clock, silentLog);
@@ -334,8 +334,8 @@ describe('loadMesh', () => {
   });
 
   it('leaves unreadable records on disk and loads the rest', async () => {
-    const store = new MemoryStore();
-    const clock = new VirtualClock();
+    const store = new FakeStore();
+    const clock = new FakeClock();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
     const disk = await loadMesh(store, clock, silentLog);
     expect(disk.catalog.records.size).toBe(0);
@@ -344,16 +344,16 @@ describe('loadMesh', () => {
   });
 
   it('logs that records are unreadable', async () => {
-    const store = new MemoryStore();
+    const store = new FakeStore();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
     const warn = vi.fn();
-    await loadMesh(store, new VirtualClock(), { ...silentLog, warn });
+    await loadMesh(store, new FakeClock(), { ...silentLog, warn });
     expect(warn).toHaveBeenCalledExactlyOnceWith({ count: 1 }, 'stored records cannot be read');
   });
 
   it('deletes expired records from the disk', async () => {
-    const store = new MemoryStore();
-    const clock = new VirtualClock();
+    const store = new FakeStore();
+    const clock = new FakeClock();
     const [event, group] = [keys.event(newId('event', 0, Math.random)), keys.group('team')];
     await storeRecords(store, [...recordsOf(event, {}), ...recordsOf(group, {})]);
     const laterMs = Date.parse(at) + 2 * limits.eventRetentionMs;
@@ -392,7 +392,7 @@ describe('a swarm message', () => {
     const heard: HostId[] = [];
     mesh.onSwarm((from) => heard.push(from));
     const member = world.node(1).identity.hostId;
-    for (const hostId of [new MemoryIdentity('stranger').hostId, member]) {
+    for (const hostId of [new FakeIdentity('stranger').hostId, member]) {
       const transport = world.network.transport(hostId);
       await transport.start({ isMember: () => true, isJoinOpen: () => false, addressesOf: () => [] });
       transport.send(world.node(0).identity.hostId, {

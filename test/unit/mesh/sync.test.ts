@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ALL_BUCKETS, LEAF_BUCKETS, leafOf, UPPER_BUCKETS } from '../../../agent/mesh/core/records/hash-tree.ts';
 import type { Hlc } from '../../../agent/mesh/core/records/record.ts';
-import { bounds } from '../../../agent/mesh/core/sync/bounds.ts';
-import type { SyncEffect, SyncMessage } from '../../../agent/mesh/core/sync/exchange.ts';
 import { syncStep } from '../../../agent/mesh/core/sync/sync.ts';
+import { syncLimits } from '../../../agent/mesh/core/sync/sync-limits.ts';
+import type { SyncEffect, SyncMessage } from '../../../agent/mesh/core/sync/sync-messages.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { hostId, START_MS, SyncMember, signed } from '../../property/mesh/sync/small-mesh.ts';
 
@@ -180,7 +180,7 @@ describe('hostile peers', () => {
     expect(effects.length).toBe(1);
     const wanted = effects[0]?.message.type === 'catalog-want' ? effects[0].message.keys.length : 0;
     expect(wanted).toBeGreaterThan(1_000);
-    expect(wanted).toBeLessThanOrEqual(bounds.keysPerMessage);
+    expect(wanted).toBeLessThanOrEqual(syncLimits.keysPerMessage);
   });
 
   it('lists each leaf once when a peer repeats its buckets', () => {
@@ -209,10 +209,10 @@ describe('hostile peers', () => {
     const bytes = (nowMs: number) => JSON.stringify(sent(receive(wish, nowMs))).length;
     let first = 0;
     for (let i = 0; i < 100; i++) first += bytes(START_MS);
-    expect(first).toBeGreaterThan(bounds.budgetBytes / 2);
-    expect(first).toBeLessThan(bounds.budgetBytes * 1.5);
+    expect(first).toBeGreaterThan(syncLimits.budgetBytes / 2);
+    expect(first).toBeLessThan(syncLimits.budgetBytes * 1.5);
     expect(bytes(START_MS)).toBe(2);
-    expect(bytes(START_MS + 1_000)).toBeGreaterThan(bounds.messageBytes);
+    expect(bytes(START_MS + 1_000)).toBeGreaterThan(syncLimits.messageBytes);
   });
 
   it('tracks no more peers than the maximum number of members', () => {

@@ -1,7 +1,7 @@
 import { MemoryEngine, type MemoryEngineOptions } from '../../../agent/docker/engine-fake.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { MemoryMachine } from '../../../agent/runtime/machine.ts';
 import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
@@ -18,8 +18,8 @@ export const RESOLVED = `team/app@sha256:${'a'.repeat(64)}`;
 
 /** One host agent with a fake engine and a virtual clock. */
 export class HostWorld extends Customer {
-  readonly clock = new VirtualClock();
-  readonly store = new MemoryStore();
+  readonly clock = new FakeClock();
+  readonly store = new FakeStore();
   readonly machine = new MemoryMachine();
   readonly prober = new MemoryProber();
   readonly engine: MemoryEngine;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
-import { MemoryFolder } from '../../../agent/lib/folder-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeFolder } from '../../../agent/lib/folder-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { isRecorded } from '../../../agent/terminal/core/shell-settings.ts';
 import { type RecordedShell, Recordings } from '../../../agent/terminal/recordings/recordings.ts';
@@ -13,8 +13,8 @@ const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
 const ULID = '01ARZ3NDEKTSV4RRFFQ69G5F';
 const container = { id: `ct_${ULID}00`, name: 'team-web-0-abcd', group: 'team', app: 'web' } as ContainerState;
 
-function host(folder = new MemoryFolder()) {
-  const clock = new VirtualClock();
+function host(folder = new FakeFolder()) {
+  const clock = new FakeClock();
   const told: string[] = [];
   const start = () =>
     new Recordings({
@@ -112,7 +112,7 @@ describe('recordings of a host', () => {
   }, 30_000);
 
   it('do not begin, nor leave anything, when the disk takes nothing', async () => {
-    const folder = new MemoryFolder();
+    const folder = new FakeFolder();
     folder.append = folder.put = () => Promise.reject(new ShoalError('not-stored', 'No space left on device.'));
     const recordings = host(folder).start();
     await expect(recordings.begin(shell(1))).rejects.toMatchObject({ code: 'not-stored' });

@@ -1,7 +1,7 @@
 import { duplexPair } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { MemoryExec } from '../../../agent/docker/engine-exec-fake.ts';
-import { VirtualClock } from '../../../agent/lib/clock-fake.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { Replay } from '../../../agent/terminal/core/replay.ts';
 import { FrameCutter, framed } from '../../../agent/terminal/frame-stream.ts';
 import { ShellSession, type ShellSessionParts } from '../../../agent/terminal/shell-session.ts';
@@ -16,7 +16,7 @@ const request = { tty: true, cols: 80, rows: 24 };
 /** A session of the engine's twin, and somebody who looks at it and acknowledges when told to. */
 function shell(command: string, parts: Omit<Partial<ShellSessionParts>, 'exec'> = {}) {
   const exec = new MemoryExec({ ...request, command: [command] });
-  const clock = new VirtualClock();
+  const clock = new FakeClock();
   const session = new ShellSession({ exec, clock, ...parts });
   void session.run();
   const look = (offset = 0, client?: string) => {
@@ -193,7 +193,7 @@ describe('a shell session', () => {
         })();
       }
     }
-    const session = new ShellSession({ exec: new CutOff({ ...request, command: ['sh'] }), clock: new VirtualClock() });
+    const session = new ShellSession({ exec: new CutOff({ ...request, command: ['sh'] }), clock: new FakeClock() });
     const over = session.run();
     await session.close();
     expect(await over).toBe(129);

@@ -2,8 +2,8 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import type { Context } from '../../../lib/core/context.ts';
 import { pickSome } from '../../../lib/core/order.ts';
 import type { Delta, GossipMessage } from '../messages.ts';
-import { bounds } from './bounds.ts';
 import { deltaId } from './delta-id.ts';
+import { gossipLimits } from './gossip-limits.ts';
 import { addSeen, createSeen, expireSeen, keep, type SeenChanges } from './seen.ts';
 
 /** A delta that was announced with `ihave` but has not arrived. */
@@ -121,7 +121,7 @@ function onDelta(
   state.missing.delete(id);
   // A delta that was in flight during a prune must not make the link eager again: the peer would still treat it as
   // lazy.
-  if (!wasPrunedLately(state, from, ctx)) move(from, state.lazy, state.eager);
+  if (!wasPrunedRecently(state, from, ctx)) move(from, state.lazy, state.eager);
   return [{ type: 'deliver', id, delta, from, hops }];
 }
 
@@ -132,13 +132,13 @@ function onDelta(
  */
 function prune(state: GossipState, from: HostId, ctx: Context): GossipEffect[] {
   const others = state.eager.has(from) ? [...state.prunedAtMs.keys()] : [from];
-  if (isOnlyLink(state, from) || others.some((peer) => wasPrunedLately(state, peer, ctx))) return [];
+  if (isOnlyLink(state, from) || others.some((peer) => wasPrunedRecently(state, peer, ctx))) return [];
   leaveTree(state, from, ctx);
   return [{ type: 'send', to: from, message: { type: 'prune' } }];
 }
 
-const wasPrunedLately = ({ prunedAtMs }: GossipState, peer: HostId, { nowMs }: Context): boolean =>
-  nowMs < (prunedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) + bounds.pruneAgainMs;
+const wasPrunedRecently = ({ prunedAtMs }: GossipState, peer: HostId, { nowMs }: Context): boolean =>
+  nowMs < (prunedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) + gossipLimits.pruneAgainMs;
 
 const isOnlyLink = ({ eager }: GossipState, peer: HostId): boolean => eager.size === 1 && eager.has(peer);
 
@@ -160,7 +160,7 @@ function push(
   for (const peer of chooseLazy(state, except, ctx)) {
     const ids = state.announcements.get(peer) ?? [];
     ids.push(id);
-    if (ids.length > bounds.announcements) ids.shift();
+    if (ids.length > gossipLimits.announcements) ids.shift();
     state.announcements.set(peer, ids);
   }
   const message: GossipMessage = { type: 'delta', id, hops, delta };
@@ -169,17 +169,17 @@ function push(
 
 function chooseLazy(state: GossipState, except: HostId | undefined, ctx: Context): HostId[] {
   const others = [...state.lazy].filter((peer) => peer !== except);
-  return pickSome(others, bounds.lazyFanout, ctx.rng);
+  return pickSome(others, gossipLimits.lazyFanout, ctx.rng);
 }
 
 function onAnnouncement(state: GossipState, from: HostId, ids: readonly string[], ctx: Context): GossipEffect[] {
-  for (const id of ids.slice(0, bounds.idsPerMessage)) {
+  for (const id of ids.slice(0, gossipLimits.idsPerMessage)) {
     if (state.seen.ids.has(id)) continue;
     const missing = state.missing.get(id);
     if (missing === undefined) {
-      if (state.missing.size >= bounds.missing) break;
-      state.missing.set(id, { announcers: [from], asked: 0, dueAtMs: ctx.nowMs + bounds.missingMs });
-    } else if (missing.announcers.length < bounds.announcers && !missing.announcers.includes(from)) {
+      if (state.missing.size >= gossipLimits.missing) break;
+      state.missing.set(id, { announcers: [from], asked: 0, dueAtMs: ctx.nowMs + gossipLimits.missingMs });
+    } else if (missing.announcers.length < gossipLimits.announcers && !missing.announcers.includes(from)) {
       missing.announcers.push(from);
     }
   }
@@ -189,7 +189,7 @@ function onAnnouncement(state: GossipState, from: HostId, ids: readonly string[]
 /** Makes the peer eager, and sends it the requested deltas and those that were queued for announcement to it. */
 function onGraft(state: GossipState, from: HostId, ids: readonly string[]): GossipEffect[] {
   move(from, state.lazy, state.eager);
-  const wanted = new Set([...ids.slice(0, bounds.idsPerMessage), ...(state.announcements.get(from) ?? [])]);
+  const wanted = new Set([...ids.slice(0, gossipLimits.idsPerMessage), ...(state.announcements.get(from) ?? [])]);
   state.announcements.delete(from);
   return [...wanted].flatMap((id): GossipEffect[] => {
     const kept = state.seen.kept.get(id);
@@ -221,7 +221,7 @@ function askForMissing(state: GossipState, ctx: Context): GossipEffect[] {
       continue;
     }
     missing.asked += 1;
-    missing.dueAtMs = ctx.nowMs + bounds.graftAgainMs;
+    missing.dueAtMs = ctx.nowMs + gossipLimits.graftAgainMs;
     wanted.set(announcer, [...(wanted.get(announcer) ?? []), id]);
   }
   return [...wanted].flatMap(([to, ids]): GossipEffect[] => {
@@ -232,8 +232,8 @@ function askForMissing(state: GossipState, ctx: Context): GossipEffect[] {
 
 /** Splits ids into groups that fit into one message. */
 const chunks = (ids: readonly string[]): (readonly string[])[] =>
-  Array.from({ length: Math.ceil(ids.length / bounds.idsPerMessage) }, (_, index) =>
-    ids.slice(index * bounds.idsPerMessage, (index + 1) * bounds.idsPerMessage),
+  Array.from({ length: Math.ceil(ids.length / gossipLimits.idsPerMessage) }, (_, index) =>
+    ids.slice(index * gossipLimits.idsPerMessage, (index + 1) * gossipLimits.idsPerMessage),
   );
 
 /**

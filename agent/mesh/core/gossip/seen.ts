@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Delta } from '../messages.ts';
-import { bounds } from './bounds.ts';
+import { gossipLimits } from './gossip-limits.ts';
 
 interface Seen {
   readonly atMs: number;
@@ -21,7 +21,7 @@ export const createSeen = (): SeenChanges => ({ ids: new Map(), kept: new Map(),
 
 export function addSeen(seen: SeenChanges, id: string, entry: Seen): void {
   seen.ids.set(id, entry);
-  if (seen.ids.size > bounds.seen) dropFirst(seen.ids);
+  if (seen.ids.size > gossipLimits.seen) dropFirst(seen.ids);
 }
 
 /** Caches a delta to serve `graft` requests. */
@@ -31,17 +31,17 @@ export function keep(seen: SeenChanges, id: string, delta: Delta, nowMs: number)
   seen.keptBytes += sizeBytes - (seen.kept.get(id)?.sizeBytes ?? 0);
   seen.kept.delete(id);
   seen.kept.set(id, { delta, atMs: nowMs, sizeBytes });
-  while (seen.keptBytes > bounds.keptBytes) dropKept(seen);
+  while (seen.keptBytes > gossipLimits.keptBytes) dropKept(seen);
 }
 
 /** Removes expired entries, in amortised constant time per entry. */
 export function expireSeen(seen: SeenChanges, nowMs: number): void {
   for (const { atMs } of seen.kept.values()) {
-    if (nowMs < atMs + bounds.keptMs) break;
+    if (nowMs < atMs + gossipLimits.keptMs) break;
     dropKept(seen);
   }
   for (const { atMs } of seen.ids.values()) {
-    if (nowMs < atMs + bounds.seenMs) break;
+    if (nowMs < atMs + gossipLimits.seenMs) break;
     dropFirst(seen.ids);
   }
 }

@@ -7,7 +7,7 @@ import { timing } from './timing.ts';
 /** A member that counts towards the majority, and whether it is reachable. */
 interface Counted {
   readonly hostId: HostId;
-  readonly isHere: boolean;
+  readonly isReachable: boolean;
 }
 
 /**
@@ -15,15 +15,15 @@ interface Counted {
  * even split, the half with the lowest host id is the majority.
  */
 export function isMinority(self: HostId, others: Iterable<Counted>): boolean {
-  let here = 1;
-  let gone = 0;
-  let smallest: Counted = { hostId: self, isHere: true };
+  let reachable = 1;
+  let unreachable = 0;
+  let smallest: Counted = { hostId: self, isReachable: true };
   for (const other of others) {
-    if (other.isHere) here += 1;
-    else gone += 1;
+    if (other.isReachable) reachable += 1;
+    else unreachable += 1;
     if (other.hostId < smallest.hostId) smallest = other;
   }
-  return gone > here || (gone === here && !smallest.isHere);
+  return unreachable > reachable || (unreachable === reachable && !smallest.isReachable);
 }
 
 /**
@@ -33,10 +33,10 @@ export function isMinority(self: HostId, others: Iterable<Counted>): boolean {
  */
 export function startRollCall(state: MembershipState, ctx: Context): MembershipEffect[] {
   if (state.rollCall !== undefined) return [];
-  if (state.isDeaf && isLarge(state)) return startWideRollCall(state, ctx);
+  if (state.hasFailedRollCall && isLarge(state)) return startWideRollCall(state, ctx);
   // Skip members that have never been seen: their silence does not indicate a partition.
   const peers = state.neighbours.peers.filter((peer) => (state.members.get(peer)?.incarnation ?? 0) > 0);
-  return callRoll(state, peers, false, ctx);
+  return beginRollCall(state, peers, false, ctx);
 }
 
 /** Returns whether the mesh is too large for every member to be a neighbour. */
@@ -44,18 +44,23 @@ const isLarge = (state: MembershipState): boolean => state.members.size + 1 > ti
 
 /** Pings a random sample of the whole mesh. In a large mesh, a member's few neighbours can fail together. */
 function startWideRollCall(state: MembershipState, ctx: Context): MembershipEffect[] {
-  const ids = ranLately(state, ctx).map(({ hostId }) => hostId);
-  return callRoll(state, pickSome(ids.sort(), timing.rollCallMembers, ctx.rng), true, ctx);
+  const ids = recentMembers(state, ctx).map(({ hostId }) => hostId);
+  return beginRollCall(state, pickSome(ids.sort(), timing.rollCallMembers, ctx.rng), true, ctx);
 }
 
-function callRoll(state: MembershipState, asked: readonly HostId[], isWide: boolean, ctx: Context): MembershipEffect[] {
+function beginRollCall(
+  state: MembershipState,
+  asked: readonly HostId[],
+  isWide: boolean,
+  ctx: Context,
+): MembershipEffect[] {
   state.rollCall = undefined;
   if (asked.length === 0) return [];
   state.rollCall = { startedAtMs: ctx.nowMs, isWide, asked, missing: new Set(asked), isAskedTwice: false };
-  return callOut(state, asked);
+  return pingAll(state, asked);
 }
 
-function callOut(state: MembershipState, peers: Iterable<HostId>): MembershipEffect[] {
+function pingAll(state: MembershipState, peers: Iterable<HostId>): MembershipEffect[] {
   state.seq += 1;
   const message = { type: 'ping', seq: state.seq, incarnation: state.incarnation } as const;
   return [...peers].map((to) => ({ type: 'send', to, message }));
@@ -64,7 +69,7 @@ function callOut(state: MembershipState, peers: Iterable<HostId>): MembershipEff
 /** Advances the current roll call, and emits `isolated-changed` when this member becomes or stops being isolated. */
 export function checkIsolation(state: MembershipState, ctx: Context): MembershipEffect[] {
   const effects = state.rollCall === undefined ? [] : continueRollCall(state, state.rollCall, ctx);
-  const isIsolated = state.isDeaf || haveMostVanished(state, ctx);
+  const isIsolated = state.hasFailedRollCall || isMajorityLost(state, ctx);
   if (isIsolated === state.isIsolated) return effects;
   state.isIsolated = isIsolated;
   return [...effects, { type: 'isolated-changed', isIsolated }];
@@ -73,24 +78,24 @@ export function checkIsolation(state: MembershipState, ctx: Context): Membership
 function continueRollCall(state: MembershipState, call: RollCall, ctx: Context): MembershipEffect[] {
   const passedMs = ctx.nowMs - call.startedAtMs;
   // A wide roll call gets more time, because it must first connect to members that are not neighbours.
-  const answerMs = call.isWide ? timing.rollCallEveryMs : timing.rollCallMs;
-  if (passedMs < answerMs) {
-    if (passedMs < answerMs / 2 || call.isAskedTwice) return [];
+  const timeoutMs = call.isWide ? timing.rollCallEveryMs : timing.rollCallMs;
+  if (passedMs < timeoutMs) {
+    if (passedMs < timeoutMs / 2 || call.isAskedTwice) return [];
     call.isAskedTwice = true;
-    return callOut(state, call.missing);
+    return pingAll(state, call.missing);
   }
-  const isBad = isMinority(
+  const hasFailed = isMinority(
     state.self,
-    call.asked.map((hostId) => ({ hostId, isHere: !call.missing.has(hostId) })),
+    call.asked.map((hostId) => ({ hostId, isReachable: !call.missing.has(hostId) })),
   );
   // More than one missing neighbour suggests a partition rather than a single host failure.
   if (call.missing.size > 1 && !call.isWide && isLarge(state)) return startWideRollCall(state, ctx);
-  state.isDeaf = isBad;
+  state.hasFailedRollCall = hasFailed;
   if (passedMs < timing.rollCallEveryMs) return [];
   state.rollCall = undefined;
-  if (!isBad) return [];
+  if (!hasFailed) return [];
   const effects = startRollCall(state, ctx);
-  state.isDeaf = state.rollCall !== undefined;
+  state.hasFailedRollCall = state.rollCall !== undefined;
   return effects;
 }
 
@@ -99,12 +104,12 @@ function continueRollCall(state: MembershipState, call: RollCall, ctx: Context):
  * so deaths stop counting after `timing.isolationMs` and the member resumes acting. If one of two members dies, the
  * survivor acts at once if it has the lower id, and after 30 s otherwise.
  */
-function haveMostVanished(state: MembershipState, ctx: Context): boolean {
+function isMajorityLost(state: MembershipState, ctx: Context): boolean {
   const alive = countRunning(state) - state.suspects.size;
   if (state.suspects.size + state.dead.size < alive) return false;
   return isMinority(
     state.self,
-    ranLately(state, ctx).map(({ hostId, status }) => ({ hostId, isHere: status === 'alive' })),
+    recentMembers(state, ctx).map(({ hostId, status }) => ({ hostId, isReachable: status === 'alive' })),
   );
 }
 
@@ -112,7 +117,7 @@ function haveMostVanished(state: MembershipState, ctx: Context): boolean {
  * Returns the other members that are running or died within `timing.isolationMs`. Excludes those that left gracefully
  * or have never been seen.
  */
-const ranLately = (state: MembershipState, ctx: Context): Member[] =>
+const recentMembers = (state: MembershipState, ctx: Context): Member[] =>
   [...state.members.values()].filter(
     ({ status, sinceMs, incarnation }) =>
       incarnation > 0 && status !== 'left' && (status !== 'dead' || ctx.nowMs < sinceMs + timing.isolationMs),

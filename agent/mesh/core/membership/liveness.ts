@@ -88,8 +88,8 @@ export function applyUpdate(
 ): { readonly isCurrent: boolean; readonly effects: MembershipEffect[] } {
   if (update.incarnation > INCARNATION_MAX) return { isCurrent: false, effects: [] };
   if (update.hostId === state.self) {
-    const isOwnNews = update.by === state.self && update.incarnation === state.incarnation;
-    return { isCurrent: isOwnNews, effects: isOwnNews ? [] : refute(state, update) };
+    const isOwnUpdate = update.by === state.self && update.incarnation === state.incarnation;
+    return { isCurrent: isOwnUpdate, effects: isOwnUpdate ? [] : refute(state, update) };
   }
   const member = state.members.get(update.hostId);
   if (member === undefined) return { isCurrent: false, effects: [] };
@@ -221,8 +221,8 @@ export function mergeList(
 
 function mergeUpdate(state: MembershipState, update: LivenessUpdate, ctx: Context): MembershipEffect[] {
   const member = state.members.get(update.hostId);
-  const isHearsay = update.status === 'dead' && member !== undefined && member.incarnation > 0;
-  if (!isHearsay || !supersedes(update, member)) return applyUpdate(state, update, ctx).effects;
+  const isReportedDead = update.status === 'dead' && member !== undefined && member.incarnation > 0;
+  if (!isReportedDead || !supersedes(update, member)) return applyUpdate(state, update, ctx).effects;
   const suspicion: LivenessUpdate = { ...update, status: 'suspect' };
   if (member.status === 'suspect') return applyUpdate(state, suspicion, ctx).effects;
   return [...suspect(state, member, suspicion, ctx).effects, { type: 'broadcast', update: suspicion }];

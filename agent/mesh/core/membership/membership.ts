@@ -7,13 +7,13 @@ import { buildRings, chooseNeighbours } from './neighbours.ts';
 import {
   checkProbes,
   endProbe,
+  notifyIfNotAlive,
+  notifySuspects,
   onAck,
   onPingRequest,
   probeDead,
   probeNext,
   probeOnHint,
-  tellSpeaker,
-  tellSuspects,
 } from './probing.ts';
 import {
   type Member,
@@ -71,7 +71,7 @@ function onTick(state: MembershipState, isLate: boolean, ctx: Context): Membersh
     state.hasAnnounced = true;
     effects.push({ type: 'broadcast', update: ownUpdate(state) });
   }
-  effects.push(...checkProbes(state, ctx), ...expireSuspicions(state, ctx), ...tellSuspects(state, ctx));
+  effects.push(...checkProbes(state, ctx), ...expireSuspicions(state, ctx), ...notifySuspects(state, ctx));
   effects.push(...probeNext(state, ctx), ...probeDead(state, ctx));
   return [...effects, ...refreshNeighbours(state), ...checkIsolation(state, ctx)];
 }
@@ -90,17 +90,17 @@ function onMessage(
     case 'ping':
       return [
         { type: 'send', to: from, message: { type: 'ack', seq: message.seq, incarnation: state.incarnation } },
-        ...hear(state, member, message.incarnation, ctx),
+        ...onHeardFrom(state, member, message.incarnation, ctx),
       ];
     case 'ack':
-      return [...onAck(state, from, message, ctx), ...hear(state, member, message.incarnation, ctx)];
+      return [...onAck(state, from, message, ctx), ...onHeardFrom(state, member, message.incarnation, ctx)];
     case 'ping-req':
       return onPingRequest(state, from, message.seq, message.target, ctx);
     case 'ping-req-ack': {
       const target = state.members.get(message.target);
       if (target === undefined) return [];
       endProbe(state, message.target, message.seq);
-      return hear(state, target, message.incarnation, ctx);
+      return onHeardFrom(state, target, message.incarnation, ctx);
     }
     default:
       return [];
@@ -108,10 +108,10 @@ function onMessage(
 }
 
 /** Marks a member alive if its incarnation is higher than known. Otherwise gives it a chance to refute its status. */
-function hear(state: MembershipState, member: Member, incarnation: number, ctx: Context): MembershipEffect[] {
+function onHeardFrom(state: MembershipState, member: Member, incarnation: number, ctx: Context): MembershipEffect[] {
   if (incarnation > INCARNATION_MAX) return [];
   if (incarnation > member.incarnation) return setStatus(state, member, 'alive', incarnation, ctx);
-  return tellSpeaker(state, member, ctx);
+  return notifyIfNotAlive(state, member, ctx);
 }
 
 function onMembers(
@@ -131,7 +131,7 @@ function onMembers(
       sinceMs: ctx.nowMs,
       // Randomized so that members do not all probe the same target first.
       contactAtMs: ctx.nowMs - ctx.rng() * wanted.size * timing.probeIntervalMs,
-      toldAtMs: Number.NEGATIVE_INFINITY,
+      notifiedAtMs: Number.NEGATIVE_INFINITY,
       suspicion: undefined,
     };
     state.members.set(hostId, fresh);

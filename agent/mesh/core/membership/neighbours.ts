@@ -10,7 +10,7 @@ import { timing } from './timing.ts';
  */
 export interface Rings {
   readonly self: HostId;
-  readonly circles: readonly { readonly order: readonly HostId[]; readonly selfAt: number }[];
+  readonly permutations: readonly { readonly order: readonly HostId[]; readonly selfAt: number }[];
 }
 
 /** The peers that a member stays connected to, and the subset that forms the initial broadcast tree. */
@@ -21,13 +21,13 @@ export interface Neighbours {
 
 /** Places all members on the rings. It takes O(n log n) and runs when members are admitted or evicted. */
 export function buildRings(self: HostId, others: readonly HostId[]): Rings {
-  const circles = Array.from({ length: timing.rings }, (_, ring) => {
+  const permutations = Array.from({ length: timing.rings }, (_, ring) => {
     const places = [self, ...others].sort().map((hostId) => ({ hostId, at: hash64(hostId, ring) }));
     places.sort((a, b) => compareHash(a.at, b.at));
     const order = places.map((place) => place.hostId);
     return { order, selfAt: order.indexOf(self) };
   });
-  return { self, circles };
+  return { self, permutations };
 }
 
 /** Returns the next usable member on a ring in one direction, or undefined if there is none. */
@@ -47,7 +47,7 @@ function nextOn(
 /** Returns both neighbours on each of the first `count` rings. */
 function onRings(rings: Rings, isUsable: (hostId: HostId) => boolean, count: number): HostId[] {
   const found = new Set<HostId>();
-  for (const { order, selfAt } of rings.circles.slice(0, count)) {
+  for (const { order, selfAt } of rings.permutations.slice(0, count)) {
     for (const step of [1, -1] as const) {
       const next = nextOn(order, selfAt, step, isUsable);
       if (next !== undefined) found.add(next);
@@ -62,10 +62,10 @@ function onRings(rings: Rings, isUsable: (hostId: HostId) => boolean, count: num
  */
 export function chooseNeighbours(rings: Rings, isUsable: (hostId: HostId) => boolean): Neighbours {
   const tree = onRings(rings, isUsable, timing.treeRings);
-  const everybody = rings.circles[0]?.order ?? [];
+  const allMembers = rings.permutations[0]?.order ?? [];
   const peers =
-    everybody.length <= timing.fullMeshMembers
-      ? everybody.filter((hostId) => hostId !== rings.self && isUsable(hostId))
+    allMembers.length <= timing.fullMeshMembers
+      ? allMembers.filter((hostId) => hostId !== rings.self && isUsable(hostId))
       : onRings(rings, isUsable, timing.rings);
   return { peers: peers.sort(), tree };
 }

@@ -5,12 +5,12 @@ import type { GossipMessage, LivenessUpdate } from '../messages.ts';
 import { startRollCall } from './isolation.ts';
 import { accuse, describe } from './liveness.ts';
 import {
+  ackTimeoutMs,
   improveHealth,
   type Member,
   type MembershipEffect,
   type MembershipState,
   type Probe,
-  patienceMs,
   worsenHealth,
 } from './state.ts';
 import { timing } from './timing.ts';
@@ -24,7 +24,7 @@ const isProbed = (state: MembershipState, target: HostId): boolean =>
 function startProbe(state: MembershipState, target: HostId, ctx: Context): MembershipEffect[] {
   if (state.probes.size >= timing.probesAtOnceMax || isProbed(state, target)) return [];
   state.seq += 1;
-  const dueAtMs = ctx.nowMs + patienceMs(state);
+  const dueAtMs = ctx.nowMs + ackTimeoutMs(state);
   state.probes.set(state.seq, { target, startedAtMs: ctx.nowMs, isIndirect: false, dueAtMs });
   const member = state.members.get(target);
   if (member !== undefined) member.contactAtMs = ctx.nowMs;
@@ -48,15 +48,15 @@ export function probeNext(state: MembershipState, ctx: Context): MembershipEffec
   const isFirst = state.nextProbeAtMs === Number.NEGATIVE_INFINITY;
   const spread = isFirst ? ctx.rng() : 0.9 + 0.2 * ctx.rng();
   state.nextProbeAtMs = ctx.nowMs + timing.probeIntervalMs * spread;
-  const target = isFirst ? undefined : mostSilent(state);
+  const target = isFirst ? undefined : longestSilent(state);
   if (target === undefined) return [];
   const roundMs = state.neighbours.peers.length * timing.probeIntervalMs;
-  const isDue = patienceMs(state) > timing.probeTimeoutMs || ctx.nowMs - target.contactAtMs > ctx.rng() * roundMs;
+  const isDue = ackTimeoutMs(state) > timing.probeTimeoutMs || ctx.nowMs - target.contactAtMs > ctx.rng() * roundMs;
   return isDue ? startProbe(state, target.hostId, ctx) : [];
 }
 
 /** Returns the neighbour that has gone longest without a message or a probe. */
-function mostSilent(state: MembershipState): Member | undefined {
+function longestSilent(state: MembershipState): Member | undefined {
   const [first, ...others] = state.neighbours.peers
     .filter((peer) => !isProbed(state, peer))
     .flatMap((peer) => state.members.get(peer) ?? []);
@@ -72,12 +72,12 @@ export function checkProbes(state: MembershipState, ctx: Context): MembershipEff
     if (ctx.nowMs < probe.dueAtMs) continue;
     if (probe.isIndirect) {
       state.probes.delete(seq);
-      remember(state, seq, probe);
+      rememberOverdue(state, seq, probe);
       effects.push(...failProbe(state, probe, ctx));
     } else {
       probe.isIndirect = true;
-      probe.dueAtMs = ctx.nowMs + patienceMs(state);
-      effects.push(...askOthers(state, seq, probe.target, ctx), ...startRollCall(state, ctx));
+      probe.dueAtMs = ctx.nowMs + ackTimeoutMs(state);
+      effects.push(...probeIndirectly(state, seq, probe.target, ctx), ...startRollCall(state, ctx));
     }
   }
   for (const [seq, relay] of state.relays) if (ctx.nowMs >= relay.expiresAtMs) state.relays.delete(seq);
@@ -85,7 +85,7 @@ export function checkProbes(state: MembershipState, ctx: Context): MembershipEff
 }
 
 /** Pings the target again and sends `ping-req` to a few other neighbours. */
-function askOthers(state: MembershipState, seq: number, target: HostId, ctx: Context): MembershipEffect[] {
+function probeIndirectly(state: MembershipState, seq: number, target: HostId, ctx: Context): MembershipEffect[] {
   const others = state.neighbours.peers.filter((peer) => peer !== target && !state.suspects.has(peer));
   const helpers = pickSome(others, timing.indirectProbes, ctx.rng);
   return [
@@ -100,24 +100,24 @@ function failProbe(state: MembershipState, probe: Probe, ctx: Context): Membersh
   if (member === undefined || (member.status !== 'alive' && member.status !== 'suspect')) return [];
   if (state.lastHeardAtMs < probe.startedAtMs && state.neighbours.peers.length > 1) worsenHealth(state);
   const update = describe(state, member);
-  return [...accuse(state, member, ctx), tell(member, { ...update, status: 'suspect' }, ctx)];
+  return [...accuse(state, member, ctx), notify(member, { ...update, status: 'suspect' }, ctx)];
 }
 
-function remember({ overdue }: MembershipState, seq: number, probe: Probe): void {
+function rememberOverdue({ overdue }: MembershipState, seq: number, probe: Probe): void {
   overdue.set(seq, probe);
   const [oldest] = overdue.keys();
   if (overdue.size > timing.overdueMax && oldest !== undefined) overdue.delete(oldest);
 }
 
 /** Records the round-trip time of an ack, even if its probe has already timed out. */
-function learn(state: MembershipState, from: HostId, seq: number, nowMs: number): void {
+function recordRtt(state: MembershipState, from: HostId, seq: number, nowMs: number): void {
   const probe = state.probes.get(seq) ?? state.overdue.get(seq);
   if (probe?.target !== from) return;
   state.overdue.delete(seq);
   const tookMs = nowMs - probe.startedAtMs;
-  if (tookMs > timing.answers.mostMs) return;
-  state.answersMs.push(tookMs);
-  if (state.answersMs.length > timing.answers.kept) state.answersMs.shift();
+  if (tookMs > timing.rtt.maxMs) return;
+  state.rttsMs.push(tookMs);
+  if (state.rttsMs.length > timing.rtt.samples) state.rttsMs.shift();
 }
 
 /** Handles an ack. If the probe was made for another member (`ping-req`), forwards the ack to that member. */
@@ -127,7 +127,7 @@ export function onAck(
   { seq, incarnation }: { readonly seq: number; readonly incarnation: number },
   ctx: Context,
 ): MembershipEffect[] {
-  learn(state, from, seq, ctx.nowMs);
+  recordRtt(state, from, seq, ctx.nowMs);
   endProbe(state, from, seq);
   const relay = state.relays.get(seq);
   if (relay?.target !== from) return [];
@@ -168,31 +168,31 @@ export function probeDead(state: MembershipState, ctx: Context): MembershipEffec
   state.seq += 1;
   return [
     send(member.hostId, { type: 'ping', seq: state.seq, incarnation: state.incarnation }),
-    tell(member, describe(state, member), ctx),
+    notify(member, describe(state, member), ctx),
   ];
 }
 
 /** Sends a member its own status as seen here, so that it can refute it. */
-function tell(member: Member, update: LivenessUpdate, ctx: Context): MembershipEffect {
-  member.toldAtMs = ctx.nowMs;
+function notify(member: Member, update: LivenessUpdate, ctx: Context): MembershipEffect {
+  member.notifiedAtMs = ctx.nowMs;
   return send(member.hostId, { type: 'liveness-list', updates: [update], isReply: true });
 }
 
 /** Keeps notifying the members that this member accused, until they refute or the suspicion times out. */
-export function tellSuspects(state: MembershipState, ctx: Context): MembershipEffect[] {
+export function notifySuspects(state: MembershipState, ctx: Context): MembershipEffect[] {
   return [...state.suspects].flatMap((hostId) => {
     const member = state.members.get(hostId);
     const isOwn = member?.suspicion?.accusers.has(state.self) === true;
-    return isOwn ? tellAgain(state, member, ctx) : [];
+    return isOwn ? notifyThrottled(state, member, ctx) : [];
   });
 }
 
 /** Notifies a member that is sending messages although it is marked suspect, dead or left. */
-export function tellSpeaker(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
-  return member.status === 'alive' ? [] : tellAgain(state, member, ctx);
+export function notifyIfNotAlive(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
+  return member.status === 'alive' ? [] : notifyThrottled(state, member, ctx);
 }
 
-function tellAgain(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
-  if (ctx.nowMs < member.toldAtMs + timing.tellAgainMs) return [];
-  return [tell(member, { ...describe(state, member), status: member.status }, ctx)];
+function notifyThrottled(state: MembershipState, member: Member, ctx: Context): MembershipEffect[] {
+  if (ctx.nowMs < member.notifiedAtMs + timing.notifyIntervalMs) return [];
+  return [notify(member, { ...describe(state, member), status: member.status }, ctx)];
 }

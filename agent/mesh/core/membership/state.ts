@@ -26,7 +26,7 @@ export interface Member {
   /** When the member last sent a message or was probed. */
   contactAtMs: number;
   /** When the member was last notified of its own status. */
-  toldAtMs: number;
+  notifiedAtMs: number;
   suspicion: Suspicion | undefined;
 }
 
@@ -77,7 +77,7 @@ export interface MembershipState {
   /** The most recent failed probes by sequence number. Their late acks still provide round-trip times. */
   readonly overdue: Map<number, Probe>;
   /** The most recent round-trip times, newest last. */
-  readonly answersMs: number[];
+  readonly rttsMs: number[];
   /** The recent event loop lag. */
   lagMs: number;
   readonly relays: Map<number, Relay>;
@@ -86,7 +86,7 @@ export interface MembershipState {
   lastHeardAtMs: number;
   rollCall: RollCall | undefined;
   /** True if a majority did not respond to the last roll call. */
-  isDeaf: boolean;
+  hasFailedRollCall: boolean;
   isIsolated: boolean;
   /** An order-independent hash of the other members' status and incarnation, updated on each change. */
   summary: Hash64;
@@ -137,14 +137,14 @@ export function createMembership(self: HostId, startIncarnation: number): Member
     seq: 0,
     probes: new Map(),
     overdue: new Map(),
-    answersMs: [],
+    rttsMs: [],
     lagMs: 0,
     relays: new Map(),
     nextProbeAtMs: Number.NEGATIVE_INFINITY,
     nextDeadProbeAtMs: Number.NEGATIVE_INFINITY,
     lastHeardAtMs: 0,
     rollCall: undefined,
-    isDeaf: false,
+    hasFailedRollCall: false,
     isIsolated: false,
     summary: emptyHash,
   };
@@ -161,12 +161,12 @@ export function ownUpdate(state: MembershipState): LivenessUpdate {
 }
 
 /** Returns how long to wait for an ack. It grows with the local health score, the round-trip time and the local lag. */
-export function patienceMs({ health, answersMs, lagMs }: MembershipState): number {
-  const { probeTimeoutMs, answers } = timing;
+export function ackTimeoutMs({ health, rttsMs, lagMs }: MembershipState): number {
+  const { probeTimeoutMs, rtt } = timing;
   // Use the second-slowest sample. Busy hosts respond either at once or very late, so the median is misleading, and the
   // slowest sample may be an outlier.
-  const [, slow = 0] = [...answersMs].sort((a, b) => b - a);
-  return Math.max(probeTimeoutMs * (health + 1), slow * answers.patience, probeTimeoutMs + lagMs * answers.turns);
+  const [, slow = 0] = [...rttsMs].sort((a, b) => b - a);
+  return Math.max(probeTimeoutMs * (health + 1), slow * rtt.timeoutFactor, probeTimeoutMs + lagMs * rtt.lagFactor);
 }
 
 export function worsenHealth(state: MembershipState): void {

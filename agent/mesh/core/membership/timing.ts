@@ -16,7 +16,7 @@ export const timing = {
    * member with event loop lag assumes that its peers lag too, and adds `lagFactor` times its lag to the base timeout:
    * a ping and its ack take about that many event loop iterations.
    */
-  answers: { patience: 2, kept: 9, mostMs: 3_000, turns: 8 },
+  rtt: { timeoutFactor: 2, samples: 9, maxMs: 3_000, lagFactor: 8 },
   /** The number of failed probes remembered in case their acks arrive late. */
   overdueMax: 32,
   /** The number of members that receive a `ping-req`. */
@@ -38,7 +38,7 @@ export const timing = {
   /** The interval between pings to a random dead member. They never stop, so that any partition can heal. */
   deadProbeMs: 2_000,
   /** The minimum interval between notifications to a member that it is suspect, dead or left. */
-  tellAgainMs: 300,
+  notifyIntervalMs: 300,
   /** The timeout of a roll call. Members that have not responded are pinged again halfway through. */
   rollCallMs: 1_000,
   /** The minimum interval between roll calls, and the timeout of a wide roll call. */

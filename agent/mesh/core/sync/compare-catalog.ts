@@ -5,7 +5,7 @@ import { compareHlc } from '../records/hlc.ts';
 import { wants } from '../records/merge.ts';
 import type { CatalogRecord, Hlc } from '../records/record.ts';
 import { isExpired } from '../records/retention.ts';
-import { bounds } from './bounds.ts';
+import { syncLimits } from './sync-limits.ts';
 
 export interface BucketHash {
   readonly bucket: number;
@@ -68,11 +68,11 @@ export function keysOfLeaves(
   for (const leaf of [...leaves.slice(first), ...leaves.slice(0, first)]) {
     const own = Array.from(catalog.records.inLeaf(leaf), stampOf).sort((a, b) => compareText(a.key, b.key));
     const size = own.reduce((sum, pair) => sum + stampBytes(pair), 0);
-    if (buckets.length > 0 && bytes + size > bounds.messageBytes) break;
+    if (buckets.length > 0 && bytes + size > syncLimits.messageBytes) break;
     buckets.push(leaf);
     for (const pair of own) {
       bytes += stampBytes(pair);
-      if (bytes <= bounds.messageBytes) keys.push(pair);
+      if (bytes <= syncLimits.messageBytes) keys.push(pair);
     }
   }
   return { buckets, keys };
@@ -87,10 +87,10 @@ const stampBytes = ({ key, hlc }: KeyStamp): number => key.length + hlc.length +
 export function keysWanted(catalog: CatalogState, theirs: readonly KeyStamp[], nowMs: number): readonly string[] {
   const wanted: string[] = [];
   let bytes = 0;
-  for (const { key, hlc } of theirs.slice(0, bounds.keysPerMessage)) {
+  for (const { key, hlc } of theirs.slice(0, syncLimits.keysPerMessage)) {
     if (!wants(catalog, key, hlc, nowMs)) continue;
     bytes += key.length + 4;
-    if (bytes > bounds.messageBytes) break;
+    if (bytes > syncLimits.messageBytes) break;
     wanted.push(key);
   }
   return wanted;
@@ -103,7 +103,7 @@ export function* recordsLacking(
   theirs: readonly KeyStamp[],
   nowMs: number,
 ): Generator<CatalogRecord> {
-  const known = new Map(theirs.slice(0, bounds.keysPerMessage).map(({ key, hlc }) => [key, hlc]));
+  const known = new Map(theirs.slice(0, syncLimits.keysPerMessage).map(({ key, hlc }) => [key, hlc]));
   for (const leaf of new Set(buckets.slice(0, LEAF_BUCKETS))) {
     for (const record of catalog.records.inLeaf(leaf)) {
       if (isExpired(record, nowMs, catalog.tombstoneFloorMs)) continue;
@@ -116,7 +116,7 @@ export function* recordsLacking(
 /** Returns the records for the keys that a peer requested. */
 export function recordsOf(catalog: CatalogState, keys: readonly string[]): readonly CatalogRecord[] {
   const records: CatalogRecord[] = [];
-  for (const key of new Set(keys.slice(0, bounds.keysPerMessage))) {
+  for (const key of new Set(keys.slice(0, syncLimits.keysPerMessage))) {
     const record = catalog.records.get(key);
     if (record !== undefined) records.push(record);
   }

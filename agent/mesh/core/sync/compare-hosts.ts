@@ -6,7 +6,7 @@ import {
   type HostRecordStore,
   type HostVersion,
 } from '../records/host-records.ts';
-import { bounds } from './bounds.ts';
+import { syncLimits } from './sync-limits.ts';
 
 /** Returns the local records that are newer than the peer's versions. Hosts not in the peer's list are skipped. */
 export function newerThan(
@@ -42,9 +42,11 @@ export function olderThan(hosts: HostRecordStore, theirs: readonly HostVersion[]
 /** Skips records that the broadcast is probably still delivering, since most differences are deltas in flight. */
 function isWorthPushing({ signed, receivedAtMs }: HeldHostRecord, their: HostVersion, nowMs: number): boolean {
   if (compareVersions(signed, their) <= 0) return false;
-  const isSettled = Math.abs(nowMs - receivedAtMs) >= bounds.settleMs;
+  const isSettled = Math.abs(nowMs - receivedAtMs) >= syncLimits.settleMs;
   return (
-    isSettled || signed.incarnation !== their.incarnation || signed.sequence - their.sequence > bounds.settleSequences
+    isSettled ||
+    signed.incarnation !== their.incarnation ||
+    signed.sequence - their.sequence > syncLimits.settleSequences
   );
 }
 

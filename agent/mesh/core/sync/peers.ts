@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { bounds } from './bounds.ts';
+import { syncLimits } from './sync-limits.ts';
 
 /** The budget and backoff state for one anti-entropy peer. */
 export interface SyncPeer {
@@ -10,7 +10,7 @@ export interface SyncPeer {
   /** The local and remote summaries from the last comparison that found a difference. */
   lastPair: string;
   /** The number of consecutive comparisons that changed nothing on either side. */
-  fruitless: number;
+  roundsWithoutProgress: number;
   notBeforeMs: number;
 }
 
@@ -25,10 +25,10 @@ export function peerOf(peers: SyncPeers, hostId: HostId, nowMs: number): SyncPee
     peers.delete(oldest);
   }
   const peer: SyncPeer = {
-    budgetBytes: bounds.budgetBytes,
+    budgetBytes: syncLimits.budgetBytes,
     budgetAtMs: nowMs,
     lastPair: '',
-    fruitless: 0,
+    roundsWithoutProgress: 0,
     notBeforeMs: 0,
   };
   peers.set(hostId, peer);
@@ -39,7 +39,10 @@ export function peerOf(peers: SyncPeers, hostId: HostId, nowMs: number): SyncPee
 export function refill(peer: SyncPeer, nowMs: number): number {
   const passedMs = Math.max(0, nowMs - peer.budgetAtMs);
   peer.budgetAtMs = nowMs;
-  peer.budgetBytes = Math.min(bounds.budgetBytes, peer.budgetBytes + (passedMs * bounds.budgetBytesPerS) / 1_000);
+  peer.budgetBytes = Math.min(
+    syncLimits.budgetBytes,
+    peer.budgetBytes + (passedMs * syncLimits.budgetBytesPerS) / 1_000,
+  );
   return peer.budgetBytes;
 }
 
@@ -50,12 +53,12 @@ export function refill(peer: SyncPeer, nowMs: number): number {
 export function noteDifference(peer: SyncPeer, pair: string, nowMs: number): boolean {
   if (peer.lastPair !== pair) {
     peer.lastPair = pair;
-    peer.fruitless = 0;
+    peer.roundsWithoutProgress = 0;
     peer.notBeforeMs = nowMs;
     return true;
   }
-  peer.fruitless += 1;
-  peer.notBeforeMs = nowMs + Math.min(bounds.backOffMaxMs, bounds.periodMs * 2 ** peer.fruitless);
+  peer.roundsWithoutProgress += 1;
+  peer.notBeforeMs = nowMs + Math.min(syncLimits.backoffMaxMs, syncLimits.periodMs * 2 ** peer.roundsWithoutProgress);
   return false;
 }
 

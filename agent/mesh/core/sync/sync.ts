@@ -1,15 +1,15 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { assertNever, type Context } from '../../../lib/core/context.ts';
-import { answer, summaryOf } from './answers.ts';
-import { bounds } from './bounds.ts';
-import type { SyncEffect, SyncMessage, SyncView } from './exchange.ts';
 import { isDue, noteDifference, peerOf, type SyncPeers } from './peers.ts';
+import { respond, summaryOf } from './respond.ts';
+import { syncLimits } from './sync-limits.ts';
+import type { SyncEffect, SyncMessage, SyncView } from './sync-messages.ts';
 
 /** The schedule and per-peer state of anti-entropy. A sync session has no state: every message is self-contained. */
 export interface SyncState {
   readonly peers: SyncPeers;
   nextAtMs: number;
-  nextStrangerAtMs: number;
+  nextRandomPeerAtMs: number;
   followUp: { readonly peer: HostId; readonly atMs: number } | undefined;
   /** The peer that got the last summary. Only its first reply is counted. */
   asked: HostId | undefined;
@@ -18,7 +18,7 @@ export interface SyncState {
 export const createSync = (): SyncState => ({
   peers: new Map(),
   nextAtMs: 0,
-  nextStrangerAtMs: 0,
+  nextRandomPeerAtMs: 0,
   followUp: undefined,
   asked: undefined,
 });
@@ -49,7 +49,7 @@ export function syncStep(state: SyncState, event: SyncEvent, view: SyncView, ctx
         onReply(state, from, message, view, ctx);
         return [];
       }
-      return answer(peerOf(state.peers, from, ctx.nowMs), from, message, view, ctx);
+      return respond(peerOf(state.peers, from, ctx.nowMs), from, message, view, ctx);
     }
     default:
       return assertNever(event);
@@ -64,15 +64,15 @@ function onTick(
 ): SyncEffect[] {
   const effects: SyncEffect[] = [];
   const { followUp } = state;
-  if (followUp !== undefined && isDue(followUp.atMs, ctx.nowMs, bounds.followUpMs)) {
+  if (followUp !== undefined && isDue(followUp.atMs, ctx.nowMs, syncLimits.followUpMs)) {
     state.followUp = undefined;
     if (alive.includes(followUp.peer)) effects.push(ask(state, followUp.peer, view));
   }
-  if (!isDue(state.nextAtMs, ctx.nowMs, bounds.periodMs * 2)) return effects;
-  state.nextAtMs = ctx.nowMs + jittered(bounds.periodMs, ctx);
-  const isStranger = isDue(state.nextStrangerAtMs, ctx.nowMs, bounds.strangerPeriodMs * 2);
-  if (isStranger) state.nextStrangerAtMs = ctx.nowMs + jittered(bounds.strangerPeriodMs, ctx);
-  const peer = pick(state, isStranger || neighbours.length === 0 ? alive : neighbours, ctx);
+  if (!isDue(state.nextAtMs, ctx.nowMs, syncLimits.periodMs * 2)) return effects;
+  state.nextAtMs = ctx.nowMs + jittered(syncLimits.periodMs, ctx);
+  const isRandomPeer = isDue(state.nextRandomPeerAtMs, ctx.nowMs, syncLimits.randomPeerPeriodMs * 2);
+  if (isRandomPeer) state.nextRandomPeerAtMs = ctx.nowMs + jittered(syncLimits.randomPeerPeriodMs, ctx);
+  const peer = pick(state, isRandomPeer || neighbours.length === 0 ? alive : neighbours, ctx);
   if (peer !== undefined) effects.push(ask(state, peer, view));
   return effects;
 }
@@ -82,7 +82,7 @@ const jittered = (periodMs: number, ctx: Context): number => periodMs * (0.75 + 
 
 function pick(state: SyncState, candidates: readonly HostId[], ctx: Context): HostId | undefined {
   const ready = candidates
-    .filter((hostId) => isDue(state.peers.get(hostId)?.notBeforeMs ?? 0, ctx.nowMs, bounds.backOffMaxMs))
+    .filter((hostId) => isDue(state.peers.get(hostId)?.notBeforeMs ?? 0, ctx.nowMs, syncLimits.backoffMaxMs))
     .sort();
   return ready[Math.floor(ctx.rng() * ready.length)];
 }
@@ -98,8 +98,8 @@ function onReply(state: SyncState, from: HostId, theirs: SummaryMessage, view: S
   state.asked = undefined;
   const own = summaryOf(view, false);
   const pair = [own, theirs].flatMap(({ liveness, hosts, catalog }) => [liveness, hosts, catalog]).join(' ');
-  const isNews = noteDifference(peerOf(state.peers, from, ctx.nowMs), pair, ctx.nowMs);
-  if (isNews && own.catalog !== theirs.catalog) {
-    state.followUp = { peer: from, atMs: ctx.nowMs + bounds.followUpMs };
+  const isNew = noteDifference(peerOf(state.peers, from, ctx.nowMs), pair, ctx.nowMs);
+  if (isNew && own.catalog !== theirs.catalog) {
+    state.followUp = { peer: from, atMs: ctx.nowMs + syncLimits.followUpMs };
   }
 }

@@ -3,8 +3,8 @@ import { catalogSummary, newCatalog } from '../../../../agent/mesh/core/records/
 import { draft } from '../../../../agent/mesh/core/records/draft.ts';
 import { HostRecordStore } from '../../../../agent/mesh/core/records/host-records.ts';
 import { merge } from '../../../../agent/mesh/core/records/merge.ts';
-import type { SyncEffect, SyncView } from '../../../../agent/mesh/core/sync/exchange.ts';
 import { createSync, type SyncState, syncStep } from '../../../../agent/mesh/core/sync/sync.ts';
+import type { SyncEffect, SyncView } from '../../../../agent/mesh/core/sync/sync-messages.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { HostRecord } from '../../../../protocol/schemas/host.ts';
 

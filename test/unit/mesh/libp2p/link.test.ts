@@ -46,17 +46,17 @@ it('is broken when a message gets no reply', () => {
 });
 
 it('expects no reply to a reply', () => {
-  link.push(message, 'as-answer');
+  link.push(message, 'reply');
   link.flush();
   nowMs += LONG_MS;
   expect(link.tick(true, IDLE_MS)).toBe('fine');
 });
 
 it.each([
-  { what: 'a message', isAsking: true, frames: 1 },
-  { what: 'a reply', isAsking: false, frames: 0 },
-])('sends $frames keepalives for $what after a few seconds without traffic', ({ isAsking, frames }) => {
-  link.received(isAsking);
+  { what: 'a message', needsReply: true, frames: 1 },
+  { what: 'a reply', needsReply: false, frames: 0 },
+])('sends $frames keepalives for $what after a few seconds without traffic', ({ needsReply, frames }) => {
+  link.received(needsReply);
   link.tick(true, IDLE_MS);
   expect(sent).toBe(0);
   nowMs += 3_000;
@@ -67,7 +67,7 @@ it.each([
 
 it('sends no keepalive if it has sent another message', () => {
   link.received(true);
-  link.push(message, 'as-answer');
+  link.push(message, 'reply');
   link.flush();
   nowMs += 6_000;
   link.tick(true, IDLE_MS);

@@ -14,8 +14,8 @@ describe('isMinority', () => {
     { name: 'one of two, with the higher id', self: 'b', here: [], gone: ['a'], expected: true },
   ])('$name: $expected', ({ self, here, gone, expected }) => {
     const others = [
-      ...here.map((id) => ({ hostId: id as HostId, isHere: true })),
-      ...gone.map((id) => ({ hostId: id as HostId, isHere: false })),
+      ...here.map((id) => ({ hostId: id as HostId, isReachable: true })),
+      ...gone.map((id) => ({ hostId: id as HostId, isReachable: false })),
     ];
     expect(isMinority(self as HostId, others)).toBe(expected);
   });

@@ -27,7 +27,7 @@ class Bench {
   /** Ticks until the given time. `respond` returns the immediate responses of other members. */
   run(
     forMs: number,
-    answer: (to: HostId, message: GossipMessage) => readonly [HostId, GossipMessage][] = () => [],
+    respond: (to: HostId, message: GossipMessage) => readonly [HostId, GossipMessage][] = () => [],
   ): void {
     for (const endMs = this.nowMs + forMs; this.nowMs < endMs; ) {
       this.nowMs += 100;
@@ -35,7 +35,7 @@ class Bench {
       this.#take(membershipStep(this.state, { type: 'tick', isLate: false, lagMs: this.lagMs }, this.#ctx()));
       for (const effect of this.effects.slice(before)) {
         if (effect.type !== 'send') continue;
-        for (const [from, message] of answer(effect.to, effect.message)) this.hear(from, message);
+        for (const [from, message] of respond(effect.to, effect.message)) this.hear(from, message);
       }
     }
   }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { advance, createOwnTime } from '../../../agent/mesh/core/own-time.ts';
+import { advance, createTickClock } from '../../../agent/mesh/core/tick-clock.ts';
 
 it('tick time follows the wall clock, but a stall or a clock change advances it by at most one tick', () => {
-  const time = createOwnTime();
+  const time = createTickClock();
   const steps = [
     { wallMs: 1_000_000, ms: 200, isLate: false },
     { wallMs: 1_000_210, ms: 410, isLate: false },

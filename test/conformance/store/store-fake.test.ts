@@ -1,7 +1,7 @@
-import { MemoryStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { storeSuite } from './store.suite.ts';
 
 storeSuite('MemoryStore', async () => {
-  const store = new MemoryStore();
+  const store = new FakeStore();
   return { store, dispose: () => store.close() };
 });

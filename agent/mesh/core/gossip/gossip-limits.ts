@@ -1,5 +1,5 @@
 /** Intervals and limits of the Plumtree broadcast. Durations are milliseconds of tick time. */
-export const bounds = {
+export const gossipLimits = {
   /** The number of lazy peers that get an `ihave` for each delta. More peers repair the tree sooner but add traffic. */
   lazyFanout: 6,
   /** How long to wait for an announced delta to arrive through the tree before sending `graft`. */

@@ -13,7 +13,7 @@ const LINGER_MS = 1_000;
  *
  * @param protocols the protocol names of the gossip stream that carries the frame
  */
-export async function dismiss(
+export async function sendEvictionNotice(
   connection: Connection,
   protocols: readonly string[],
   frame: Uint8Array,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 /** The disk space that LevelDB may need to open: it converts its log to a table and creates new files. */
 export const OPENING_BYTES = 8 * 1024 ** 2;
 
-const spareIn = (directory: string): string => join(directory, 'spare');
+const reserveFileIn = (directory: string): string => join(directory, 'spare');
 
 /** Returns the free disk space available to root, which the agent runs as. */
 export async function freeBytes(directory: string): Promise<number> {
@@ -16,8 +16,8 @@ export async function freeBytes(directory: string): Promise<number> {
  * Reserves disk space in a file that can be deleted later, so that the database can still open on a full disk. The file
  * takes at most half of the available space, because the agent needs to write too.
  */
-export async function keepSpareRoom(directory: string): Promise<void> {
-  const path = spareIn(directory);
+export async function reserveSpace(directory: string): Promise<void> {
+  const path = reserveFileIn(directory);
   const sizeBytes = await stat(path).then(
     ({ size }) => size,
     () => 0,
@@ -26,4 +26,4 @@ export async function keepSpareRoom(directory: string): Promise<void> {
   if (wantedBytes > sizeBytes) await writeFile(path, new Uint8Array(wantedBytes)).catch(() => undefined);
 }
 
-export const giveUpSpareRoom = (directory: string): Promise<void> => rm(spareIn(directory), { force: true });
+export const releaseReservedSpace = (directory: string): Promise<void> => rm(reserveFileIn(directory), { force: true });

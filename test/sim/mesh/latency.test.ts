@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bounds } from '../../../agent/mesh/core/gossip/bounds.ts';
+import { gossipLimits } from '../../../agent/mesh/core/gossip/gossip-limits.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { calmNetwork } from '../framework/network.ts';
 import { intBetween } from '../framework/rng.ts';
@@ -7,7 +7,7 @@ import { runSeed, seedsFor } from '../framework/seeds.ts';
 import { MeshWorld } from './mesh-world.ts';
 import { anyOf } from './scenario.ts';
 
-const file = 'test/sim/mesh/promises.test.ts';
+const file = 'test/sim/mesh/latency.test.ts';
 
 describe('a change is visible everywhere within a second, with at most 5 copies received per member', () => {
   it.each(seedsFor(500, 3))('100 members whose tree has not formed yet, seed %i', (seed) => {
@@ -44,7 +44,7 @@ describe('concurrent broadcasts do not disconnect the tree', () => {
         const published = new Map(mesh.ids.map((id) => [id, mesh.member(id).sequence]));
         const hasAll = ({ mesh: { hosts } }: (typeof mesh.running)[number]): boolean =>
           [...published].every(([id, sequence]) => (hosts.get(id)?.signed.sequence ?? 0) >= sequence);
-        expect(world.runUntil(() => mesh.running.every(hasAll), 5_000, 5)).toBeLessThan(bounds.missingMs / 2);
+        expect(world.runUntil(() => mesh.running.every(hasAll), 5_000, 5)).toBeLessThan(gossipLimits.missingMs / 2);
         world.run(intBetween(world.rng, 20, 200));
       }
     });

@@ -6,7 +6,6 @@ import { catalogSummary } from '../records/catalog.ts';
 import type { SignedHostRecord } from '../records/host-record.ts';
 import type { CatalogRecord } from '../records/record.ts';
 import { inBatches } from './batches.ts';
-import { bounds } from './bounds.ts';
 import {
   differingLeaves,
   keysOfLeaves,
@@ -18,8 +17,9 @@ import {
   upperHashes,
 } from './compare-catalog.ts';
 import { hostRecordBytes, newerThan, olderThan, unknownTo } from './compare-hosts.ts';
-import type { SyncEffect, SyncMessage, SyncView } from './exchange.ts';
 import { refill, type SyncPeer } from './peers.ts';
+import { syncLimits } from './sync-limits.ts';
+import type { SyncEffect, SyncMessage, SyncView } from './sync-messages.ts';
 
 type MessageOf<K extends SyncMessage['type']> = Extract<SyncMessage, { type: K }>;
 
@@ -36,7 +36,7 @@ export const summaryOf = (view: SyncView, isReply: boolean): MessageOf<'summary'
 });
 
 /** Handles one anti-entropy message. If the peer's budget is used up, its data is applied but it gets no response. */
-export function answer(
+export function respond(
   peer: SyncPeer,
   from: HostId,
   message: SyncMessage,
@@ -58,9 +58,9 @@ export function answer(
   }
 }
 
-type Question = Exclude<SyncMessage, { type: 'catalog-records' | 'host-records' | 'liveness-list' }>;
+type SyncRequest = Exclude<SyncMessage, { type: 'catalog-records' | 'host-records' | 'liveness-list' }>;
 
-function reply(message: Question, view: SyncView, ctx: Context, totalBytes: number): readonly SyncMessage[] {
+function reply(message: SyncRequest, view: SyncView, ctx: Context, totalBytes: number): readonly SyncMessage[] {
   switch (message.type) {
     case 'summary':
       return onSummary(message, view);
@@ -82,11 +82,11 @@ function send(
   peer: SyncPeer,
   to: HostId,
   ctx: Context,
-  answers: (bytes: number) => readonly SyncMessage[],
+  build: (bytes: number) => readonly SyncMessage[],
 ): readonly SyncEffect[] {
   const budgetBytes = refill(peer, ctx.nowMs);
   if (budgetBytes <= 0) return [];
-  const messages = answers(Math.min(budgetBytes, bounds.answerBytes));
+  const messages = build(Math.min(budgetBytes, syncLimits.responseBytes));
   for (const message of messages) peer.budgetBytes -= messageBytes(message);
   // A request costs work even if it needs no response.
   peer.budgetBytes -= MESSAGE_BYTES;
@@ -163,12 +163,12 @@ function onKeys(
 }
 
 function catalogMessages(records: Iterable<CatalogRecord>, totalBytes: number): readonly SyncMessage[] {
-  const batches = inBatches(records, recordBytes, { messageBytes: bounds.messageBytes, totalBytes });
+  const batches = inBatches(records, recordBytes, { messageBytes: syncLimits.messageBytes, totalBytes });
   return batches.map((batch) => ({ type: 'catalog-records', records: batch }));
 }
 
 function hostMessages(records: readonly SignedHostRecord[], totalBytes: number): readonly SyncMessage[] {
-  const batches = inBatches(records, hostRecordBytes, { messageBytes: bounds.messageBytes, totalBytes });
+  const batches = inBatches(records, hostRecordBytes, { messageBytes: syncLimits.messageBytes, totalBytes });
   return batches.map((batch) => ({ type: 'host-records', records: batch }));
 }
 

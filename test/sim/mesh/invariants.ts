@@ -1,4 +1,4 @@
-import { bounds } from '../../../agent/mesh/core/gossip/bounds.ts';
+import { gossipLimits } from '../../../agent/mesh/core/gossip/gossip-limits.ts';
 import { timing } from '../../../agent/mesh/core/membership/timing.ts';
 import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { MeshState } from '../../../agent/mesh/core/state.ts';
@@ -11,7 +11,7 @@ const versionNumber = (incarnation: number, sequence: number): number =>
   (incarnation - Date.UTC(2025, 0, 1)) * 1e4 + sequence;
 
 /** Checks the invariants after every event, on the member that handled it. */
-export function watchRules(mesh: MeshWorld): void {
+export function watchInvariants(mesh: MeshWorld): void {
   const incarnations = new NeverDecreases('own incarnation never falls while the agent runs');
   const records = new NeverDecreases("a host's record version never falls at any member");
   mesh.onEffect = ({ hostId, disk }, effect) => {
@@ -26,15 +26,15 @@ export function watchRules(mesh: MeshWorld): void {
   mesh.world.onEvent = (id) => {
     const member = mesh.member(id as HostId);
     incarnations.see(`${member.hostId} in life ${member.disk.starts}`, member.mesh.membership.incarnation);
-    checkBounds(member);
+    checkLimits(member);
   };
 }
 
 /** Each size-limited structure, with its current size and its limit. */
 const bounded: readonly [what: string, size: (state: MeshState) => number, most: (state: MeshState) => number][] = [
-  ['seen ids', ({ gossip }) => gossip.seen.ids.size, () => bounds.seen],
-  ['kept bytes', ({ gossip }) => gossip.seen.keptBytes, () => bounds.keptBytes],
-  ['missing changes', ({ gossip }) => gossip.missing.size, () => bounds.missing],
+  ['seen ids', ({ gossip }) => gossip.seen.ids.size, () => gossipLimits.seen],
+  ['kept bytes', ({ gossip }) => gossip.seen.keptBytes, () => gossipLimits.keptBytes],
+  ['missing changes', ({ gossip }) => gossip.missing.size, () => gossipLimits.missing],
   [
     'peers to announce to',
     ({ gossip }) => gossip.announcements.size,
@@ -46,7 +46,7 @@ const bounded: readonly [what: string, size: (state: MeshState) => number, most:
   ['health', ({ membership }) => membership.health, () => timing.healthMax],
 ];
 
-function checkBounds({ hostId, mesh }: Member): void {
+function checkLimits({ hostId, mesh }: Member): void {
   for (const [what, size, most] of bounded) {
     invariant(size(mesh) <= most(mesh), 'everything is bounded', () => `${hostId}: ${size(mesh)} ${what}`);
   }

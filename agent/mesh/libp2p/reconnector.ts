@@ -7,7 +7,7 @@ const BACKOFF_CAP_MS = 5_000;
 /** The member with the higher id waits about this long before it dials, so that both do not reconnect at once. */
 const YIELD_MS = 100;
 
-export interface KeeperSurroundings {
+export interface ReconnectorDeps {
   readonly self: HostId;
   readonly clock: Clock;
   isConnected(peer: HostId): boolean;
@@ -15,7 +15,7 @@ export interface KeeperSurroundings {
   connect(peer: HostId): Promise<unknown>;
 }
 
-interface Pursuit {
+interface DialState {
   failures: number;
   isDialling: boolean;
   cancel: (() => void) | undefined;
@@ -27,44 +27,44 @@ export function backoffMs(failures: number, random: number): number {
 }
 
 /** Keeps connections to a set of peers open, and redials them indefinitely with backoff. */
-export class Keeper {
-  readonly #around: KeeperSurroundings;
-  readonly #pursuits = new Map<HostId, Pursuit>();
+export class Reconnector {
+  readonly #deps: ReconnectorDeps;
+  readonly #dialStates = new Map<HostId, DialState>();
 
-  constructor(around: KeeperSurroundings) {
-    this.#around = around;
+  constructor(deps: ReconnectorDeps) {
+    this.#deps = deps;
   }
 
   isKept(peer: HostId): boolean {
-    return this.#pursuits.has(peer);
+    return this.#dialStates.has(peer);
   }
 
   /** Replaces the set of peers to stay connected to. */
   keep(peers: readonly HostId[]): void {
     const wanted = new Set(peers);
-    for (const [peer, pursuit] of this.#pursuits) {
+    for (const [peer, dialState] of this.#dialStates) {
       if (wanted.has(peer)) continue;
-      pursuit.cancel?.();
-      this.#pursuits.delete(peer);
+      dialState.cancel?.();
+      this.#dialStates.delete(peer);
     }
     for (const peer of wanted) {
-      if (peer === this.#around.self || this.#pursuits.has(peer)) continue;
-      this.#pursuits.set(peer, { failures: 0, isDialling: false, cancel: undefined });
+      if (peer === this.#deps.self || this.#dialStates.has(peer)) continue;
+      this.#dialStates.set(peer, { failures: 0, isDialling: false, cancel: undefined });
       this.#schedule(peer);
     }
   }
 
   /** Cancels the pending dial, because a connection to this peer has opened in either direction. */
   connected(peer: HostId): void {
-    const pursuit = this.#pursuits.get(peer);
-    pursuit?.cancel?.();
-    if (pursuit !== undefined) pursuit.cancel = undefined;
+    const dialState = this.#dialStates.get(peer);
+    dialState?.cancel?.();
+    if (dialState !== undefined) dialState.cancel = undefined;
   }
 
   /** Resets the backoff, because a frame has arrived from the peer. */
   proven(peer: HostId): void {
-    const pursuit = this.#pursuits.get(peer);
-    if (pursuit !== undefined) pursuit.failures = 0;
+    const dialState = this.#dialStates.get(peer);
+    if (dialState !== undefined) dialState.failures = 0;
   }
 
   /**
@@ -72,33 +72,33 @@ export class Keeper {
    * failed dial, because the peer may be rejecting this host.
    */
   disconnected(peer: HostId, wasProven: boolean): void {
-    const pursuit = this.#pursuits.get(peer);
-    if (pursuit === undefined || pursuit.isDialling) return;
-    pursuit.failures = wasProven ? 0 : pursuit.failures + 1;
+    const dialState = this.#dialStates.get(peer);
+    if (dialState === undefined || dialState.isDialling) return;
+    dialState.failures = wasProven ? 0 : dialState.failures + 1;
     this.#schedule(peer);
   }
 
   #schedule(peer: HostId): void {
-    const pursuit = this.#pursuits.get(peer);
-    if (pursuit === undefined) return;
-    const { clock, self } = this.#around;
+    const dialState = this.#dialStates.get(peer);
+    if (dialState === undefined) return;
+    const { clock, self } = this.#deps;
     const first = self < peer ? 0 : YIELD_MS * (0.5 + clock.random());
-    const delay = pursuit.failures === 0 ? first : backoffMs(pursuit.failures, clock.random());
-    pursuit.cancel?.();
-    pursuit.cancel = clock.after(delay, () => void this.#dial(peer, pursuit));
+    const delay = dialState.failures === 0 ? first : backoffMs(dialState.failures, clock.random());
+    dialState.cancel?.();
+    dialState.cancel = clock.after(delay, () => void this.#dial(peer, dialState));
   }
 
-  async #dial(peer: HostId, pursuit: Pursuit): Promise<void> {
-    pursuit.cancel = undefined;
-    if (pursuit.isDialling || this.#around.isConnected(peer)) return;
-    pursuit.isDialling = true;
-    const isConnected = await this.#around.connect(peer).then(
-      () => this.#around.isConnected(peer),
+  async #dial(peer: HostId, dialState: DialState): Promise<void> {
+    dialState.cancel = undefined;
+    if (dialState.isDialling || this.#deps.isConnected(peer)) return;
+    dialState.isDialling = true;
+    const isConnected = await this.#deps.connect(peer).then(
+      () => this.#deps.isConnected(peer),
       () => false,
     );
-    pursuit.isDialling = false;
-    if (isConnected || this.#pursuits.get(peer) !== pursuit) return;
-    pursuit.failures++;
+    dialState.isDialling = false;
+    if (isConnected || this.#dialStates.get(peer) !== dialState) return;
+    dialState.failures++;
     this.#schedule(peer);
   }
 }

@@ -7,14 +7,14 @@ import type { CatalogRecord } from './records/record.ts';
 import type { MeshState } from './state.ts';
 
 /** The result of applying data received from another member. */
-export interface Taken {
+export interface Applied {
   /** True if the data is at least as new as the local state, and should therefore be forwarded. */
   readonly isCurrent: boolean;
   readonly effects: MeshEffect[];
 }
 
 /** Applies a received host record. This host's own record is never overwritten: a newer one is only reported. */
-export function takeHost(state: MeshState, record: SignedHostRecord, ctx: Context): Taken {
+export function applyHostRecord(state: MeshState, record: SignedHostRecord, ctx: Context): Applied {
   const { hostId, incarnation, sequence } = record;
   const held = state.hosts.get(hostId)?.signed;
   if (hostId === state.self) {
@@ -26,8 +26,8 @@ export function takeHost(state: MeshState, record: SignedHostRecord, ctx: Contex
   const what = `host ${hostId} ${incarnation}/${sequence}`;
   if (outcome.ok) {
     const { fault } = outcome.held;
-    const complaint: MeshEffect[] = fault === undefined ? [] : [{ type: 'quarantined', what, reason: fault }];
-    return { isCurrent: true, effects: [{ type: 'deliver-host', record }, ...complaint] };
+    const quarantined: MeshEffect[] = fault === undefined ? [] : [{ type: 'quarantined', what, reason: fault }];
+    return { isCurrent: true, effects: [{ type: 'deliver-host', record }, ...quarantined] };
   }
   if (outcome.reason !== 'not-newer') {
     return { isCurrent: false, effects: [{ type: 'quarantined', what, reason: outcome.reason }] };
@@ -36,7 +36,7 @@ export function takeHost(state: MeshState, record: SignedHostRecord, ctx: Contex
 }
 
 /** Merges local or received records into the catalog. */
-export function takeRecords(state: MeshState, records: readonly CatalogRecord[], ctx: Context): Taken {
+export function applyRecords(state: MeshState, records: readonly CatalogRecord[], ctx: Context): Applied {
   const { changed, removed, conflicts, quarantined } = merge(state.catalog, records, ctx.nowMs);
   const isHeld = ({ key, hlc }: CatalogRecord): boolean => state.catalog.records.get(key)?.hlc === hlc;
   return {

@@ -2,7 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { Clock } from './clock.ts';
 import type { Log } from './log.ts';
 
-export interface RoundsParts {
+export interface ReconcileLoopDeps {
   readonly clock: Clock;
   readonly log: Log;
   /** The delay between `wake` and the next round, so that a burst of changes causes only one round. */
@@ -18,20 +18,20 @@ export interface RoundsParts {
 }
 
 /** Runs a task periodically, and also shortly after each call to `wake`. Rounds never overlap. */
-export class Rounds {
-  readonly #parts: RoundsParts;
+export class ReconcileLoop {
+  readonly #deps: ReconcileLoopDeps;
   #cancelNext: (() => void) | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
   #isRunning = false;
   #isWanted = false;
   #isStopped = false;
 
-  constructor(parts: RoundsParts) {
-    this.#parts = parts;
+  constructor(deps: ReconcileLoopDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#next(this.#parts.soonMs);
+    this.#next(this.#deps.soonMs);
   }
 
   stop(): void {
@@ -41,23 +41,23 @@ export class Rounds {
 
   wake(): void {
     this.#isWanted = true;
-    if (!this.#isRunning) this.#next(this.#parts.soonMs);
+    if (!this.#isRunning) this.#next(this.#deps.soonMs);
   }
 
   #next(delayMs: number): void {
     // Never postpone a scheduled round: a steady stream of changes would starve it.
-    const dueMs = this.#parts.clock.monotonicMs() + delayMs;
+    const dueMs = this.#deps.clock.monotonicMs() + delayMs;
     if (this.#isStopped || this.#dueMs <= dueMs) return;
     this.#cancelNext?.();
     this.#dueMs = dueMs;
-    this.#cancelNext = this.#parts.clock.after(delayMs, () => {
+    this.#cancelNext = this.#deps.clock.after(delayMs, () => {
       this.#dueMs = Number.POSITIVE_INFINITY;
       void this.#run();
     });
   }
 
   async #run(): Promise<void> {
-    const { round, log, what, soonMs, everyMs, retryMs } = this.#parts;
+    const { round, log, what, soonMs, everyMs, retryMs } = this.#deps;
     this.#isRunning = true;
     this.#isWanted = false;
     let nextMs = everyMs;
@@ -65,7 +65,7 @@ export class Rounds {
       await round();
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ error }, `${what} ended early; it is tried again`);
+      log.debug({ error }, `${what} failed and will be retried`);
       nextMs = retryMs;
     } finally {
       this.#isRunning = false;

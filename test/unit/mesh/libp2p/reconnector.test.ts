@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Clock } from '../../../../agent/lib/clock.ts';
-import { backoffMs, Keeper } from '../../../../agent/mesh/libp2p/keeper.ts';
+import { backoffMs, Reconnector } from '../../../../agent/mesh/libp2p/reconnector.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 
 const [low, high] = ['A' as HostId, 'B' as HostId];
@@ -36,7 +36,7 @@ function manualClock() {
 function scene(self: HostId) {
   const time = manualClock();
   const state = { isConnected: false, dials: 0, answers: false };
-  const keeper = new Keeper({
+  const reconnector = new Reconnector({
     self,
     clock: time.clock,
     isConnected: () => state.isConnected,
@@ -46,7 +46,7 @@ function scene(self: HostId) {
       state.isConnected = true;
     },
   });
-  return { keeper, state, ...time };
+  return { reconnector, state, ...time };
 }
 
 describe('the backoff', () => {
@@ -65,14 +65,14 @@ describe('the backoff', () => {
 describe('the reconnector', () => {
   it('dials at once if it has the lower id, and otherwise lets the peer dial first', () => {
     const [lower, higher] = [scene(low), scene(high)];
-    lower.keeper.keep([high]);
-    higher.keeper.keep([low]);
+    lower.reconnector.keep([high]);
+    higher.reconnector.keep([low]);
     expect([lower.nextMs(), higher.nextMs()]).toEqual([0, 100]);
   });
 
   it('redials indefinitely with growing backoff', async () => {
-    const { keeper, state, advance, nextMs } = scene(low);
-    keeper.keep([high]);
+    const { reconnector, state, advance, nextMs } = scene(low);
+    reconnector.keep([high]);
     const delays: (number | undefined)[] = [];
     for (let round = 0; round < 9; round++) {
       await advance(nextMs() ?? 0);
@@ -83,39 +83,39 @@ describe('the reconnector', () => {
   });
 
   it('cancels the dial when the peer connects, and redials at once when a working link breaks', async () => {
-    const { keeper, state, advance, nextMs } = scene(low);
-    keeper.keep([high]);
+    const { reconnector, state, advance, nextMs } = scene(low);
+    reconnector.keep([high]);
     await advance(0);
     await advance(100);
     state.isConnected = true;
-    keeper.connected(high);
+    reconnector.connected(high);
     expect(nextMs()).toBeUndefined();
-    keeper.proven(high);
+    reconnector.proven(high);
     state.isConnected = false;
-    keeper.disconnected(high, true);
+    reconnector.disconnected(high, true);
     expect(nextMs()).toBe(0);
   });
 
   it('backs off from a peer that accepts connections and then closes them', async () => {
-    const { keeper, state, advance, nextMs } = scene(low);
+    const { reconnector, state, advance, nextMs } = scene(low);
     state.answers = true;
-    keeper.keep([high]);
+    reconnector.keep([high]);
     const delays: (number | undefined)[] = [];
     for (let round = 0; round < 4; round++) {
       await advance(nextMs() ?? 0);
       state.isConnected = false;
-      keeper.disconnected(high, false);
+      reconnector.disconnected(high, false);
       delays.push(nextMs());
     }
     expect(delays).toEqual([100, 200, 400, 800]);
   });
 
   it('stops dialling a peer that is removed from the set', async () => {
-    const { keeper, state, advance, nextMs } = scene(low);
-    keeper.keep([high]);
-    keeper.keep([]);
+    const { reconnector, state, advance, nextMs } = scene(low);
+    reconnector.keep([high]);
+    reconnector.keep([]);
     expect(nextMs()).toBeUndefined();
-    keeper.disconnected(high, true);
+    reconnector.disconnected(high, true);
     await advance(10_000);
     expect(state.dials).toBe(0);
   });
