@@ -152,13 +152,13 @@ export class SyntheticMesh extends FakePlatform {
   };
 
   /** Returns the same initial lines for every log, then one line every 200 ms while the log is followed. */
-  override async *logs(...[of, wish, signal]: Parameters<Platform['logs']>): AsyncIterable<readonly LogEntry[]> {
+  override async *logs(...[of, options, signal]: Parameters<Platform['logs']>): AsyncIterable<readonly LogEntry[]> {
     const containers = this.allContainers.filter((one) =>
       'container' in of
         ? one.id === of.container
         : one.group === of.group && one.app === of.app && (of.replica === undefined || one.replica === of.replica),
     );
-    const fits = (text: string): boolean => wish.grep === undefined || text.includes(wish.grep);
+    const fits = (text: string): boolean => options.grep === undefined || text.includes(options.grep);
     const line = (index: number, atMs: number): LogEntry | undefined => {
       const container = containers[index % containers.length];
       const text = logTexts[index % logTexts.length] ?? '';
@@ -167,7 +167,7 @@ export class SyntheticMesh extends FakePlatform {
     const startMs = Date.now();
     const before = Array.from({ length: 300 }, (_, index) => line(index, startMs - (300 - index) * 1_000));
     yield before.flatMap((one) => one ?? []);
-    for (let index = 300; wish.follow && !signal.aborted; index++) {
+    for (let index = 300; options.follow && !signal.aborted; index++) {
       await sleep(200, undefined, { signal }).catch(() => undefined);
       yield [line(index, Date.now())].flatMap((one) => one ?? []);
     }
