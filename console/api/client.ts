@@ -1,60 +1,70 @@
+import {
+  type ApiArgs,
+  type ApiResponse,
+  buildRequest,
+  type CallRoute,
+  type HttpRequest,
+  type RouteName,
+  type UntypedRequest,
+} from '../../protocol/api-client.ts';
 import { noteServerTime } from '../store/clock.ts';
 import { forgetToken, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { ApiProblem, isProblem, notOurs, unreachable } from './problem.ts';
 
 /** Default request timeout. It is longer than the 30 s after which the agent itself times out a command. */
-const PATIENCE_MS = 40_000;
+const TIMEOUT_MS = 40_000;
 
 export interface RequestOptions {
-  readonly body?: unknown;
   readonly signal?: AbortSignal | undefined;
   /** Extra headers. They override the default ones. */
   readonly headers?: Readonly<Record<string, string>>;
+  readonly timeoutMs?: number;
 }
 
-/** One request to the member that serves this page. @throws ApiProblem */
-export async function request<T>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
-  const response = await open(method, path, options);
-  if (response.status === 204) return undefined as T;
-  return (await response.json()) as T;
+/** Calls a route of the member that serves this page, and returns its JSON response. @throws ApiProblem */
+export async function call<N extends CallRoute>(
+  name: N,
+  ...[request]: ApiArgs<N, RequestOptions>
+): Promise<ApiResponse<N>> {
+  const response = await send(name, request);
+  return response.status === 204 ? undefined : response.json();
 }
 
-export const get = <T>(path: string, signal?: AbortSignal): Promise<T> => request<T>('GET', path, { signal });
+/** Calls a route and returns the response with its body unread, for streams and downloads. @throws ApiProblem */
+export const open = <N extends RouteName>(name: N, ...[request]: ApiArgs<N, RequestOptions>): Promise<Response> =>
+  send(name, request);
 
-/** The answer's head; its body is still to be read. @throws ApiProblem */
-export async function open(
-  method: string,
-  path: string,
-  { body, signal, headers = {} }: RequestOptions = {},
-  patienceMs = PATIENCE_MS,
-): Promise<Response> {
-  const patience = AbortSignal.timeout(patienceMs);
+/** Sends a request without checking its type. It is for generic helpers whose own signatures do the check. @throws ApiProblem */
+export async function send(name: RouteName, request: UntypedRequest & RequestOptions = {}): Promise<Response> {
+  const { signal, headers, timeoutMs = TIMEOUT_MS } = request;
+  const http = buildRequest(name, request);
+  const timeout = AbortSignal.timeout(timeoutMs);
   let response: Response;
   try {
-    response = await fetch(path, {
-      method,
-      headers: { ...headersOf(method, body), ...headers },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      signal: signal === undefined ? patience : AbortSignal.any([signal, patience]),
+    response = await fetch(http.path, {
+      method: http.method,
+      headers: { ...headersOf(http), ...headers },
+      body: http.body ?? null,
+      signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
       cache: 'no-store',
       credentials: 'omit',
     });
   } catch (error) {
     if (signal?.aborted === true) throw error;
-    throw unreachable(t(patience.aborted ? 'problem.late' : 'problem.noConnection'));
+    throw unreachable(t(timeout.aborted ? 'problem.late' : 'problem.noConnection'));
   }
   noteServerTime(response.headers.get('date'));
   if (response.ok) return response;
   throw await problemIn(response);
 }
 
-function headersOf(method: string, body: unknown): Record<string, string> {
+function headersOf({ body, hasIdempotencyKey }: HttpRequest): Record<string, string> {
   return {
     authorization: `Bearer ${token.peek() ?? ''}`,
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-    // With this key, the agent runs a POST only once, even if a proxy sends it again.
-    ...(method === 'POST' ? { 'idempotency-key': newKey() } : {}),
+    // With this key, the agent runs the request only once, even if a proxy sends it again.
+    ...(hasIdempotencyKey ? { 'idempotency-key': newKey() } : {}),
   };
 }
 

@@ -11,7 +11,7 @@ export async function signInWith(value: string): Promise<void> {
   if (!TOKEN.test(value)) throw refused();
   const headers = { authorization: `Bearer ${value}` };
   try {
-    await open('GET', '/v1', { headers });
+    await open('getMesh', { headers });
   } catch (error) {
     // The API's message is written for API clients, so the sign-in form shows its own.
     throw problemOf(error).code === 'unauthenticated' ? refused() : error;

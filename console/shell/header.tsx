@@ -1,4 +1,4 @@
-import { formatDuration } from '../format/time.ts';
+import { formatElapsed } from '../format/time.ts';
 import { liveness, servedBy } from '../store/changes.ts';
 import { nowMs } from '../store/clock.ts';
 import { me } from '../store/rights.ts';
@@ -77,5 +77,5 @@ function LiveBadge() {
   if (now.state === 'connecting') return <Badge tone="busy">{t('live.connecting')}</Badge>;
   const silentMs = Math.max(0, nowMs.value - now.sinceMs);
   if (silentMs < STALE_MS) return <Badge tone="busy">{t('live.reconnecting')}</Badge>;
-  return <Badge tone="bad">{t('live.stale', { since: formatDuration(silentMs) })}</Badge>;
+  return <Badge tone="bad">{t('live.stale', { since: formatElapsed(silentMs) })}</Badge>;
 }

@@ -1,4 +1,3 @@
-import type { Operation } from '../../protocol/schemas/operation.ts';
 import { linkTo } from '../store/link.ts';
 import { useList } from '../store/resource.ts';
 import { route } from '../store/router.ts';
@@ -22,7 +21,11 @@ export function Nav() {
   const [noun = 'overview'] = route.value.parts;
   const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun;
   const row = useCurrentInSight(current);
-  const { value: running } = useList<Operation>('/v1/operations?state=running', ['operations'], ({ id }) => id);
+  const { value: running } = useList('listOperations', {
+    query: { state: 'running' },
+    topics: ['operations'],
+    keyOf: ({ id }) => id,
+  });
   return (
     <nav ref={row} class="nav" aria-label={t('nav.label')}>
       <ul>

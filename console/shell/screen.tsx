@@ -2,14 +2,13 @@ import { AppsScreen } from '../screens/apps/apps.tsx';
 import { HostsScreen } from '../screens/hosts/hosts.tsx';
 import { OperationsScreen } from '../screens/operations/operations.tsx';
 import { OverviewScreen } from '../screens/overview/overview.tsx';
-import { TopologyScreen } from '../screens/topology/topology.tsx';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
 import { IfMay } from '../ui/if-may.tsx';
 import { later } from '../ui/later.tsx';
 import { Empty } from '../ui/panel.tsx';
 
-// Screens that are rarely opened first are loaded lazily. The deploy form is large: it includes the schemas and a YAML parser.
+// These screens are loaded on first use, to keep the first load within its size budget.
 const AccessScreen = later(async () => (await import('../screens/access/access.tsx')).AccessScreen);
 const AppScreen = later(async () => (await import('../screens/apps/app.tsx')).AppScreen);
 const ContainerScreen = later(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
@@ -20,6 +19,7 @@ const ImageScreen = later(async () => (await import('../screens/images/image.tsx
 const ImagesScreen = later(async () => (await import('../screens/images/images.tsx')).ImagesScreen);
 const OperationScreen = later(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
 const RepositoryScreen = later(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
+const TopologyScreen = later(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 
 /** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
 export function Screen() {

@@ -1,4 +1,5 @@
 import { effect, signal } from '@preact/signals';
+import type { ApiEvent } from '../../protocol/api-client.ts';
 import { readClock } from './clock.ts';
 import { followStream } from './follow-stream.ts';
 import { token } from './session.ts';
@@ -6,16 +7,10 @@ import { whileWatched } from './while-watched.ts';
 
 export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images';
 
+type Changes = ApiEvent<'watchChanges'>['data'];
+
 /** The member that serves this page, and its view of the mesh. */
-export interface ServedBy {
-  readonly hostId: string;
-  readonly hostName: string;
-  readonly meshId: string;
-  readonly agentVersion: string;
-  readonly alive: number;
-  readonly members: number;
-  readonly isolated: boolean;
-}
+type ServedBy = Omit<Changes, 'topics'>;
 
 /** The state of the change stream. While it is reconnecting, the data may be out of date since `sinceMs`. */
 export type Liveness =
@@ -26,7 +21,7 @@ export type Liveness =
 export const liveness = signal<Liveness>({ state: 'connecting' });
 export const servedBy = signal<ServedBy | undefined>(undefined);
 
-type Listener = (topics: ReadonlySet<Topic>) => void;
+type Listener = (topics: ReadonlySet<string>) => void;
 const listeners = new Set<Listener>();
 
 /** Calls the listener with the topics of each change notification. Returns a function that unsubscribes. */
@@ -41,20 +36,20 @@ export function followChanges(): () => void {
     if (token.value === undefined) return;
     return whileWatched((over) => {
       liveness.value = { state: 'connecting' };
-      void followStream('/v1/changes', over, {
-        onMessage: ({ event, data }) => event === 'changes' && take(JSON.parse(data)),
-        onBreak: doubt,
+      void followStream('watchChanges', over, {
+        onEvent: ({ event, data }) => event === 'changes' && publish(data),
+        onBreak: markReconnecting,
       });
     });
   });
 }
 
-function doubt(): void {
+function markReconnecting(): void {
   const before = liveness.peek();
   if (before.state !== 'reconnecting') liveness.value = { state: 'reconnecting', sinceMs: readClock() };
 }
 
-function take({ topics, ...served }: ServedBy & { readonly topics: readonly Topic[] }): void {
+function publish({ topics, ...served }: Changes): void {
   const known = servedBy.peek();
   if (known === undefined || JSON.stringify(known) !== JSON.stringify(served)) servedBy.value = served;
   liveness.value = liveness.peek().state === 'live' ? liveness.peek() : { state: 'live' };

@@ -1,6 +1,8 @@
+import type { EventSourceMessage } from 'eventsource-parser';
+import { type ApiEvent, decodeEvent } from '../../protocol/api-client.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
-import { open } from '../api/client.ts';
-import { EventStreamParser, type StreamMessage } from '../api/event-stream.ts';
+import { send } from '../api/client.ts';
+import { eventStreamParser } from '../api/event-stream.ts';
 import { problemOf, unreachable } from '../api/problem.ts';
 import { t } from '../text/text.ts';
 import { retryDelayMs } from './retry.ts';
@@ -10,22 +12,29 @@ export const SILENCE_MS = 12_000;
 const CONNECT_MS = 10_000;
 const LOOK_MS = 1_000;
 /** The request timeout of a stream: in effect, none. */
-const DAY_MS = 24 * 3_600_000;
+export const DAY_MS = 24 * 3_600_000;
 
-interface Follower {
-  readonly onMessage: (message: StreamMessage) => void;
+/** The streams that take no parameters. */
+type Stream = 'watchChanges' | 'watchTransfers';
+
+interface StreamHandlers<N extends Stream> {
+  readonly onEvent: (event: ApiEvent<N>) => void;
   /** Called before each reconnect. `problem` is undefined if the agent closed the stream normally. */
   readonly onBreak: (problem: Problem | undefined) => void;
 }
 
 /** Follows a server-sent event stream, and reconnects with backoff until it is aborted. */
-export async function followStream(path: string, over: AbortSignal, { onMessage, onBreak }: Follower): Promise<void> {
+export async function followStream<N extends Stream>(
+  name: N,
+  over: AbortSignal,
+  { onEvent, onBreak }: StreamHandlers<N>,
+): Promise<void> {
   for (let tries = 0; !over.aborted; tries++) {
     let problem: Problem | undefined;
     try {
-      await readOnce(path, over, (message) => {
+      await readOnce(name, over, (message) => {
         tries = 0;
-        onMessage(message);
+        onEvent(decodeEvent<N>(message));
       });
     } catch (error) {
       problem = problemOf(error);
@@ -36,7 +45,11 @@ export async function followStream(path: string, over: AbortSignal, { onMessage,
   }
 }
 
-async function readOnce(path: string, over: AbortSignal, onMessage: Follower['onMessage']): Promise<void> {
+async function readOnce(
+  name: Stream,
+  over: AbortSignal,
+  onMessage: (message: EventSourceMessage) => void,
+): Promise<void> {
   const silence = new AbortController();
   let patienceMs = CONNECT_MS;
   let heardMs = Date.now();
@@ -45,14 +58,14 @@ async function readOnce(path: string, over: AbortSignal, onMessage: Follower['on
     if (Date.now() - heardMs > patienceMs) silence.abort(unreachable(t('problem.late')));
   }, LOOK_MS);
   try {
-    const { body } = await open('GET', path, { signal: AbortSignal.any([over, silence.signal]) }, DAY_MS);
+    const { body } = await send(name, { signal: AbortSignal.any([over, silence.signal]), timeoutMs: DAY_MS });
     if (body === null) return;
     patienceMs = SILENCE_MS;
-    const parser = new EventStreamParser();
+    const parse = eventStreamParser();
     const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     for (let next = await reader.read(); !next.done; next = await reader.read()) {
       heardMs = Date.now();
-      for (const message of parser.push(next.value)) onMessage(message);
+      for (const message of parse(next.value)) onMessage(message);
     }
   } finally {
     clearInterval(watch);

@@ -1,50 +1,47 @@
-import type { App } from '../../protocol/schemas/app.ts';
-import type { Cluster } from '../../protocol/schemas/cluster.ts';
-import type { Event } from '../../protocol/schemas/event.ts';
-import type { Group } from '../../protocol/schemas/group.ts';
-import type { Container, Host } from '../../protocol/schemas/host.ts';
-import type { Operation } from '../../protocol/schemas/operation.ts';
-import type { ShellSettings } from '../../protocol/schemas/recording.ts';
+import type { ApiQuery } from '../../protocol/api-client.ts';
 import type { Topic } from './changes.ts';
-import { type Reading, useFollowed, useItem, useList } from './resource.ts';
+import { useItem, useList, useSyncedList } from './resource.ts';
 
-/** The lists that several screens show. */
+/** Hooks for the resources that several screens use. */
 
 const idOf = ({ id }: { readonly id: string }): string => id;
-const query = (filter: Readonly<Record<string, string>>): string => {
-  const text = new URLSearchParams(filter).toString();
-  return text === '' ? '' : `?${text}`;
-};
-
+const nameOf = ({ name }: { readonly name: string }): string => name;
 const containerTopics: readonly Topic[] = ['containers', 'hosts'];
 
-export const useHosts = (): Reading<readonly Host[]> => useFollowed<Host>('/v1/hosts', ['hosts', 'members'], idOf);
+type AppName = { readonly group: string; readonly app: string };
 
-export const useContainers = (): Reading<readonly Container[]> =>
-  useFollowed<Container>('/v1/containers', containerTopics, idOf);
+export const useHosts = () => useSyncedList('listHosts', ['hosts', 'members']);
 
-/** Containers of a host, or of an app. */
-export const useContainersOf = (filter: Readonly<Record<string, string>>): Reading<readonly Container[]> =>
-  useList<Container>(`/v1/containers${query(filter)}`, containerTopics, idOf);
+export const useContainers = () => useSyncedList('listContainers', containerTopics);
 
-export const useApps = (): Reading<readonly App[]> =>
-  useList<App>('/v1/apps', ['apps'], ({ group, name }) => `${group}/${name}`);
+/** Loads the containers of one host or app. */
+export const useContainersOf = (query: ApiQuery<'listContainers'>) =>
+  useList('listContainers', { query, topics: containerTopics, keyOf: idOf });
 
-export const useGroups = (): Reading<readonly Group[]> => useList<Group>('/v1/groups', ['apps'], ({ name }) => name);
+export const useApps = () => useList('listApps', { topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
 
-/** How shells are treated where their group says nothing. Changes of all settings are announced as `images`. */
-export const useShellSettings = (): Reading<ShellSettings> => useItem<ShellSettings>('/v1/shell-settings', ['images']);
+export const useApp = (params: AppName) => useItem('getApp', { params, topics: ['apps'] });
 
-export const useClusters = (): Reading<readonly Cluster[]> =>
-  useList<Cluster>('/v1/clusters', ['apps', 'hosts'], ({ name }) => name);
+export const useVersions = (params: AppName) =>
+  useList('listVersions', { params, topics: ['apps'], keyOf: ({ number }) => String(number) });
 
-export const useOperations = (filter: Readonly<Record<string, string>> = {}): Reading<readonly Operation[]> =>
-  useList<Operation>(`/v1/operations${query(filter)}`, ['operations', 'containers', 'hosts'], idOf);
+export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
 
-/** One operation. How far a rollout is stands in the record of its app, so that counts too. */
-export const useOperation = (id: string): Reading<Operation> =>
-  useItem<Operation>(`/v1/operations/${encodeURIComponent(id)}`, ['operations', 'apps', 'containers', 'hosts']);
+/** Loads the mesh-wide shell settings. The agent reports changes to any settings under the `images` topic. */
+export const useShellSettings = () => useItem('getShellSettings', { topics: ['images'] });
 
-/** Events that fit, oldest first, the newest so many of them. */
-export const useEvents = (filter: Readonly<Record<string, string>>): Reading<readonly Event[]> =>
-  useList<Event>(`/v1/events${query(filter)}`, ['events'], idOf);
+export const useClusters = () => useList('listClusters', { topics: ['apps', 'hosts'], keyOf: nameOf });
+
+export const useImageUsage = () =>
+  useList('listImageUsage', { topics: ['images', 'hosts'], keyOf: ({ hostId }) => hostId });
+
+export const useOperations = (query: ApiQuery<'listOperations'>) =>
+  useList('listOperations', { query, topics: ['operations', 'containers', 'hosts'], keyOf: idOf });
+
+/** Loads one operation. It also depends on `apps`, because a rollout's progress is stored in the app's record. */
+export const useOperation = (operation: string) =>
+  useItem('getOperation', { params: { operation }, topics: ['operations', 'apps', 'containers', 'hosts'] });
+
+/** Loads the newest events that match the query, oldest first. */
+export const useEvents = (query: ApiQuery<'listEvents'>) =>
+  useList('listEvents', { query, topics: ['events'], keyOf: idOf });

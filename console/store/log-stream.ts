@@ -1,12 +1,11 @@
 import { signal } from '@preact/signals';
 import { LogPosition } from '../../protocol/log-position.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
-import type { LogEntry } from '../../protocol/schemas/logs.ts';
-import { open } from '../api/client.ts';
-import { EventStreamParser } from '../api/event-stream.ts';
+import { eventStreamParser } from '../api/event-stream.ts';
+import { type LogQuery, type LogSource, lineSplitter, openLog, parseLogEntry } from '../api/logs.ts';
 import { ApiProblem } from '../api/problem.ts';
 import { readClock } from './clock.ts';
-import { SILENCE_MS } from './follow-stream.ts';
+import { DAY_MS, SILENCE_MS } from './follow-stream.ts';
 import { LogBuffer, LogQueue } from './log-buffer.ts';
 import { retryDelayMs } from './retry.ts';
 import { whileWatched } from './while-watched.ts';
@@ -16,8 +15,6 @@ export type LogState = 'reading' | 'reconnecting' | 'ended';
 /** Rows are rendered in batches of limited size and rate. The maximum, 10,000 lines per second, uses a few percent of a core. */
 const TAKE_MS = 100;
 const TAKE_MAX = 1_000;
-/** The request timeout of a stream: in effect, none. */
-const DAY_MS = 24 * 3_600_000;
 
 /** Follows one log until it is stopped, reconnects after failures, and keeps the newest rows in a buffer. */
 export class LogStream {
@@ -26,8 +23,8 @@ export class LogStream {
   readonly version = signal(0);
   readonly state = signal<LogState>('reading');
   readonly problem = signal<Problem | undefined>(undefined);
-  readonly #path: string;
-  readonly #query: URLSearchParams;
+  readonly #source: LogSource;
+  readonly #query: LogQuery;
   readonly #queue = new LogQueue();
   readonly #end: () => void;
   readonly #position = new LogPosition();
@@ -37,8 +34,8 @@ export class LogStream {
   #nextTake: ReturnType<typeof setTimeout> | undefined;
 
   /** @param query the log is followed unless it has `until` or `previous` */
-  constructor(path: string, query: URLSearchParams) {
-    this.#path = path;
+  constructor(source: LogSource, query: LogQuery) {
+    this.#source = source;
     this.#query = query;
     this.#end = whileWatched((over) => void this.#keepReading(over));
   }
@@ -82,18 +79,14 @@ export class LogStream {
   /** Reads from one connection. Returns true if the log has ended. */
   async #read(over: AbortSignal): Promise<boolean> {
     while (!this.#queue.isEmpty) this.#take();
-    const isFollowed = !this.#query.has('until') && !this.#query.has('previous');
+    const isFollowed = this.#query.until === undefined && this.#query.previous === undefined;
     const silence = new AbortController();
     let timer = setTimeout(() => silence.abort(), SILENCE_MS);
     try {
-      const { body } = await open(
-        'GET',
-        `${this.#path}?${this.#resumed(isFollowed)}`,
-        {
-          signal: AbortSignal.any([over, silence.signal]),
-        },
-        DAY_MS,
-      );
+      const { body } = await openLog(this.#source, this.#nextQuery(isFollowed), {
+        signal: AbortSignal.any([over, silence.signal]),
+        timeoutMs: DAY_MS,
+      });
       if (body === null) return true;
       this.problem.value = undefined;
       this.state.value = 'reading';
@@ -116,15 +109,13 @@ export class LogStream {
   }
 
   /** Returns the query for the next connection, which resumes after the last received line. */
-  #resumed(isFollowed: boolean): string {
-    const query = new URLSearchParams(this.#query);
-    if (isFollowed) query.set('follow', 'true');
+  #nextQuery(isFollowed: boolean): LogQuery {
     const since = this.#position.resume(readClock());
-    if (since !== undefined) {
-      query.delete('tail');
-      query.set('since', since);
-    }
-    return query.toString();
+    return {
+      ...this.#query,
+      ...(isFollowed ? { follow: true } : {}),
+      ...(since === undefined ? {} : { since, tail: undefined }),
+    };
   }
 
   /** Schedules the next batch relative to the previous one, so that a slow tab builds no backlog of timers and an idle tab has none. */
@@ -141,7 +132,7 @@ export class LogStream {
     if (this.#queue.isEmpty) return;
     const { messages, leftOut } = this.#queue.take(TAKE_MAX);
     const entries = messages
-      .map((text) => JSON.parse(text) as LogEntry)
+      .map(parseLogEntry)
       .filter((entry) => entry.type === 'missing' || this.#position.take(entry, readClock()));
     if (entries.length === 0 && leftOut === 0) return;
     for (const entry of entries) {
@@ -159,9 +150,9 @@ interface Cut {
 }
 
 function eventsIn(): (text: string) => Cut {
-  const parser = new EventStreamParser();
+  const parse = eventStreamParser();
   return (text) => {
-    const events = parser.push(text);
+    const events = parse(text);
     return {
       messages: events.flatMap(({ event, data }) => (event === 'line' || event === 'missing' ? [data] : [])),
       isEnd: events.some(({ event }) => event === 'end'),
@@ -169,12 +160,7 @@ function eventsIn(): (text: string) => Cut {
   };
 }
 
-/** Returns a function that splits chunks of newline-delimited JSON into lines. */
-export function linesIn(): (text: string) => Cut {
-  let rest = '';
-  return (text) => {
-    const lines = (rest + text).split('\n');
-    rest = lines.pop() ?? '';
-    return { messages: lines.filter((line) => line !== ''), isEnd: false };
-  };
+function linesIn(): (text: string) => Cut {
+  const split = lineSplitter();
+  return (text) => ({ messages: split(text), isEnd: false });
 }

@@ -1,8 +1,18 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
+import {
+  type ApiItem,
+  type ApiRequest,
+  type ApiResponse,
+  buildRequest,
+  type CallRoute,
+  type ListRoute,
+  type RouteName,
+  type UntypedRequest,
+} from '../../protocol/api-client.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
-import { get } from '../api/client.ts';
-import { type Followed, getAll, getChanges } from '../api/pages.ts';
+import { call } from '../api/client.ts';
+import { type DeltaRoute, type ListSnapshot, listAll, syncList } from '../api/pages.ts';
 import { problemOf } from '../api/problem.ts';
 import { onChange, type Topic } from './changes.ts';
 import { reuse, reuseOne } from './reuse.ts';
@@ -23,10 +33,12 @@ const RETRY_MS = 3_000;
 /** The cache size. Unused resources stay cached, so that going back to a screen shows its data immediately. */
 const KEPT_MAX = 40;
 
+type Loader<T> = (signal: AbortSignal, previous: T | undefined) => Promise<T>;
+
 /** A cached API response. While a component uses it, it is reloaded whenever one of its topics changes. */
 class Resource<T> {
   readonly #reading = signal<Reading<T>>({ value: undefined, problem: undefined });
-  readonly #read: (signal: AbortSignal, previous: T | undefined) => Promise<T>;
+  readonly #loader: Loader<T>;
   readonly #topics: ReadonlySet<Topic>;
   #readers = 0;
   #stop: (() => void) | undefined;
@@ -36,9 +48,9 @@ class Resource<T> {
   /** The earliest time of the next load, on the monotonic clock. */
   #nextMs = 0;
 
-  constructor(topics: readonly Topic[], read: (signal: AbortSignal, previous: T | undefined) => Promise<T>) {
+  constructor(topics: readonly Topic[], loader: Loader<T>) {
     this.#topics = new Set(topics);
-    this.#read = read;
+    this.#loader = loader;
   }
 
   get reading(): ReadonlySignal<Reading<T>> {
@@ -91,7 +103,7 @@ class Resource<T> {
     const startMs = performance.now();
     const { value: previous } = this.#reading.peek();
     try {
-      const value = await this.#read(abort.signal, previous);
+      const value = await this.#loader(abort.signal, previous);
       if (abort.signal.aborted) return;
       if (value !== previous || this.#reading.peek().problem !== undefined)
         this.#reading.value = { value, problem: undefined };
@@ -108,7 +120,7 @@ class Resource<T> {
   }
 }
 
-/** The cache, least recently used first. The key is the request's URL, which determines the value's type. */
+/** The cache, least recently used first. The key starts with the route name, and determines the value's type. */
 const resources = new Map<string, Resource<unknown>>();
 
 function resourceOf<T>(key: string, make: () => Resource<T>): Resource<T> {
@@ -127,92 +139,92 @@ export function forgetAll(): void {
   resources.clear();
 }
 
-/** Reads a list while the component is shown, all its pages. */
-export function useList<T>(path: string, topics: readonly Topic[], keyOf: (item: T) => string): Reading<readonly T[]> {
-  const make = () =>
-    new Resource<readonly T[]>(topics, async (signal, previous) =>
-      reuse(previous, await getAll<T>(path, signal), keyOf),
-    );
-  return useResource(path, make);
+interface ReloadOptions {
+  /** The resource is reloaded when one of these topics changes. */
+  readonly topics?: readonly Topic[];
+  /** The resource is also reloaded at this interval while the tab is visible. Use it for data without change notifications. */
+  readonly pollMs?: number;
 }
 
-/**
- * Reads a list that tells its changes while the component is shown: all of it once, then only what is new. For long lists that
- * change all the time.
- */
-export function useFollowed<T>(
-  path: string,
-  topics: readonly Topic[],
-  keyOf: (item: T) => string,
-): Reading<readonly T[]> {
-  const make = () => {
-    let followed: Followed<T> | undefined;
-    return new Resource<readonly T[]>(topics, async (signal, previous) => {
-      const next = await getChanges<T>(path, followed, keyOf, signal);
-      followed = { ...next, items: reuse(previous, next.items, keyOf) };
-      return followed.items;
-    });
-  };
-  return useResource(path, make);
+const cacheKey = (name: RouteName, kind: string, ...requests: readonly UntypedRequest[]): string =>
+  [name, kind, ...requests.map((request) => buildRequest(name, request).path)].join(' ');
+
+/** Loads one response, and keeps it up to date while the component is mounted. */
+export function useItem<N extends CallRoute>(name: N, options: ApiRequest<N> & ReloadOptions): Reading<ApiResponse<N>> {
+  return useResource(cacheKey(name, 'item', options), options, async (signal, previous) =>
+    reuseOne(previous, await load(name, options, signal)),
+  );
 }
 
-/** Reads one thing while the component is shown. */
-export function useItem<T>(path: string, topics: readonly Topic[]): Reading<T> {
-  const make = () =>
-    new Resource<T>(topics, async (signal, previous) => reuseOne(previous, await get<T>(path, signal)));
-  return useResource(path, make);
+/** Loads all pages of a list, and keeps it up to date while the component is mounted. `keyOf` identifies an item across reloads. */
+export function useList<N extends ListRoute>(
+  name: N,
+  options: ApiRequest<N> & ReloadOptions & { readonly keyOf: (item: ApiItem<N>) => string },
+): Reading<readonly ApiItem<N>[]> {
+  return useResource(cacheKey(name, 'list', options), options, async (signal, previous) =>
+    reuse(previous, await listAll(name, options, signal), options.keyOf),
+  );
 }
 
-/**
- * Reads several things as one while the component is shown. What can't be read is undefined; it is a problem when nothing can be.
- * `refresh` and `usePolling` know them by their paths with blanks between.
- */
-export function useEach<T>(paths: readonly string[]): Reading<readonly (T | undefined)[]> {
-  const make = () =>
-    new Resource<readonly (T | undefined)[]>([], async (signal) => {
-      const answers = await Promise.allSettled(paths.map((path) => get<T>(path, signal)));
-      const failed = answers.find((answer) => answer.status === 'rejected');
-      if (failed !== undefined && answers.every(({ status }) => status === 'rejected')) throw failed.reason;
-      return answers.map((answer) => (answer.status === 'fulfilled' ? answer.value : undefined));
-    });
-  // The blank behind keeps one path apart from the same as `useItem` reads it.
-  return useResource(`${paths.join(' ')} `, make);
+/** Works like `useList`, but reloads only the changes. It is for long lists that change often. */
+export function useSyncedList<N extends DeltaRoute>(name: N, topics: readonly Topic[]): Reading<readonly ApiItem<N>[]> {
+  // The cached resource keeps the first loader that it was given, and with it this variable.
+  let snapshot: ListSnapshot<ApiItem<N>> | undefined;
+  return useResource(cacheKey(name, 'synced'), { topics }, async (signal, previous) => {
+    const next = await syncList(name, snapshot, signal);
+    snapshot = { ...next, items: reuse(previous, next.items, ({ id }) => id) };
+    return snapshot.items;
+  });
 }
 
-/**
- * Reads one thing anew, and keeps it as it was then: what somebody types about must not change under them.
- *
- * @param read for what is no JSON at one path
- */
-export function useOnce<T>(path: string, read = (signal: AbortSignal): Promise<T> => get<T>(path, signal)): Reading<T> {
+/** Loads several requests to one route as one resource. A failed request gives undefined. It is an error only if all of them fail. */
+export function useEach<N extends CallRoute>(
+  name: N,
+  requests: readonly ApiRequest<N>[],
+  options: ReloadOptions,
+): Reading<readonly (ApiResponse<N> | undefined)[]> {
+  return useResource(cacheKey(name, 'each', ...requests), options, async (signal) => {
+    const results = await Promise.allSettled(requests.map((request) => load(name, request, signal)));
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed !== undefined && results.every(({ status }) => status === 'rejected')) throw failed.reason;
+    return results.map((result) => (result.status === 'fulfilled' ? result.value : undefined));
+  });
+}
+
+/** Loads a response once, bypassing the cache. Forms use it, so that their initial values do not change while the user types. */
+export const useOnce = <N extends CallRoute>(name: N, request: ApiRequest<N>): Reading<ApiResponse<N>> =>
+  useAsync(cacheKey(name, 'once', request), (signal) => load(name, request, signal));
+
+/** Runs a loader on mount, and again whenever the key changes. */
+export function useAsync<T>(key: string, loader: (signal: AbortSignal) => Promise<T>): Reading<T> {
   const [reading, setReading] = useState<Reading<T>>({ value: undefined, problem: undefined });
   useEffect(() => {
-    const over = new AbortController();
-    read(over.signal)
-      .then((value) => over.signal.aborted || setReading({ value, problem: undefined }))
+    const abort = new AbortController();
+    loader(abort.signal)
+      .then((value) => abort.signal.aborted || setReading({ value, problem: undefined }))
       .catch((error: unknown) => {
-        if (!over.signal.aborted) setReading({ value: undefined, problem: problemOf(error) });
+        if (!abort.signal.aborted) setReading({ value: undefined, problem: problemOf(error) });
       });
-    return () => over.abort();
-  }, [path]);
+    return () => abort.abort();
+  }, [key]);
   return reading;
 }
 
-function useResource<T>(key: string, make: () => Resource<T>): Reading<T> {
-  const resource = resourceOf(key, make);
+const load = <N extends CallRoute>(name: N, request: ApiRequest<N>, signal: AbortSignal): Promise<ApiResponse<N>> =>
+  call(name, { ...request, signal });
+
+function useResource<T>(key: string, { topics = [], pollMs }: ReloadOptions, loader: Loader<T>): Reading<T> {
+  const resource = resourceOf(key, () => new Resource(topics, loader));
   useEffect(() => resource.acquire(), [resource]);
+  useEffect(() => {
+    if (pollMs === undefined) return;
+    const timer = setInterval(() => !document.hidden && resource.refresh(), pollMs);
+    return () => clearInterval(timer);
+  }, [resource, pollMs]);
   return resource.reading.value;
 }
 
-/** Reads again what is shown of a path, after a change made here. */
-export function refresh(prefix: string): void {
-  for (const [key, resource] of resources) if (key.startsWith(prefix)) resource.refresh();
-}
-
-/** Keeps a reading current that nobody announces changes of: usage, which hosts sample and do not tell of. Milliseconds. */
-export function usePolling(path: string, everyMs: number): void {
-  useEffect(() => {
-    const timer = setInterval(() => !document.hidden && refresh(path), everyMs);
-    return () => clearInterval(timer);
-  }, [path, everyMs]);
+/** Reloads the cached resources of a route. Call it after changing them, so that the screen updates immediately. */
+export function refresh(name: RouteName): void {
+  for (const [key, resource] of resources) if (key.startsWith(`${name} `)) resource.refresh();
 }

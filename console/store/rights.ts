@@ -4,8 +4,6 @@ import type { AccessAction } from '../../protocol/actions.ts';
 import type { Me } from '../../protocol/schemas/credential.ts';
 import { useItem } from './resource.ts';
 
-const path = '/v1/me';
-
 /** The signed-in user, or undefined until it is loaded. */
 export const me = signal<Me | undefined>(undefined);
 
@@ -16,7 +14,7 @@ export const may = (action: AccessAction): boolean => allowed.value?.has(action)
 
 /** Loads the user's permissions and keeps them up to date. */
 export function useRights(): void {
-  const { value } = useItem<Me>(path, ['members']);
+  const { value } = useItem('getMe', { topics: ['members'] });
   useEffect(() => {
     me.value = value;
   }, [value]);

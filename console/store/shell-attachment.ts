@@ -3,8 +3,8 @@ import { PendingInput } from '../../protocol/pending-input.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import type { ShellTicket } from '../../protocol/schemas/shell.ts';
 import { ShellLink } from '../../protocol/shell-link.ts';
-import { shellTicket } from '../api/actions.ts';
-import { newKey } from '../api/client.ts';
+
+import { call, newKey } from '../api/client.ts';
 import { isProblem, problemOf, unreachable } from '../api/problem.ts';
 import { retryDelayMs } from './retry.ts';
 
@@ -100,7 +100,10 @@ export class ShellAttachment {
     for (let tries = 0; !over.aborted; tries++) {
       let problem: Problem | undefined;
       try {
-        ticket ??= await shellTicket(this.#containerId, this.#sessionId, over);
+        ticket ??= await call('createShellTicket', {
+          params: { container: this.#containerId, session: this.#sessionId },
+          signal: over,
+        });
         this.isRecorded.value = ticket.isRecorded === true;
         const link = this.#connect(ticket, offset, hasSeen);
         await link.opened();

@@ -11,10 +11,10 @@ export function useTransfers(): Reading<readonly Transfer[]> {
   useEffect(
     () =>
       whileWatched((over) => {
-        void followStream('/v1/transfers/events', over, {
-          onMessage: ({ event, data }) => {
+        void followStream('watchTransfers', over, {
+          onEvent: ({ event, data }) => {
             if (event !== 'transfers') return;
-            reading.value = { value: (JSON.parse(data) as { readonly items: Transfer[] }).items, problem: undefined };
+            reading.value = { value: data.items, problem: undefined };
           },
           onBreak: (problem) => {
             reading.value = { ...reading.peek(), problem };

@@ -1,15 +1,15 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
-import { get } from '../api/client.ts';
-import { useItem, usePolling } from './resource.ts';
+import type { Usage } from '../../protocol/schemas/usage.ts';
+import { call } from '../api/client.ts';
+import { useItem } from './resource.ts';
 import { extended, TRAIL_SLOTS, type Trail, withPast } from './trails.ts';
 
 /** The interval at which hosts sample usage. */
 const POLL_MS = 5_000;
 /** After this long without a sample, the stored samples are discarded. */
 const FORGET_MS = 4 * POLL_MS;
-const PATH = '/v1/usage';
+
 /** The limit on the number of series to backfill. Each one needs its own request. */
 const PASTS_MAX = 40;
 /** Kept low because a browser allows six connections per origin, shared by all tabs. */
@@ -26,15 +26,12 @@ const SUM_POLL_MS = 15_000;
 
 /** Returns the current usage of all hosts and containers. */
 export function useUsage(): Usage | undefined {
-  const { value } = useItem<Usage>(PATH, []);
-  usePolling(PATH, SUM_POLL_MS);
-  return value;
+  return useItem('getUsage', { pollMs: SUM_POLL_MS }).value;
 }
 
 /** Polls the current usage and returns the recent samples of each host and container, by id. */
 export function useUsageTrails(): ReadonlyMap<string, Trail> {
-  const { value } = useItem<Usage>(PATH, []);
-  usePolling(PATH, POLL_MS);
+  const { value } = useItem('getUsage', { pollMs: POLL_MS });
   useEffect(() => {
     if (value === undefined || value === seen) return;
     const isAnew = Date.now() - seenMs > FORGET_MS;
@@ -62,11 +59,14 @@ export function usePasts(of: 'hosts' | 'containers', ids: readonly string[]): vo
   }, [of, first, beginning]);
 }
 
-async function readPasts(of: string, queue: string[], over: AbortSignal): Promise<void> {
+async function readPasts(of: 'hosts' | 'containers', queue: string[], over: AbortSignal): Promise<void> {
   for (let id = queue.shift(); id !== undefined && !over.aborted; id = queue.shift()) {
     // If the request fails, the series starts from now.
-    const path = `/v1/${of}/${encodeURIComponent(id)}/metrics?since=5m&step=5s`;
-    const history = await get<UsageHistory>(path, over).catch(() => undefined);
+    const request = { query: { since: '5m', step: '5s' }, signal: over } as const;
+    const history = await (of === 'hosts'
+      ? call('getHostMetrics', { ...request, params: { host: id } })
+      : call('getContainerMetrics', { ...request, params: { container: id } })
+    ).catch(() => undefined);
     const trail = trails.peek().get(id);
     if (history !== undefined && trail !== undefined)
       trails.value = new Map(trails.peek()).set(id, withPast(trail, history));

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Member } from '../../../protocol/schemas/host.ts';
 import type { Token } from '../../../protocol/schemas/join-token.ts';
-import { createToken, evictMember, revokeToken } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { isCount } from '../../format/name.ts';
 import type { Tone } from '../../format/tone.ts';
 import { nowMs } from '../../store/clock.ts';
@@ -22,12 +22,11 @@ import { showSecret } from './show-secret.tsx';
 const HOUR_MS = 3_600_000;
 const HOURS_MAX = 8_760;
 const USES_MAX = 1_000;
-const path = '/v1/tokens';
 
 /** Lists the members of the mesh, the API tokens and the join tokens. */
 export function AccessScreen() {
-  const members = useList<Member>('/v1/members', ['members', 'hosts'], ({ hostId }) => hostId);
-  const tokens = useList<Token>(path, ['members', 'events'], ({ id }) => id);
+  const members = useList('listMembers', { topics: ['members', 'hosts'], keyOf: ({ hostId }) => hostId });
+  const tokens = useList('listTokens', { topics: ['members', 'events'], keyOf: ({ id }) => id });
   return (
     <>
       <PageHead
@@ -133,7 +132,7 @@ function Evict({ member: { hostId, name } }: { readonly member: Member }) {
       action={t('member.evict')}
       isDanger
       canAct={typed === name}
-      onAct={() => evictMember(hostId, reason.trim())}
+      onAct={() => call('evictMember', { params: { member: hostId }, body: { reason: reason.trim() || undefined } })}
     >
       <p>{t('member.evictWhat')}</p>
       <TextField label={t('member.evictReason')} value={reason} onText={setReason} />
@@ -143,8 +142,8 @@ function Evict({ member: { hostId, name } }: { readonly member: Member }) {
 }
 
 async function revoke(id: string): Promise<void> {
-  await revokeToken(id);
-  refresh(path);
+  await call('revokeToken', { params: { token: id } });
+  refresh('listTokens');
 }
 
 const Revoke = ({ id }: { readonly id: string }) => (
@@ -160,8 +159,14 @@ function NewToken() {
   const [description, setDescription] = useState('');
   const isValid = isCount(hours, HOURS_MAX) && isCount(uses, USES_MAX);
   const onAct = async (): Promise<void> => {
-    const { token } = await createToken(Number(hours) * HOUR_MS, Number(uses), description.trim());
-    refresh(path);
+    const { token } = await call('createToken', {
+      body: {
+        expiresInMs: Number(hours) * HOUR_MS,
+        maxUses: Number(uses),
+        description: description.trim() || undefined,
+      },
+    });
+    refresh('listTokens');
     showSecret(t('token.made'), t('token.madeWhat'), token);
   };
   return (

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Credential, Role } from '../../../protocol/schemas/credential.ts';
-import { createCredential, revokeCredential } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { isName } from '../../format/name.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
@@ -15,12 +15,11 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 import { showSecret } from './show-secret.tsx';
 
-const path = '/v1/credentials';
 const roles: readonly Role[] = ['guest', 'admin'];
 
 /** Lists the API tokens and their roles. */
 export function CredentialsPanel() {
-  const credentials = useList<Credential>(path, ['members'], ({ id }) => id);
+  const credentials = useList('listCredentials', { topics: ['members'], keyOf: ({ id }) => id });
   return (
     <ReadingView of={credentials}>
       {(all) => (
@@ -81,8 +80,8 @@ const Revoke = ({ id }: { readonly id: string }) => (
     action={t('token.revoke')}
     what={t('credential.revokeWhat')}
     onAct={async () => {
-      await revokeCredential(id);
-      refresh(path);
+      await call('revokeCredential', { params: { credential: id } });
+      refresh('listCredentials');
     }}
   />
 );
@@ -93,8 +92,10 @@ function NewCredential() {
   const [role, setRole] = useState<Role>('guest');
   const [description, setDescription] = useState('');
   const onAct = async (): Promise<void> => {
-    const { token } = await createCredential(name, role, description.trim());
-    refresh(path);
+    const { token } = await call('createCredential', {
+      body: { id: name, role, description: description.trim() || undefined },
+    });
+    refresh('listCredentials');
     showSecret(t('credential.made'), t('credential.madeWhat', { name }), token);
   };
   return (

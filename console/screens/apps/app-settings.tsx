@@ -1,8 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
-import { appPath } from '../../api/actions.ts';
+import { parseDurationOrSeconds, writeDuration } from '../../../protocol/units.ts';
 import { edit } from '../../api/edit.ts';
-import { parseDuration, writeDuration } from '../../format/quantity.ts';
 import { refresh } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
@@ -19,17 +18,17 @@ export function AppSettings({ app }: { readonly app: App }) {
   const [loss, setLoss] = useState<Loss>(onHostLoss?.replace ?? '');
   const [after, setAfter] = useState(writeDuration(onHostLoss?.afterMs ?? 0));
   const [form, setForm] = useState(() => formOf({ rollout }));
-  const afterMs = parseDuration(after);
+  const afterMs = parseDurationOrSeconds(after);
   const { request, unread } = requestOf(form, {});
   const onAct = async (): Promise<void> => {
-    const path = appPath({ group: app.group, app: app.name });
+    const params = { group: app.group, app: app.name };
     const typed = {
       description: description.trim(),
       onHostLoss: loss === '' || afterMs === undefined ? undefined : { replace: loss, afterMs },
       rollout: request.rollout ?? {},
     };
-    await edit(path, { description: app.description ?? '', onHostLoss, rollout }, typed);
-    refresh(path);
+    await edit('putApp', params, { description: app.description ?? '', onHostLoss, rollout }, typed);
+    refresh('getApp');
   };
   return (
     <ActionDialog

@@ -1,10 +1,9 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { appPath, deleteApp } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
-import { useContainersOf, useEvents, useOperations } from '../../store/lists.ts';
-import { useItem } from '../../store/resource.ts';
+import { useApp, useContainersOf, useEvents, useOperations } from '../../store/lists.ts';
 import { goTo, route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -34,7 +33,7 @@ const tabs = ['replicas', 'logs', 'metrics', 'versions', 'operations', 'events']
 
 /** Shows one app, with tabs for its replicas, logs, metrics, versions, operations and events. */
 export function AppScreen({ group, app, place }: AppScreenProps) {
-  const { value: found, problem } = useItem<App>(appPath({ group, app }), ['apps']);
+  const { value: found, problem } = useApp({ group, app });
   const { value: containers, problem: ofContainers } = useContainersOf({ group, app });
   const value = found && containers && { app: found, containers };
   return (
@@ -55,7 +54,7 @@ function AppView({ app, containers, place }: AppViewProps) {
   const { tone, word, ready, wanted } = appState(app, containers);
   const tab = tabs.find((one) => one === (place ?? route.value.query.get('tab'))) ?? 'replicas';
   const remove = async (): Promise<void> => {
-    const operation = await deleteApp(name);
+    const operation = await call('deleteApp', { params: name });
     goTo(linkTo(['operations', operation.id]));
   };
   return (
@@ -135,7 +134,7 @@ function AppView({ app, containers, place }: AppViewProps) {
         </div>
       )}
       {tab === 'logs' && (
-        <LogsLater path={`${appPath(name)}/logs`} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />
+        <LogsLater source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />
       )}
       {tab === 'metrics' && <AppMetricsLater containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}
@@ -151,7 +150,7 @@ const replicasOf = (containers: readonly Container[]): readonly number[] =>
 type Name = { readonly group: string; readonly app: string };
 
 function AppOperations({ name }: { readonly name: Name }) {
-  const reading = useOperations({ ...name, limit: '100' });
+  const reading = useOperations({ ...name, limit: 100 });
   return (
     <ReadingView of={reading}>
       {(operations) => (
@@ -164,7 +163,7 @@ function AppOperations({ name }: { readonly name: Name }) {
 }
 
 function AppEvents({ name }: { readonly name: Name }) {
-  const reading = useEvents({ ...name, limit: '200' });
+  const reading = useEvents({ ...name, limit: 200 });
   return (
     <ReadingView of={reading}>
       {(events) => (

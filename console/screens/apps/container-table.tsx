@@ -1,5 +1,5 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { writePublished } from '../../format/rules.ts';
 import { containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';

@@ -1,6 +1,6 @@
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { undeploy } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
@@ -95,7 +95,10 @@ interface InClusterProps {
 }
 
 function Undeploy({ name, cluster }: InClusterProps) {
-  const onAct = async (): Promise<void> => goTo(linkTo(['operations', (await undeploy(name, cluster)).id]));
+  const onAct = async (): Promise<void> => {
+    const operation = await call('undeploy', { params: { ...name, cluster } });
+    goTo(linkTo(['operations', operation.id]));
+  };
   return (
     <ActionDialog
       title={t('undeploy.title', { app: name.app, cluster })}

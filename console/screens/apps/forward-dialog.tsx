@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
-import { putLogForward } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { changesOf } from '../../api/edit.ts';
 import { useApps, useGroups } from '../../store/lists.ts';
 import { refresh } from '../../store/resource.ts';
@@ -8,8 +8,6 @@ import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 import { changeOf, draftOf, type ForwardDraft, faultsOf, hasHeaders, isEncrypted } from './forward-draft.ts';
-
-export const forwardsPath = '/v1/log-forwards';
 
 /** Creates or edits a log forward. The header value is write-only. */
 export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
@@ -29,8 +27,9 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
       canAct={faults.size === 0}
       onAct={async () => {
         const typed = changeOf(draft, forward);
-        await putLogForward(draft.name, forward === undefined ? typed : changesOf(forward, typed));
-        refresh(forwardsPath);
+        const body = forward === undefined ? typed : changesOf(forward, typed);
+        await call('putLogForward', { params: { forward: draft.name }, body });
+        refresh('listLogForwards');
       }}
     >
       <TextField

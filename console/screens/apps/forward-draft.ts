@@ -1,3 +1,4 @@
+import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { ForwardScope, LogForward } from '../../../protocol/schemas/log-forward.ts';
 import { isName } from '../../format/name.ts';
 import type { Shown } from '../../format/state.ts';
@@ -54,7 +55,7 @@ export function faultsOf(draft: ForwardDraft, before: LogForward | undefined): R
 }
 
 /** Builds the request body. Syslog has no headers, so switching to it removes the stored header. */
-export function changeOf(draft: ForwardDraft, before: LogForward | undefined): object {
+export function changeOf(draft: ForwardDraft, before: LogForward | undefined): ApiBody<'putLogForward'> {
   const { url, scope, headerName, headerValue, caPem, isVerified } = draft;
   const [group = '', app] = scope.split('/');
   const wanted = hasHeaders(url) ? headerName : '';

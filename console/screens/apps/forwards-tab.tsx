@@ -1,8 +1,8 @@
 import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
-import { deleteLogForward } from '../../api/actions.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { refresh, useList, usePolling } from '../../store/resource.ts';
+import { refresh, useList } from '../../store/resource.ts';
 import { route } from '../../store/router.ts';
 import { language, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -13,7 +13,7 @@ import { Empty, Facts, Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { ForwardDialog, forwardsPath } from './forward-dialog.tsx';
+import { ForwardDialog } from './forward-dialog.tsx';
 import { forwardState, hostForwardState, scopeText } from './forward-draft.ts';
 
 /** Forwarding progress has no change notifications, so it is polled. Each request queries every host. */
@@ -23,8 +23,7 @@ type HostState = LogForward['hosts'][number];
 
 /** Lists the log forwards, and the per-host status of the one that the URL selects. */
 export function ForwardsTab() {
-  const reading = useList<LogForward>(forwardsPath, [], ({ name }) => name);
-  usePolling(forwardsPath, POLL_MS);
+  const reading = useList('listLogForwards', { pollMs: POLL_MS, keyOf: ({ name }) => name });
   return (
     <ReadingView of={reading}>
       {(forwards) => {
@@ -116,8 +115,8 @@ const columns = (chosen: string | undefined): readonly Column<LogForward>[] => [
         title={t('forward.deleteTitle', { name: forward.name })}
         what={t('forward.deleteWhat')}
         onDelete={async () => {
-          await deleteLogForward(forward.name);
-          refresh(forwardsPath);
+          await call('deleteLogForward', { params: { forward: forward.name } });
+          refresh('listLogForwards');
         }}
       />
     ),

@@ -2,10 +2,10 @@ import { useState } from 'preact/hooks';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import type { OnOff } from '../../../protocol/schemas/recording.ts';
-import { deleteGroup, groupPath, putGroup } from '../../api/actions.ts';
+import { formatBytes, parseBytes, writeBytes } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
 import { edit } from '../../api/edit.ts';
 import { isName } from '../../format/name.ts';
-import { formatBytes, parseBytes, writeBytes } from '../../format/quantity.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useGroups, useShellSettings } from '../../store/lists.ts';
 import { refresh } from '../../store/resource.ts';
@@ -19,8 +19,6 @@ import { ReadingView } from '../../ui/reading.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
-
-const path = '/v1/groups';
 
 /** Lists the groups and the defaults that they set for their apps. */
 export function GroupsTab() {
@@ -91,8 +89,8 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
         title={t('group.deleteTitle', { name: group.name })}
         what={t('group.deleteWhat')}
         onDelete={async () => {
-          await deleteGroup(group.name);
-          refresh(path);
+          await call('deleteGroup', { params: { group: group.name } });
+          refresh('listGroups');
         }}
       />
     ),
@@ -127,9 +125,9 @@ function EditGroup({ group }: { readonly group?: Group }) {
           defaultMemoryBytes: bytes ?? null,
           recordShells: policy === '' ? null : policy,
         };
-        if (group === undefined) await putGroup(name, typed);
-        else await edit(groupPath(name), shownOf(group), typed);
-        refresh(path);
+        if (group === undefined) await call('putGroup', { params: { group: name }, body: typed });
+        else await edit('putGroup', { group: name }, shownOf(group), typed);
+        refresh('listGroups');
       }}
     >
       <TextField

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { OnOff, Recording } from '../../../protocol/schemas/recording.ts';
-import { changeShellSettings } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { useGroups, useShellSettings } from '../../store/lists.ts';
 import { refresh, useItem, useList } from '../../store/resource.ts';
@@ -14,12 +14,8 @@ import { SearchField } from '../../ui/search-field.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField } from '../../ui/text-field.tsx';
-import { recordingColumns, recordingsPath } from '../terminal/recording-columns.tsx';
+import { recordingColumns } from '../terminal/recording-columns.tsx';
 import { ReplayLater } from '../terminal/shell-later.tsx';
-
-interface Missing {
-  readonly missing: readonly { readonly hostId: string; readonly hostName: string; readonly code: string }[];
-}
 
 /** Shows the recording policy and all shell recordings, including those of removed containers. The URL selects one to play. */
 export function RecordingsTab() {
@@ -88,8 +84,8 @@ function MeshPolicy({ policy }: { readonly policy: OnOff }) {
       title={t('recording.policy')}
       action={t('action.save')}
       onAct={async () => {
-        await changeShellSettings(wanted);
-        refresh('/v1/shell-settings');
+        await call('changeShellSettings', { body: { recordShells: wanted } });
+        refresh('getShellSettings');
       }}
     >
       <p>{t('recording.policyWhat')}</p>
@@ -106,8 +102,8 @@ function MeshPolicy({ policy }: { readonly policy: OnOff }) {
 /** Lists recordings, newest first. The list is reloaded on new events, because opening or closing a shell creates an event. */
 function RecordingList() {
   const search = route.value.query.get('q') ?? '';
-  const reading = useList<Recording>(recordingsPath, ['events'], ({ id }) => id);
-  const { value: { missing } = { missing: [] } } = useItem<Missing>(`${recordingsPath}?limit=1`, ['events']);
+  const reading = useList('listRecordings', { topics: ['events'], keyOf: ({ id }) => id });
+  const missing = useItem('listRecordings', { query: { limit: 1 }, topics: ['events'] }).value?.missing ?? [];
   return (
     <ReadingView of={reading}>
       {(recordings) => {

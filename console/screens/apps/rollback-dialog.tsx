@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { rollBack } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
@@ -22,7 +22,10 @@ export function RollbackDialog({ name, cluster, earlier }: Props) {
   const [form, setForm] = useState(() => formOf({}));
   const { request, unread } = requestOf(form, {});
   const onAct = async (): Promise<void> => {
-    const operation = await rollBack(name, cluster, Number(to), request.rollout);
+    const operation = await call('rollBack', {
+      params: name,
+      body: { cluster, to: Number(to), rollout: request.rollout },
+    });
     goTo(linkTo(['operations', operation.id]));
   };
   return (

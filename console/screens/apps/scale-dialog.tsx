@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
-import type { App, Deployment } from '../../../protocol/schemas/app.ts';
-import { appPath, scale } from '../../api/actions.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { useItem } from '../../store/resource.ts';
+import { useApp } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
@@ -21,7 +21,7 @@ const REPLICAS_MAX = 1_000;
 
 /** Asks for the replica count, and previews where new replicas would be placed. */
 export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogProps) {
-  const { value: app } = useItem<App>(appPath(name), ['apps']);
+  const { value: app } = useApp(name);
   const deployment = app?.deployments.find(({ cluster }) => cluster === shown.cluster) ?? shown;
   const [text, setText] = useState(String(replicas));
   const wanted = /^\d{1,4}$/.test(text) && Number(text) <= REPLICAS_MAX ? Number(text) : undefined;
@@ -36,7 +36,10 @@ export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogPr
       action={t('scale.action')}
       canAct={wanted !== undefined && more !== 0}
       onAct={async () => {
-        const operation = await scale(name, deployment.cluster, wanted ?? deployment.replicas);
+        const operation = await call('scale', {
+          params: { ...name, cluster },
+          body: { replicas: wanted ?? deployment.replicas },
+        });
         goTo(linkTo(['operations', operation.id]));
       }}
     >

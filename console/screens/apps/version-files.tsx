@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
-import { fileText } from '../../api/actions.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { fileText } from '../../api/files.ts';
 import { changedLines } from '../../format/line-diff.ts';
-import { formatBytes } from '../../format/quantity.ts';
-import { useOnce } from '../../store/resource.ts';
+import { useAsync } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
@@ -14,7 +14,7 @@ type Content = string | undefined;
 
 /** Loads the content of files. A missing file is an empty string, and a binary file is undefined. */
 const useTexts = (app: AppName, contents: readonly Content[]) =>
-  useOnce(contents.join(' '), () =>
+  useAsync(contents.join(' '), () =>
     Promise.all(contents.map((sha256) => (sha256 === undefined ? '' : fileText(app, sha256)))),
   );
 

@@ -1,10 +1,9 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import type { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { appPath } from '../../api/actions.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
-import { useItem, useList } from '../../store/resource.ts';
+import { useVersions } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -18,7 +17,7 @@ import { FileChange, VersionFiles } from './version-files.tsx';
 /** Lists the versions of an app, and shows the spec and diff of the selected one. */
 export function VersionsPanel({ app }: { readonly app: App }) {
   const name = { group: app.group, app: app.name };
-  const reading = useList<Version>(`${appPath(name)}/versions`, ['apps'], ({ number }) => String(number));
+  const reading = useVersions(name);
   const chosen = Number(route.value.query.get('version') ?? app.latestVersion);
   return (
     <ReadingView of={reading}>
@@ -115,7 +114,7 @@ interface DiffProps {
 function Diff({ name, to, others }: DiffProps) {
   const chosen = Number(route.value.query.get('against') ?? to - 1);
   const from = others.find((number) => number === chosen) ?? others[0] ?? to;
-  const reading = useItem<VersionDiff>(`${appPath(name)}/versions/${from}/diff/${to}`, ['apps']);
+  const reading = useItem('diffVersions', { params: { ...name, from, to }, topics: ['apps'] });
   return (
     <Panel
       title={t('version.diff', { from, to })}

@@ -14,7 +14,7 @@ import { ReadingView } from '../../ui/reading.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { LogsLater } from '../logs/logs-later.tsx';
-import { MetricsLater } from '../metrics/metrics-later.tsx';
+import { ContainerMetricsLater } from '../metrics/metrics-later.tsx';
 import { ShellLater } from '../terminal/shell-later.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
@@ -27,7 +27,7 @@ const places = ['logs', 'shell', 'metrics', 'events', 'about'] as const;
 
 /** Shows one container, with tabs for its logs, shell, metrics, events and details. */
 export function ContainerScreen({ id, place }: ContainerScreenProps) {
-  const reading = useItem<Container>(containerPath(id), ['containers', 'hosts']);
+  const reading = useItem('getContainer', { params: { container: id }, topics: ['containers', 'hosts'] });
   const { value, problem } = reading;
   const isRemoved = value !== undefined && problem?.code === 'not-found';
   return (
@@ -36,8 +36,6 @@ export function ContainerScreen({ id, place }: ContainerScreenProps) {
     </ReadingView>
   );
 }
-
-const containerPath = (id: string): string => `/v1/containers/${encodeURIComponent(id)}`;
 
 interface ContainerViewProps {
   readonly container: Container;
@@ -53,7 +51,7 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
   const tab = shown.find((one) => one === place) ?? 'logs';
   // The host discards a removed container's logs and metrics, but its events remain in the mesh.
   const readable = shown.filter((one) => !isRemoved || one === tab || one === 'events' || one === 'about');
-  const path = containerPath(id);
+
   return (
     <>
       <PageHead
@@ -99,9 +97,9 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
           href: linkTo(['containers', id, one]),
         }))}
       />
-      {tab === 'logs' && <LogsLater path={`${path}/logs`} name={name} />}
+      {tab === 'logs' && <LogsLater source={{ container: id }} name={name} />}
       {tab === 'shell' && <ShellLater container={container} isRemoved={isRemoved} />}
-      {tab === 'metrics' && <MetricsLater path={`${path}/metrics`} memoryLimitBytes={container.memoryBytes} />}
+      {tab === 'metrics' && <ContainerMetricsLater container={container} />}
       {tab === 'events' && <ContainerEvents id={id} />}
       {tab === 'about' && <AboutContainer container={container} />}
     </>
@@ -131,7 +129,7 @@ function AboutContainer({ container }: { readonly container: Container }) {
 }
 
 function ContainerEvents({ id }: { readonly id: string }) {
-  const reading = useEvents({ container: id, limit: '200' });
+  const reading = useEvents({ container: id, limit: 200 });
   return (
     <ReadingView of={reading}>
       {(events) => (

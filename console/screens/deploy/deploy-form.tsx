@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import { createVersion, deleteGroup, deploy, makeGroup } from '../../api/actions.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 import { isSame } from '../../format/same.ts';
 import { linkTo } from '../../store/link.ts';
@@ -75,23 +76,24 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
   const submit = (event: Event): void => {
     event.preventDefault();
     void act(async () => {
-      if (isNewGroup) await makeGroup(group);
+      if (isNewGroup) await call('putGroup', { params: { group } });
       try {
-        const { id } = await deploy({ group, app }, body);
+        const { id } = await call('deploy', { params: { group, app }, body });
         dropDraft(place);
         keepDraft(placeOfOperation(id), typed);
         return linkTo(['operations', id]);
       } catch (error) {
         // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
         const { status } = problemOf(error);
-        if (isNewGroup && status >= 400 && status < 500) await deleteGroup(group).catch(() => undefined);
+        if (isNewGroup && status >= 400 && status < 500)
+          await call('deleteGroup', { params: { group } }).catch(() => undefined);
         throw error;
       }
     });
   };
-  const keep = (spec: object): void =>
+  const keep = (spec: VersionSpec): void =>
     void act(async () => {
-      const { number } = await createVersion({ group, app }, spec);
+      const { number } = await call('createVersion', { params: { group, app }, body: { spec } });
       dropDraft(place);
       return linkTo(['apps', group, app], { tab: 'versions', version: String(number) });
     });
@@ -215,7 +217,7 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
             {isBusy ? t('state.working') : t('deploy.action')}
           </button>
           {(isAgain || exists) && body.spec !== undefined && (
-            <button type="button" disabled={isBusy} onClick={() => keep(body.spec ?? {})}>
+            <button type="button" disabled={isBusy} onClick={() => body.spec !== undefined && keep(body.spec)}>
               {t('deploy.keep')}
             </button>
           )}

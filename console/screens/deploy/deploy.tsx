@@ -1,8 +1,7 @@
 import { useReducer } from 'preact/hooks';
-import type { App, Deployment } from '../../../protocol/schemas/app.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
-import { appPath } from '../../api/actions.ts';
-import { useItem, useOnce } from '../../store/resource.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
+import { useApp } from '../../store/lists.ts';
+import { useOnce } from '../../store/resource.ts';
 import { route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ReadingView } from '../../ui/reading.tsx';
@@ -44,9 +43,8 @@ interface AgainProps extends AppProps {
 }
 
 function Again({ cluster, version, ...props }: AgainProps) {
-  const path = appPath(props);
-  const reading = useOnce<App>(path);
-  const { value: now } = useItem<App>(path, ['apps']);
+  const reading = useOnce('getApp', { params: props });
+  const { value: now } = useApp(props);
   // The app was removed when its first deployment failed.
   if (reading.problem?.code === 'not-found') return <DeployForm title={t('deploy.title')} {...props} request={blank} />;
   return (
@@ -96,7 +94,7 @@ interface FromLatestProps extends AppProps {
 
 /** Starts from the latest version. There may be none, because a failed deployment deletes the version that it created. */
 function FromLatest(props: FromLatestProps) {
-  const reading = useOnce<{ readonly items: readonly Version[] }>(`${appPath(props)}/versions?limit=1`);
+  const reading = useOnce('listVersions', { params: props, query: { limit: 1 } });
   return (
     <ReadingView of={reading}>
       {({ items: [latest] }) =>
@@ -115,7 +113,7 @@ interface FromVersionProps extends FromLatestProps {
 }
 
 function FromVersion({ cluster, number, replicas, ...props }: FromVersionProps) {
-  const reading = useOnce<Version>(`${appPath(props)}/versions/${number}`);
+  const reading = useOnce('getVersion', { params: { ...props, number } });
   return (
     <ReadingView of={reading}>
       {({ spec }) => (

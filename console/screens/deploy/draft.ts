@@ -1,7 +1,14 @@
 import type Type from 'typebox';
 import type { DeployRequest } from '../../../protocol/schemas/app.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
-import { parseBytes, parseCores, parseDuration, writeBytes, writeDuration } from '../../format/quantity.ts';
+import {
+  parseBytes,
+  parseCores,
+  parseDurationOrSeconds,
+  writeBytes,
+  writeCores,
+  writeDuration,
+} from '../../../protocol/units.ts';
 import {
   eachLine,
   lines,
@@ -79,7 +86,7 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: 
     cluster: cluster ?? 'default',
     replicas: text(replicas),
     memory: memoryBytes === undefined ? '' : writeBytes(memoryBytes),
-    cpu: cpuMilli === undefined ? '' : String(cpuMilli / 1_000),
+    cpu: cpuMilli === undefined ? '' : writeCores(cpuMilli),
     ports: ports.map(writePort).join(', '),
     env: Object.entries(env)
       .map((pair) => pair.join('='))
@@ -157,9 +164,9 @@ const policyOf = (form: Form, read: Read): Policy => ({
   ),
   ...defined('maxUnavailable', read('maxUnavailable', readWhole)),
   ...defined('maxSurge', read('maxSurge', readWhole)),
-  ...defined('minHealthyMs', read('minHealthy', parseDuration)),
-  ...defined('healthyDeadlineMs', read('healthyDeadline', parseDuration)),
-  ...defined('progressDeadlineMs', read('progressDeadline', parseDuration)),
+  ...defined('minHealthyMs', read('minHealthy', parseDurationOrSeconds)),
+  ...defined('healthyDeadlineMs', read('healthyDeadline', parseDurationOrSeconds)),
+  ...defined('progressDeadlineMs', read('progressDeadline', parseDurationOrSeconds)),
   ...defined('onFailure', form.onFailure || undefined),
 });
 
@@ -199,10 +206,10 @@ function healthOf(form: Form, before: VersionSpec['health'], read: Read): Pick<V
   if (form.health === 'image') return {};
   if (form.health === 'none') return { health: { none: true } };
   const timing = {
-    ...defined('intervalMs', read('healthInterval', parseDuration)),
-    ...defined('timeoutMs', read('healthTimeout', parseDuration)),
+    ...defined('intervalMs', read('healthInterval', parseDurationOrSeconds)),
+    ...defined('timeoutMs', read('healthTimeout', parseDurationOrSeconds)),
     ...defined('retries', read('healthRetries', readWhole)),
-    ...defined('startPeriodMs', read('healthStart', parseDuration)),
+    ...defined('startPeriodMs', read('healthStart', parseDurationOrSeconds)),
   };
   if (form.health === 'command') {
     const typed = read('healthCommand', unlessSplit(before?.command, lines), before?.command);

@@ -1,7 +1,7 @@
 import { Locale } from 'typebox/system';
 import type { Errors } from 'typebox/value';
 import { NAME_PATTERN } from '../../../protocol/schemas/common.ts';
-import { formatBytes, formatCores, writeDuration } from '../../format/quantity.ts';
+import { formatBytes, formatCores, writeDuration } from '../../../protocol/units.ts';
 import { language, t } from '../../text/text.ts';
 
 type Fault = ReturnType<typeof Errors>[number];

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import { fileText } from '../../api/actions.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { fileText } from '../../api/files.ts';
 import { problemOf } from '../../api/problem.ts';
-import { formatBytes } from '../../format/quantity.ts';
 import { t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
 import { Fold } from '../../ui/fold.tsx';

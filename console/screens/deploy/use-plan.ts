@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
+import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import { planDeployment } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 
 /** The debounce delay of the plan request. */
@@ -25,7 +26,7 @@ interface Answer {
 /** Requests the plan shortly after the body last changed. Responses to earlier requests are discarded. */
 export function usePlan(
   app: { readonly group: string; readonly app: string },
-  body: object | undefined,
+  body: ApiBody<'planDeployment'> | undefined,
   withGroup = false,
 ): Planned {
   const [answer, setAnswer] = useState<Answer>();
@@ -34,7 +35,7 @@ export function usePlan(
     if (question === undefined) return;
     const over = new AbortController();
     const timer = setTimeout(() => {
-      planDeployment(JSON.parse(question), over.signal)
+      call('planDeployment', { params: app, query: { withGroup: withGroup || undefined }, body, signal: over.signal })
         .then((plan) => over.signal.aborted || setAnswer({ question, plan }))
         .catch((error: unknown) => over.signal.aborted || setAnswer({ question, problem: problemOf(error) }));
     }, PAUSE_MS);

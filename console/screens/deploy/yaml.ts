@@ -1,6 +1,6 @@
 import { parse, stringify, YAMLError } from 'yaml';
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
-import { parseBytes, parseCores, parseDuration } from '../../format/quantity.ts';
+import { parseBytes, parseCores, parseDurationOrSeconds } from '../../../protocol/units.ts';
 
 /** The parsed value, or a description of the error. */
 export type Parsed = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly detail: string };
@@ -16,7 +16,7 @@ const orAsWritten = (read: (text: string) => number | undefined) => (text: strin
 const readers = {
   memory: orAsWritten(parseBytes),
   cpu: orAsWritten(parseCores),
-  stopGrace: orAsWritten(parseDuration),
+  stopGrace: orAsWritten(parseDurationOrSeconds),
 };
 
 /** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas` and `cluster`. */

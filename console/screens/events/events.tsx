@@ -25,7 +25,7 @@ export function EventsScreen() {
   const [group = '', name = ''] = app.split('/');
   const asked = { kind, text, host, group, app: name, before, actor, since: spans.includes(since) ? since : '' };
   const filter = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
-  const reading = useEvents({ limit: String(SHOWN), ...filter });
+  const reading = useEvents({ limit: SHOWN, ...filter });
   return (
     <>
       <PageHead

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
+import type { ApiQuery } from '../../../protocol/api-client.ts';
 import type { CapacityResponse } from '../../../protocol/schemas/capacity.ts';
-import { formatBytes, parseBytes, parseCores } from '../../format/quantity.ts';
+import { formatBytes, parseBytes, parseCores } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useClusters } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
@@ -25,8 +26,7 @@ export function CapacityTab() {
   const memoryBytes = parseBytes(memory);
   const cpuMilli = cpu.trim() === '' ? 0 : parseCores(cpu);
   const names = [...new Set(['default', cluster, ...clusters.map(({ name }) => name)])];
-  const size =
-    app === '' ? { memoryBytes: String(memoryBytes), ...(cpuMilli ? { cpuMilli: String(cpuMilli) } : {}) } : { app };
+  const size = app === '' ? { memoryBytes, cpuMilli: cpuMilli || undefined } : { app };
   const isRead = app !== '' || (memoryBytes !== undefined && cpuMilli !== undefined);
   return (
     <div class="stack">
@@ -68,13 +68,13 @@ export function CapacityTab() {
           />
         </div>
       </Panel>
-      {isRead && <Answer question={new URLSearchParams({ ...size, cluster }).toString()} />}
+      {isRead && <Answer query={{ ...size, cluster }} />}
     </div>
   );
 }
 
-function Answer({ question }: { readonly question: string }) {
-  const reading = useItem<CapacityResponse>(`/v1/capacity?${question}`, ['hosts', 'containers', 'apps']);
+function Answer({ query }: { readonly query: ApiQuery<'getCapacity'> }) {
+  const reading = useItem('getCapacity', { query, topics: ['hosts', 'containers', 'apps'] });
   return (
     <ReadingView of={reading}>
       {({ total, hosts }) => (
@@ -95,9 +95,9 @@ function Answer({ question }: { readonly question: string }) {
   );
 }
 
-type Room = CapacityResponse['hosts'][number];
+type HostCapacity = CapacityResponse['hosts'][number];
 
-const columns = (): readonly Column<Room>[] => [
+const columns = (): readonly Column<HostCapacity>[] => [
   { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
   { label: t('column.zone'), cell: ({ zone }) => zone || '–' },
   {

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
-import { clusterPath, deleteCluster, putCluster } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { edit } from '../../api/edit.ts';
 import { isName } from '../../format/name.ts';
 import { eachLine, readConstraint, writeConstraint } from '../../format/rules.ts';
@@ -16,8 +16,6 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
-
-const path = '/v1/clusters';
 
 /** Lists the clusters, which are named sets of hosts selected by labels. */
 export function ClustersTab() {
@@ -78,8 +76,8 @@ const columns = (): readonly Column<Cluster>[] => [
         title={t('cluster.deleteTitle', { name: cluster.name })}
         what={t('cluster.deleteWhat')}
         onDelete={async () => {
-          await deleteCluster(cluster.name);
-          refresh(path);
+          await call('deleteCluster', { params: { cluster: cluster.name } });
+          refresh('listClusters');
         }}
       />
     ),
@@ -98,10 +96,15 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
       canAct={isName(name) && selector !== undefined}
       onAct={async () => {
         const typed = { selector: selector ?? [], description: description.trim() };
-        if (cluster === undefined) await putCluster(name, typed);
+        if (cluster === undefined) await call('putCluster', { params: { cluster: name }, body: typed });
         else
-          await edit(clusterPath(name), { selector: cluster.selector, description: cluster.description ?? '' }, typed);
-        refresh(path);
+          await edit(
+            'putCluster',
+            { cluster: name },
+            { selector: cluster.selector, description: cluster.description ?? '' },
+            typed,
+          );
+        refresh('listClusters');
       }}
     >
       <TextField

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import { cancelDrain, changeHost, drain, removeHost } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
@@ -33,7 +33,7 @@ export function HostActions({ host }: { readonly host: Host }) {
               <ActionDialog
                 title={t(`${word}Title`, { name })}
                 action={t(word)}
-                onAct={() => changeHost(id, { cordoned: !cordoned })}
+                onAct={() => call('changeHost', { params: { host: id }, body: { cordoned: !cordoned } })}
               >
                 <p>{t(`${word}What`)}</p>
               </ActionDialog>
@@ -69,7 +69,7 @@ function Drain({ host: { id, name, containers } }: { readonly host: Host }) {
       title={t('drain.actionTitle', { name })}
       action={t('drain.action')}
       canAct={isValid}
-      onAct={() => drain(id, Number(minutes) * MINUTE_MS)}
+      onAct={() => call('drainHost', { params: { host: id }, body: { deadlineMs: Number(minutes) * MINUTE_MS } })}
     >
       <p>{t('drain.what', { containers })}</p>
       <Field
@@ -91,7 +91,11 @@ function Drain({ host: { id, name, containers } }: { readonly host: Host }) {
 }
 
 const CancelDrain = ({ host: { id, name } }: { readonly host: Host }) => (
-  <ActionDialog title={t('drain.cancelTitle', { name })} action={t('drain.cancel')} onAct={() => cancelDrain(id)}>
+  <ActionDialog
+    title={t('drain.cancelTitle', { name })}
+    action={t('drain.cancel')}
+    onAct={() => call('cancelDrain', { params: { host: id } })}
+  >
     <p>{t('drain.cancelWhat')}</p>
   </ActionDialog>
 );
@@ -100,7 +104,7 @@ const CancelDrain = ({ host: { id, name } }: { readonly host: Host }) => (
 function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
   const [typed, setTyped] = useState('');
   const onAct = async (): Promise<void> => {
-    await removeHost(id, drainedAt === undefined);
+    await call('removeHost', { params: { host: id }, query: drainedAt === undefined ? { force: true } : {} });
     goTo(linkTo(['hosts']));
   };
   return (

@@ -1,10 +1,9 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { hostState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
-import { useContainersOf, useEvents, useOperation } from '../../store/lists.ts';
-import { useItem, useList } from '../../store/resource.ts';
+import { useContainersOf, useEvents, useImageUsage, useOperation } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { EventList } from '../../ui/event-list.tsx';
@@ -15,7 +14,7 @@ import { ReadingView } from '../../ui/reading.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ContainerTable } from '../apps/container-table.tsx';
-import { MetricsLater } from '../metrics/metrics-later.tsx';
+import { HostMetricsLater } from '../metrics/metrics-later.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { HostActions } from './host-actions.tsx';
 import { CpuMeter, MemoryMeter } from './hosts.tsx';
@@ -24,14 +23,14 @@ import { LabelsPanel } from './labels-panel.tsx';
 
 /** Shows one host: its capacity, details, labels, containers, metrics and events. */
 export function HostScreen({ id }: { readonly id: string }) {
-  const reading = useItem<Host>(`/v1/hosts/${encodeURIComponent(id)}`, ['hosts', 'containers', 'members']);
+  const reading = useItem('getHost', { params: { host: id }, topics: ['hosts', 'containers', 'members'] });
   return <ReadingView of={reading}>{(host) => <HostView host={host} />}</ReadingView>;
 }
 
 function HostView({ host }: { readonly host: Host }) {
   const { tone, word } = hostState(host);
   const containers = useContainersOf({ host: host.id });
-  const { value: events = [] } = useEvents({ host: host.id, limit: '20' });
+  const { value: events = [] } = useEvents({ host: host.id, limit: 20 });
   return (
     <>
       <PageHead
@@ -59,7 +58,7 @@ function HostView({ host }: { readonly host: Host }) {
             }
           </ReadingView>
         </Panel>
-        <MetricsLater path={`/v1/hosts/${encodeURIComponent(host.id)}/metrics`} />
+        <HostMetricsLater hostId={host.id} />
         {host.unmanaged.length > 0 && <UnmanagedPanel containers={host.unmanaged} />}
         <ImagesPanel images={host.images ?? []} />
         <Panel title={t('nav.events')} isFlush>
@@ -134,11 +133,7 @@ function CapacityOfHost({ host }: { readonly host: Host }) {
 }
 
 function AboutHost({ host }: { readonly host: Host }) {
-  const { value: usages = [] } = useList<HostImageUsage>(
-    '/v1/image-usage',
-    ['images', 'hosts'],
-    ({ hostId }) => hostId,
-  );
+  const { value: usages = [] } = useImageUsage();
   const usage = usages.find(({ hostId }) => hostId === host.id);
   return (
     <Panel title={t('host.about')}>

@@ -1,5 +1,5 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { hostState, stateSince } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts } from '../../store/lists.ts';

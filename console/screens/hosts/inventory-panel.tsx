@@ -1,5 +1,5 @@
 import type { HostInventory } from '../../../protocol/schemas/host-inventory.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { t } from '../../text/text.ts';
 import { Facts, Panel } from '../../ui/panel.tsx';
 

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import { changeHost } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/field.tsx';
@@ -48,7 +48,7 @@ function EditLabels({ host, kept = [] }: EditLabelsProps) {
   const changes = labelChanges(host.labels, text);
   const onAct = async (): Promise<void> => {
     const labels = changes.ok ? changes.labels : {};
-    const changed = await changeHost(host.id, { labels });
+    const changed = await call('changeHost', { params: { host: host.id }, body: { labels } });
     const still = Object.keys(labels).filter((key) => labels[key] === null && Object.hasOwn(changed.labels, key));
     if (still.length > 0) openDialog(() => <EditLabels host={changed} kept={still} />);
   };

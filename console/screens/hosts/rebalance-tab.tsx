@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
-import { rebalance } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { isCount } from '../../format/name.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts, useOperations } from '../../store/lists.ts';
@@ -24,7 +24,7 @@ const MOVES = '50';
 
 /** Previews the moves that would spread apps and even out the load, then runs them and shows the progress. */
 export function RebalanceTab() {
-  const { value: operations = [] } = useOperations({ kind: 'rebalance', limit: '5' });
+  const { value: operations = [] } = useOperations({ kind: 'rebalance', limit: 5 });
   const running = operations.find(({ state }) => state === 'running');
   const past = operations.filter(({ state }) => state !== 'running');
   return (
@@ -57,11 +57,10 @@ export function RebalanceTab() {
 function Plan() {
   const [most, setMost] = useState(MOVES);
   const isValid = isCount(most, MOVES_MAX);
-  const plan = useItem<{ readonly moves: readonly Move[] }>(`/v1/rebalance?maxMoves=${isValid ? most : MOVES}`, [
-    'containers',
-    'hosts',
-    'apps',
-  ]);
+  const plan = useItem('planRebalance', {
+    query: { maxMoves: Number(isValid ? most : MOVES) },
+    topics: ['containers', 'hosts', 'apps'],
+  });
   const { value: hosts = [] } = useHosts();
   return (
     <>
@@ -126,7 +125,11 @@ const columns = (hosts: readonly Host[]): readonly Column<Move>[] => [
 ];
 
 const Ask = ({ moves, most }: { readonly moves: number; readonly most: number }) => (
-  <ActionDialog title={t('rebalance.title', { moves })} action={t('kind.rebalance')} onAct={() => rebalance(most)}>
+  <ActionDialog
+    title={t('rebalance.title', { moves })}
+    action={t('kind.rebalance')}
+    onAct={() => call('rebalance', { body: { maxMoves: most } })}
+  >
     <p>{t('rebalance.what')}</p>
   </ActionDialog>
 );

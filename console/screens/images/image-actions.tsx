@@ -1,5 +1,5 @@
 import type { ImageDetail } from '../../../protocol/schemas/image.ts';
-import { deleteImage, preheat } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
@@ -41,7 +41,7 @@ export function ImageActions({ image, tag }: ImageActionsProps) {
 }
 
 async function remove(repository: string, reference: string, isForced: boolean): Promise<void> {
-  await deleteImage(repository, reference, isForced);
+  await call('deleteImage', { params: { repository, reference }, query: { force: isForced || undefined } });
   goTo(linkTo(['images', repository]));
 }
 
@@ -67,7 +67,10 @@ const Preheat = ({ image: { repository, digest } }: { readonly image: ImageDetai
   <ActionDialog
     title={t('images.preheat')}
     action={t('images.preheat')}
-    onAct={async () => goTo(linkTo(['operations', (await preheat(`${repository}@${digest}`)).id]))}
+    onAct={async () => {
+      const operation = await call('preheatImage', { body: { image: `${repository}@${digest}` } });
+      goTo(linkTo(['operations', operation.id]));
+    }}
   >
     <p>{t('images.preheatWhat')}</p>
   </ActionDialog>

@@ -1,6 +1,6 @@
 import { isDigest } from '../../../protocol/digest.ts';
 import type { BlobLocation, ImageDetail } from '../../../protocol/schemas/image.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useItem, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
@@ -20,9 +20,9 @@ interface ImageScreenProps {
 
 /** Shows one image, its layers and the hosts that store each layer. For a tag, it also shows the tag's history. */
 export function ImageScreen({ repository, reference }: ImageScreenProps) {
-  const path = `/v1/repositories/${encodeURIComponent(repository)}/images/${encodeURIComponent(reference)}`;
-  const image = useItem<ImageDetail>(path, ['images']);
-  const blobs = useList<BlobLocation>(`${path}/locations`, ['images', 'hosts'], ({ digest }) => digest);
+  const params = { repository, reference };
+  const image = useItem('getImage', { params, topics: ['images'] });
+  const blobs = useList('listImageLocations', { params, topics: ['images', 'hosts'], keyOf: ({ digest }) => digest });
   const tag = isDigest(reference) ? undefined : reference;
   return (
     <>

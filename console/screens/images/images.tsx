@@ -1,5 +1,5 @@
 import type { Repository } from '../../../protocol/schemas/image.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useList } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
@@ -56,7 +56,7 @@ export function ImagesScreen() {
 }
 
 function RepositoryList({ search }: { readonly search: string }) {
-  const reading = useList<Repository>('/v1/repositories', ['images'], ({ name }) => name);
+  const reading = useList('listRepositories', { topics: ['images'], keyOf: ({ name }) => name });
   return (
     <ReadingView of={reading}>
       {(repositories) => {

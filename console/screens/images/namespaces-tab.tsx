@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Namespace } from '../../../protocol/schemas/image.ts';
-import { putNamespace } from '../../api/actions.ts';
-import { formatBytes, parseBytes, writeBytes } from '../../format/quantity.ts';
+import { formatBytes, parseBytes, writeBytes } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
@@ -13,12 +13,11 @@ import { ReadingView } from '../../ui/reading.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
-const path = '/v1/namespaces';
 const NAMESPACE = /^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$/;
 
 /** Lists the namespaces of the mesh's registry and their quotas. */
 export function NamespacesTab() {
-  const reading = useList<Namespace>(path, ['images'], ({ name }) => name);
+  const reading = useList('listNamespaces', { topics: ['images'], keyOf: ({ name }) => name });
   return (
     <ReadingView of={reading}>
       {(namespaces) => (
@@ -86,8 +85,8 @@ function Quota({ namespace }: { readonly namespace?: Namespace }) {
       action={t('action.save')}
       canAct={NAMESPACE.test(name) && bytes !== undefined}
       onAct={async () => {
-        await putNamespace(name, bytes ?? null);
-        refresh(path);
+        await call('putNamespace', { params: { namespace: name }, body: { quotaBytes: bytes ?? null } });
+        refresh('listNamespaces');
       }}
     >
       <TextField label={t('namespace.one')} value={name} isReadOnly={namespace !== undefined} onText={setName} />

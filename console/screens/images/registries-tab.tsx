@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Upstream } from '../../../protocol/schemas/image.ts';
-import { deleteUpstream, putUpstream } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { changesOf } from '../../api/edit.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
@@ -13,13 +13,12 @@ import { ReadingView } from '../../ui/reading.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
-const path = '/v1/upstreams';
 const HOST = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$/;
 const URL = /^https?:\/\/[^/?#@]+$/;
 
 /** Lists the upstream registries that have a custom URL or credentials. Passwords are write-only. */
 export function RegistriesTab() {
-  const reading = useList<Upstream>(path, ['images'], ({ host }) => host);
+  const reading = useList('listUpstreams', { topics: ['images'], keyOf: ({ host }) => host });
   return (
     <ReadingView of={reading}>
       {(upstreams) => (
@@ -65,8 +64,8 @@ const columns = (): readonly Column<Upstream>[] => [
         title={t('upstream.deleteTitle', { host: upstream.host })}
         what={t('upstream.deleteWhat')}
         onDelete={async () => {
-          await deleteUpstream(upstream.host);
-          refresh(path);
+          await call('deleteUpstream', { params: { host: upstream.host } });
+          refresh('listUpstreams');
         }}
       />
     ),
@@ -87,12 +86,13 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
       canAct={isHost && isUrl}
       onAct={async () => {
         const typed = { url: url.trim() || null, username: username.trim() || null };
-        await putUpstream(host, {
+        const body = {
           ...changesOf({ url: upstream?.url ?? null, username: upstream?.username ?? null }, typed),
           // An empty password keeps the stored one, unless the username is cleared too.
           ...(password === '' ? (username.trim() === '' ? { password: null } : {}) : { password }),
-        });
-        refresh(path);
+        };
+        await call('putUpstream', { params: { host }, body });
+        refresh('listUpstreams');
       }}
     >
       <TextField

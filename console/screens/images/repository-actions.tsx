@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Repository } from '../../../protocol/schemas/image.ts';
-import { changeRepository, deleteRepository } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { changesOf } from '../../api/edit.ts';
 import { isCount } from '../../format/name.ts';
 import { linkTo } from '../../store/link.ts';
@@ -36,7 +36,10 @@ export function RepositoryActions({ repository }: { readonly repository: Reposit
                 what={t('repository.deleteWhat')}
                 name={name}
                 onDelete={async (isForced) => {
-                  await deleteRepository(name, isForced);
+                  await call('deleteRepository', {
+                    params: { repository: name },
+                    query: { force: isForced || undefined },
+                  });
                   goTo(linkTo(['images']));
                 }}
               />
@@ -80,8 +83,9 @@ function Settings({ repository: { name, description: before, retention } }: { re
           ...(globs.length === 0 ? {} : { keepTags: globs }),
         };
         const typed = { description: description.trim(), retention: Object.keys(rules).length === 0 ? null : rules };
-        await changeRepository(name, changesOf({ description: before ?? '', retention: retention ?? null }, typed));
-        refresh('/v1/repositories');
+        const body = changesOf({ description: before ?? '', retention: retention ?? null }, typed);
+        await call('changeRepository', { params: { repository: name }, body });
+        refresh('getRepository');
       }}
     >
       <TextField label={t('column.description')} value={description} onText={setDescription} />

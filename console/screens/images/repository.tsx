@@ -1,5 +1,5 @@
-import type { Image, Repository } from '../../../protocol/schemas/image.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import type { Image } from '../../../protocol/schemas/image.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useItem, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
@@ -12,9 +12,9 @@ import { Tags } from './tags.tsx';
 
 /** Lists the tagged and untagged images of one repository. */
 export function RepositoryScreen({ name }: { readonly name: string }) {
-  const path = `/v1/repositories/${encodeURIComponent(name)}`;
-  const repository = useItem<Repository>(path, ['images']);
-  const images = useList<Image>(`${path}/images`, ['images'], ({ digest }) => digest);
+  const params = { repository: name };
+  const repository = useItem('getRepository', { params, topics: ['images'] });
+  const images = useList('listImages', { params, topics: ['images'], keyOf: ({ digest }) => digest });
   return (
     <>
       <PageHead

@@ -1,5 +1,5 @@
 import type { Transfer } from '../../../protocol/schemas/image.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useTransfers } from '../../store/transfers.ts';
 import { t } from '../../text/text.ts';

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
 import type { HostImageUsage, ImageSettings } from '../../../protocol/schemas/image.ts';
-import { changeImageSettings } from '../../api/actions.ts';
-import { formatBytes, parseBytes, writeBytes } from '../../format/quantity.ts';
+import { formatBytes, parseBytes, writeBytes } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { refresh, useItem, useList } from '../../store/resource.ts';
+import { useImageUsage } from '../../store/lists.ts';
+import { refresh, useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfMay } from '../../ui/if-may.tsx';
@@ -14,7 +15,6 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { WorkDialog } from './work-dialog.tsx';
 
-const settingsPath = '/v1/image-settings';
 const works = [
   ['preheat', 'image.preheat'],
   ['verify', 'image.verify'],
@@ -24,8 +24,8 @@ const rates = ['uploadBytesPerS', 'downloadBytesPerS', 'originBytesPerS'] as con
 
 /** Shows the bandwidth limits and each host's image storage, with buttons to pre-pull, verify and collect garbage. */
 export function UpkeepTab() {
-  const settings = useItem<ImageSettings>(settingsPath, ['images']);
-  const usage = useList<HostImageUsage>('/v1/image-usage', ['images', 'hosts'], ({ hostId }) => hostId);
+  const settings = useItem('getImageSettings', { topics: ['images'] });
+  const usage = useImageUsage();
   return (
     <div class="stack">
       <ReadingView of={settings}>
@@ -99,8 +99,9 @@ function Limits({ settings }: { readonly settings: ImageSettings }) {
       action={t('action.save')}
       canAct={rates.every((rate) => read(rate) !== undefined)}
       onAct={async () => {
-        await changeImageSettings(Object.fromEntries(rates.map((rate) => [rate, read(rate) ?? null])));
-        refresh(settingsPath);
+        const body = Object.fromEntries(rates.map((rate) => [rate, read(rate) ?? null]));
+        await call('changeImageSettings', { body });
+        refresh('getImageSettings');
       }}
     >
       <p class="muted">{t('limits.hint')}</p>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { collectImages, preheat, verifyImages } from '../../api/actions.ts';
-import { parseDuration } from '../../format/quantity.ts';
+import { parseDurationOrSeconds } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { useClusters, useHosts } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
@@ -24,16 +24,17 @@ export function WorkDialog({ work }: { readonly work: Work }) {
   const [where, setWhere] = useState('');
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const { value: clusters = [] } = useClusters();
-  const graceMs = parseDuration(grace.trim());
+  const graceMs = parseDurationOrSeconds(grace.trim());
   const isGraceRead = grace.trim() === '' || graceMs !== undefined;
   const hosts = where === 'hosts' ? { hosts: [...chosen] } : {};
   const start = async (): Promise<void> => {
     const [kind, cluster] = where.split(' ');
+    const targets = kind === 'cluster' ? { cluster } : hosts;
     const operation = await (work === 'preheat'
-      ? preheat(image.trim(), kind === 'cluster' && cluster !== undefined ? { cluster } : hosts)
+      ? call('preheatImage', { body: { image: image.trim(), ...targets } })
       : work === 'verify'
-        ? verifyImages(hosts)
-        : collectImages({ ...hosts, ...(graceMs === undefined ? {} : { graceMs }) }));
+        ? call('verifyImages', { body: hosts })
+        : call('collectImages', { body: { ...hosts, graceMs } }));
     goTo(linkTo(['operations', operation.id]));
   };
   return (

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import { readLogText, saveFile } from '../../api/download.ts';
+import { saveFile } from '../../api/files.ts';
+import { downloadLog, type LogSource } from '../../api/logs.ts';
 import { problemOf } from '../../api/problem.ts';
 import { LogStream } from '../../store/log-stream.ts';
 import { route } from '../../store/router.ts';
@@ -14,8 +15,7 @@ import { choiceOf, logQueryOf } from './query-of.ts';
 import { fileLine } from './row-text.ts';
 
 export interface LogsViewProps {
-  /** The log's path in the API. */
-  readonly path: string;
+  readonly source: LogSource;
   /** The name of the downloaded file, without an extension. */
   readonly name: string;
   /** The replicas that the user can filter by. Omit it for a single container. */
@@ -23,25 +23,26 @@ export interface LogsViewProps {
 }
 
 /** Shows the log of one container, or the logs of all containers of an app merged by time. */
-export function LogsView({ path, name, replicas }: LogsViewProps) {
+export function LogsView({ source, name, replicas }: LogsViewProps) {
   const choice = choiceOf(route.value.query);
-  const asked = logQueryOf(choice).toString();
+  const query = logQueryOf(choice);
+  const streamKey = JSON.stringify([source, query]);
   const hasTimes = route.value.query.get('times') !== 'no';
   const [stream, setStream] = useState<LogStream>();
   const [isFollowed, setFollowed] = useState(true);
   const [problem, setProblem] = useState<Problem>();
-  const [isCut, setCut] = useState(false);
+  const [isTruncated, setTruncated] = useState(false);
   useEffect(() => {
-    const opened = new LogStream(path, new URLSearchParams(asked));
+    const opened = new LogStream(source, query);
     setStream(opened);
     setFollowed(true);
     return () => opened.stop();
-  }, [path, asked]);
+  }, [streamKey]);
   const download = async (): Promise<void> => {
     setProblem(undefined);
     try {
-      const file = await readLogText(path, logQueryOf(choice, true), fileLine);
-      setCut(file.isCut);
+      const file = await downloadLog(source, logQueryOf(choice, true), fileLine);
+      setTruncated(file.isTruncated);
       saveFile(file.blob, `${name}.log`);
     } catch (error) {
       setProblem(problemOf(error));
@@ -51,12 +52,12 @@ export function LogsView({ path, name, replicas }: LogsViewProps) {
     <div class="stack-tight logs">
       <LogChoices choice={choice} replicas={replicas} hasTimes={hasTimes} onDownload={download} />
       {problem !== undefined && <ProblemBox problem={problem} />}
-      {isCut && <p class="note">{t('logs.fileCut')}</p>}
+      {isTruncated && <p class="note">{t('logs.fileCut')}</p>}
       {stream?.problem.value !== undefined && <ProblemBox problem={stream.problem.value} />}
       {stream !== undefined && (
         <>
           <LogList
-            key={`${path}?${asked}`}
+            key={streamKey}
             stream={stream}
             hasTimes={hasTimes}
             hasNames={replicas !== undefined}

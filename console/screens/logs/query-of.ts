@@ -1,3 +1,5 @@
+import type { ApiQuery } from '../../../protocol/api-client.ts';
+
 /** The log filters as they are stored in the URL. An unset filter is an empty string. */
 export interface LogChoice {
   readonly q: string;
@@ -37,19 +39,17 @@ export const choiceOf = (query: URLSearchParams): LogChoice =>
 export function logQueryOf(
   { q, since, from, to, tail, stream, replica, previous }: LogChoice,
   isFile = false,
-): URLSearchParams {
-  const query = new URLSearchParams();
-  const set = (name: string, value: string | undefined): void => {
-    if (value !== undefined && value !== '') query.set(name, value);
+): ApiQuery<'readAppLogs'> {
+  const isCustom = since === 'custom';
+  return {
+    grep: q || undefined,
+    since: isCustom ? momentOf(from) : since || undefined,
+    until: isCustom ? momentOf(to) : undefined,
+    tail: isFile || tail === '' ? undefined : Number(tail),
+    stream: stream === 'stdout' || stream === 'stderr' ? stream : undefined,
+    replica: replica === '' ? undefined : Number(replica),
+    previous: previous === 'true' || undefined,
   };
-  set('grep', q);
-  set('since', since === 'custom' ? momentOf(from) : since);
-  if (since === 'custom') set('until', momentOf(to));
-  if (!isFile) set('tail', tail);
-  set('stream', stream);
-  set('replica', replica);
-  set('previous', previous);
-  return query;
 }
 
 /** Converts a `datetime-local` value in the user's time zone to RFC 3339 in UTC. */

@@ -1,8 +1,8 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
-import { useEach, usePolling } from '../../store/resource.ts';
+import { useEach } from '../../store/resource.ts';
 import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
@@ -45,9 +45,11 @@ const order = (a: Container, b: Container): number => a.replica - b.replica || (
 export function AppMetricsView({ containers }: { readonly containers: readonly Container[] }) {
   const range = chosenRange();
   const shown = containers.toSorted(order).slice(0, REPLICAS_MAX);
-  const paths = shown.map(({ id }) => `/v1/containers/${encodeURIComponent(id)}/metrics?since=${range}`);
-  const reading = useEach<UsageHistory>(paths);
-  usePolling(paths.join(' '), POLL_MS[range] * Math.max(1, Math.ceil(paths.length / READ_AT_ONCE)));
+  const reading = useEach(
+    'getContainerMetrics',
+    shown.map(({ id }) => ({ params: { container: id }, query: { since: range } })),
+    { pollMs: POLL_MS[range] * Math.max(1, Math.ceil(shown.length / READ_AT_ONCE)) },
+  );
   if (shown.length === 0) return <Empty title={t('app.noContainers')} />;
   return (
     <div class="stack">

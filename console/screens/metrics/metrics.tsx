@@ -1,6 +1,7 @@
+import type { Container } from '../../../protocol/schemas/host.ts';
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
-import { useItem, usePolling } from '../../store/resource.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { type Reading, useItem } from '../../store/resource.ts';
 import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
@@ -8,12 +9,12 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { ReadingView } from '../../ui/reading.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Chart } from './chart.tsx';
-import { chosenRange, POLL_MS, RANGE_MS, RangeChoice } from './range-choice.tsx';
+import { chosenRange, POLL_MS, RANGE_MS, type Range, RangeChoice } from './range-choice.tsx';
 import { type Measure, type Summary, seriesOf, summaryOf } from './series-of.ts';
 
 interface MetricsViewProps {
-  /** The history's path in the API. */
-  readonly path: string;
+  readonly reading: Reading<UsageHistory>;
+  readonly range: Range;
   /** Drawn as a line in the memory chart, unless it is omitted or 0. */
   readonly memoryLimitBytes?: number;
 }
@@ -48,12 +49,30 @@ const kinds: readonly ChartKind[] = [
   },
 ];
 
-/** Shows the usage of a host or container as charts and as a table. */
-export function MetricsView({ path, memoryLimitBytes = 0 }: MetricsViewProps) {
+/** Shows the usage of a host. */
+export function HostMetrics({ hostId }: { readonly hostId: string }) {
   const range = chosenRange();
-  const whole = `${path}?since=${range}`;
-  const reading = useItem<UsageHistory>(whole, []);
-  usePolling(whole, POLL_MS[range]);
+  const reading = useItem('getHostMetrics', {
+    params: { host: hostId },
+    query: { since: range },
+    pollMs: POLL_MS[range],
+  });
+  return <MetricsView reading={reading} range={range} />;
+}
+
+/** Shows the usage of a container, with its memory limit. */
+export function ContainerMetrics({ container }: { readonly container: Container }) {
+  const range = chosenRange();
+  const reading = useItem('getContainerMetrics', {
+    params: { container: container.id },
+    query: { since: range },
+    pollMs: POLL_MS[range],
+  });
+  return <MetricsView reading={reading} range={range} memoryLimitBytes={container.memoryBytes} />;
+}
+
+/** Shows a usage history as charts and as a table. */
+function MetricsView({ reading, range, memoryLimitBytes = 0 }: MetricsViewProps) {
   return (
     <div class="stack">
       <RangeChoice range={range} />

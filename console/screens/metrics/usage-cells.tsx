@@ -1,4 +1,4 @@
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { TRAIL_SLOTS, type Trail } from '../../store/trails.ts';
 import { t } from '../../text/text.ts';
 import { Sparkline } from '../../ui/sparkline.tsx';

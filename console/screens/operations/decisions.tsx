@@ -1,5 +1,5 @@
 import type { AppOperation, Decision, OfferView, Refusal } from '../../../protocol/schemas/operation.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';

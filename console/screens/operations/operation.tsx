@@ -1,7 +1,7 @@
 import type { Operation } from '../../../protocol/schemas/operation.ts';
-import { cancelOperation } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { operationState } from '../../format/state.ts';
-import { formatDuration } from '../../format/time.ts';
+import { formatElapsed } from '../../format/time.ts';
 import { nowMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
@@ -89,7 +89,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
             <Facts
               facts={[
                 [t('column.begun'), <Age key="begun" at={createdAt} />],
-                [t('operation.took'), formatDuration(tookMs)],
+                [t('operation.took'), formatElapsed(tookMs)],
                 [t('operation.actor'), actor],
                 [t('operation.id'), <code key="id">{id}</code>],
               ]}
@@ -124,7 +124,7 @@ function Cancel({ id }: { readonly id: string }) {
       title={t('operation.cancelTitle')}
       action={t('operation.cancel')}
       isDanger
-      onAct={() => cancelOperation(id)}
+      onAct={() => call('cancelOperation', { params: { operation: id } })}
     >
       <p>{t('operation.cancelWhat')}</p>
     </ActionDialog>

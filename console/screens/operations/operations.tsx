@@ -14,7 +14,7 @@ const kinds = [
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;
 
 /** Only this many of the newest operations are listed. */
-const SHOWN = '200';
+const SHOWN = 200;
 
 /** Lists the running operations and those of the past week. */
 export function OperationsScreen() {
@@ -22,8 +22,8 @@ export function OperationsScreen() {
   const kind = route.value.query.get('kind') ?? '';
   const reading = useOperations({
     limit: SHOWN,
-    ...(state === '' ? {} : { state }),
-    ...(kind === '' ? {} : { kind }),
+    state: states.find((one) => one === state),
+    kind: kinds.find((one) => one === kind),
   });
   return (
     <>

@@ -1,6 +1,7 @@
+import type { OperationId } from '../../../protocol/ids.ts';
 import type { RolloutAction } from '../../../protocol/schemas/app.ts';
 import type { RolloutView } from '../../../protocol/schemas/rollout.ts';
-import { actOnRollout } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import type { Tone } from '../../format/tone.ts';
 import { detailText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -20,7 +21,7 @@ interface RolloutPanelProps {
   readonly group: string;
   readonly app: string;
   readonly cluster: string;
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly rollout: RolloutView;
 }
 
@@ -41,7 +42,7 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
         title={t(`rollout.${action}`)}
         action={t(`rollout.${action}`)}
         isDanger={action === 'abort'}
-        onAct={() => actOnRollout({ group, app }, { cluster, operationId }, action)}
+        onAct={() => call('actOnRollout', { params: { group, app, action }, body: { cluster, operationId } })}
       >
         <p>{t(`rollout.${action}What`, { from: from.version, to })}</p>
       </ActionDialog>

@@ -1,5 +1,5 @@
 import type { ImageOperationStep, MoveStep, Operation, OperationStep } from '../../../protocol/schemas/operation.ts';
-import { formatBytes } from '../../format/quantity.ts';
+import { formatBytes } from '../../../protocol/units.ts';
 import type { Tone } from '../../format/tone.ts';
 import { linkTo } from '../../store/link.ts';
 import { detailText, t } from '../../text/text.ts';

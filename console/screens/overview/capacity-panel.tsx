@@ -1,6 +1,6 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { HostUsage } from '../../../protocol/schemas/usage.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { useUsage } from '../../store/usage-trail.ts';
 import { t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';

@@ -17,8 +17,8 @@ export function OverviewScreen() {
   const { value: apps, problem: ofApps } = useApps();
   const { value: containers, problem: ofContainers } = useContainers();
   const { value: running = [] } = useOperations({ state: 'running' });
-  const { value: events = [] } = useEvents({ limit: '8' });
-  const { value: failed = [] } = useOperations({ state: 'failed', limit: '5' });
+  const { value: events = [] } = useEvents({ limit: 8 });
+  const { value: failed = [] } = useOperations({ state: 'failed', limit: 5 });
   const problem = ofHosts ?? ofApps ?? ofContainers;
   if (hosts === undefined || apps === undefined || containers === undefined)
     return problem === undefined ? <Empty title={t('state.loading')} /> : <ProblemBox problem={problem} />;

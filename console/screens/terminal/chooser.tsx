@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
-import { openShell } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
-import { useList, usePolling } from '../../store/resource.ts';
+import { useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Field } from '../../ui/field.tsx';
@@ -41,12 +41,12 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
     setBusy(true);
     setProblem(undefined);
     try {
-      const request = {
+      const body = {
         tty: true,
         ...(words.length === 0 ? {} : { command: [...words] }),
         ...(user === '' ? {} : { user }),
       };
-      onOpened(await openShell(container.id, request));
+      onOpened(await call('openShell', { params: { container: container.id }, body }));
     } catch (error) {
       setProblem(problemOf(error));
     } finally {
@@ -117,9 +117,12 @@ function SessionsPanel({
   readonly containerId: string;
   readonly onJoin: (id: string) => void;
 }) {
-  const path = `/v1/containers/${encodeURIComponent(containerId)}/shells`;
-  const reading = useList<ShellSession>(path, ['containers'], ({ id }) => id);
-  usePolling(path, POLL_MS);
+  const reading = useList('listShells', {
+    params: { container: containerId },
+    pollMs: POLL_MS,
+    topics: ['containers'],
+    keyOf: ({ id }) => id,
+  });
   return (
     <Panel title={t('terminal.sessions')} isFlush>
       <ReadingView of={reading}>

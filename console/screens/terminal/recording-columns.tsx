@@ -1,7 +1,7 @@
 import type { Recording } from '../../../protocol/schemas/recording.ts';
-import { deleteRecording } from '../../api/actions.ts';
-import { formatBytes } from '../../format/quantity.ts';
-import { formatDuration } from '../../format/time.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { call } from '../../api/client.ts';
+import { formatElapsed } from '../../format/time.ts';
 import { refresh } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -10,8 +10,6 @@ import { openDialog } from '../../ui/dialog.tsx';
 import { IfMay } from '../../ui/if-may.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import type { Column } from '../../ui/table.tsx';
-
-export const recordingsPath = '/v1/recordings';
 
 /** Returns the table columns that all lists of recordings share. */
 export const recordingColumns = (onPlay: (id: string) => void): readonly Column<Recording>[] => [
@@ -51,12 +49,12 @@ export const recordingColumns = (onPlay: (id: string) => void): readonly Column<
 function Lasted({ recording: { state, openedAt, endedAt } }: { readonly recording: Recording }) {
   if (state === 'running') return <Status tone="busy">{t('recording.running')}</Status>;
   if (state === 'broken-off' || endedAt === undefined) return <Status tone="warn">{t('recording.brokenOff')}</Status>;
-  return formatDuration(Date.parse(endedAt) - Date.parse(openedAt));
+  return formatElapsed(Date.parse(endedAt) - Date.parse(openedAt));
 }
 
 async function remove(id: string): Promise<void> {
-  await deleteRecording(id);
-  refresh(recordingsPath);
+  await call('deleteRecording', { params: { recording: id } });
+  refresh('listRecordings');
 }
 
 const Remove = ({ id }: { readonly id: string }) => (

@@ -1,9 +1,8 @@
-import type { Recording } from '../../../protocol/schemas/recording.ts';
 import { useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Panel } from '../../ui/panel.tsx';
 import { Table } from '../../ui/table.tsx';
-import { recordingColumns, recordingsPath } from './recording-columns.tsx';
+import { recordingColumns } from './recording-columns.tsx';
 
 interface RecordingsPanelProps {
   readonly containerId: string;
@@ -12,8 +11,11 @@ interface RecordingsPanelProps {
 
 /** Lists a container's shell recordings. It renders nothing if there are none or the user may not read them. */
 export function RecordingsPanel({ containerId, onPlay }: RecordingsPanelProps) {
-  const path = `${recordingsPath}?container=${encodeURIComponent(containerId)}`;
-  const { value: recordings = [] } = useList<Recording>(path, ['containers', 'events'], ({ id }) => id);
+  const { value: recordings = [] } = useList('listRecordings', {
+    query: { container: containerId },
+    topics: ['containers', 'events'],
+    keyOf: ({ id }) => id,
+  });
   if (recordings.length === 0) return null;
   return (
     <Panel title={t('replay.recordings')} isFlush>

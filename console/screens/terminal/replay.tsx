@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import { readRecording } from '../../api/actions.ts';
-import { saveFile } from '../../api/download.ts';
+import { open } from '../../api/client.ts';
+import { saveFile } from '../../api/files.ts';
 import { problemOf } from '../../api/problem.ts';
-import { formatDuration } from '../../format/time.ts';
+import { formatElapsed } from '../../format/time.ts';
 import '../../style/terminal.css';
 import { t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
@@ -31,7 +31,8 @@ export function ReplayView({ recordingId, leave, onLeave }: ReplayViewProps) {
     const over = new AbortController();
     const view = new TerminalView(place.current);
     let made: Player | undefined;
-    readRecording(recordingId, over.signal)
+    open('readRecording', { params: { recording: recordingId }, signal: over.signal })
+      .then((response) => response.text())
       .then((read) => {
         if (over.signal.aborted) return;
         made = new Player(parseCast(read), view);
@@ -74,7 +75,7 @@ function Controls({ player }: { readonly player: Player }) {
   const atS = player.atS.value;
   const isPlaying = player.isPlaying.value;
   const { lengthS } = player.cast;
-  const words = `${formatDuration(atS * 1_000)} / ${formatDuration(lengthS * 1_000)}`;
+  const words = `${formatElapsed(atS * 1_000)} / ${formatElapsed(lengthS * 1_000)}`;
   return (
     <>
       <button type="button" class="primary" onClick={() => (isPlaying ? player.pause() : player.play())}>

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { ShellTicket } from '../../../protocol/schemas/shell.ts';
-import { closeShell } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 import type { Tone } from '../../format/tone.ts';
 import { ShellAttachment, type ShellState } from '../../store/shell-attachment.ts';
@@ -77,7 +77,7 @@ export function SessionView({ containerId, isGoing, sessionId, first, onLeave }:
   }, [isOver, terminal]);
   const end = async (): Promise<void> => {
     try {
-      await closeShell(containerId, sessionId);
+      await call('closeShell', { params: { container: containerId, session: sessionId } });
     } catch (error) {
       setProblem(problemOf(error));
     }

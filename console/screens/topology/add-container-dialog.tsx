@@ -1,11 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
-import { appPath, deploy, scale } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { useContainersOf } from '../../store/lists.ts';
-import { useList } from '../../store/resource.ts';
+import { useContainersOf, useVersions } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
@@ -24,9 +22,7 @@ interface Props {
  */
 export function AddContainerDialog({ name, deployment }: Props) {
   const { cluster, version, replicas, rollout } = deployment;
-  const { value: versions = [] } = useList<Version>(`${appPath(name)}/versions`, ['apps'], ({ number }) =>
-    String(number),
-  );
+  const { value: versions = [] } = useVersions(name);
   const { value: containers } = useContainersOf(name);
   const [chosen, setChosen] = useState(version);
   const isCanary = chosen !== version;
@@ -42,7 +38,9 @@ export function AddContainerDialog({ name, deployment }: Props) {
       action={t('topology.add')}
       canAct={containers !== undefined}
       onAct={async () => {
-        const operation = isCanary ? await deploy(name, request) : await scale(name, cluster, replicas + 1);
+        const operation = isCanary
+          ? await call('deploy', { params: name, body: request })
+          : await call('scale', { params: { ...name, cluster }, body: { replicas: replicas + 1 } });
         goTo(linkTo(['operations', operation.id]));
       }}
     >

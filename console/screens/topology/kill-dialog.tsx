@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { kill } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { TextField } from '../../ui/text-field.tsx';
@@ -19,7 +19,7 @@ export function KillDialog({ container: { id, name } }: { readonly container: Co
       action={t('container.kill')}
       isDanger
       canAct={isSignal}
-      onAct={() => kill(id, wanted)}
+      onAct={() => call('killContainer', { params: { container: id }, body: { signal: wanted } })}
     >
       <p>{t('container.killWhat')}</p>
       <TextField

@@ -1,7 +1,7 @@
 import type { Signal } from '@preact/signals';
 import { memo } from 'preact/compat';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { formatBytes, formatCores } from '../../format/quantity.ts';
+import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { containerState, hostState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { t } from '../../text/text.ts';

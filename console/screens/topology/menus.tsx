@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { AccessAction } from '../../../protocol/actions.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { power, removeContainer } from '../../api/actions.ts';
+import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { may } from '../../store/rights.ts';
 import { goTo } from '../../store/router.ts';
@@ -62,7 +62,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
         <ActionDialog
           title={t(`container.${action}Title`, { name })}
           action={t(`container.${action}`)}
-          onAct={() => power(id, action)}
+          onAct={() => call(`${action}Container`, { params: { container: id } })}
         >
           <p>{t(`container.${action}What`)}</p>
         </ActionDialog>
@@ -96,7 +96,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
             title={t('container.removeTitle', { name })}
             action={t('container.remove')}
             isDanger
-            onAct={() => removeContainer(id)}
+            onAct={() => call('removeContainer', { params: { container: id } })}
           >
             <p>{t('container.removeWhat')}</p>
           </ActionDialog>

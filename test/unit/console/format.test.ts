@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { formatAge, formatElapsed, formatMoment } from '../../../console/format/time.ts';
 import {
   formatBytes,
   formatCores,
   parseBytes,
   parseCores,
-  parseDuration,
+  parseDurationOrSeconds,
   writeBytes,
   writeDuration,
-} from '../../../console/format/quantity.ts';
-import { formatAge, formatDuration, formatMoment } from '../../../console/format/time.ts';
+} from '../../../protocol/units.ts';
 
 const KiB = 1024;
 
@@ -32,15 +32,15 @@ describe('quantities', () => {
     ['-1', undefined],
     ['1e9', undefined],
     ['12 cats', undefined],
-  ])('"%s" is read as %s', (text, bytes) => expect(parseBytes(text)).toBe(bytes));
+  ])('"%s" is parsed as %s', (text, bytes) => expect(parseBytes(text)).toBe(bytes));
 
-  it('what is written for a form is read as the same', () => {
+  it('sizes round-trip through a form field', () => {
     for (const bytes of [1, 1_000, KiB, 6 * KiB ** 2, 3 * KiB ** 3, KiB ** 3 + 1]) {
       expect(parseBytes(writeBytes(bytes))).toBe(bytes);
     }
   });
 
-  it('thousandths of cores are cores and back', () => {
+  it('millicores are formatted as cores and parsed back', () => {
     expect(formatCores(250)).toBe('0.25');
     expect(formatCores(4_000)).toBe('4');
     expect([0, 0.5, 1, 1.23, 12.34, 123.4].map(formatCores)).toEqual([
@@ -64,18 +64,18 @@ describe('times', () => {
     [45 * 60_000, '45m'],
     [47 * 3_600_000, '47h'],
     [8 * 86_400_000, '8d'],
-  ])('%s ms are %s', (ms, words) => expect(formatDuration(ms)).toBe(words));
+  ])('%s ms are %s', (ms, words) => expect(formatElapsed(ms)).toBe(words));
 
-  it('what is no time has no age, and is shown as it stands', () => {
+  it('an invalid timestamp has no age, and is shown unchanged', () => {
     expect(formatAge('soon', 0)).toBe('');
     expect(formatMoment('soon', 'en')).toBe('soon');
   });
 });
 
-it('times are typed as one writes them, and written as they are read', () => {
+it('durations round-trip through a form field, and a bare number is seconds', () => {
   for (const ms of [0, 1, 500, 2_000, 90_000, 300_000, 3_600_000, 86_400_000]) {
-    expect(parseDuration(writeDuration(ms))).toBe(ms);
+    expect(parseDurationOrSeconds(writeDuration(ms))).toBe(ms);
   }
-  expect(parseDuration('1.5')).toBe(1_500);
-  expect(parseDuration('soon')).toBeUndefined();
+  expect(parseDurationOrSeconds('1.5')).toBe(1_500);
+  expect(parseDurationOrSeconds('soon')).toBeUndefined();
 });

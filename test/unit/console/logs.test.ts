@@ -143,11 +143,11 @@ describe('the log buffer', () => {
 
 it('converts the filters in the URL to the API query', () => {
   const choice = choiceOf(new URLSearchParams('q=error&since=15m&stream=stderr&replica=2&from=2030-01-01T00:00'));
-  expect(logQueryOf(choice).toString()).toBe('grep=error&since=15m&tail=1000&stream=stderr&replica=2');
-  expect(logQueryOf(choice, true).has('tail')).toBe(false);
+  expect(logQueryOf(choice)).toEqual({ grep: 'error', since: '15m', tail: 1000, stream: 'stderr', replica: 2 });
+  expect(logQueryOf(choice, true).tail).toBeUndefined();
   const custom = logQueryOf(choiceOf(new URLSearchParams('since=custom&from=2030-01-01T00:00&to=nonsense')));
-  expect(custom.get('since')).toBe(new Date('2030-01-01T00:00').toISOString());
-  expect(custom.has('until')).toBe(false);
+  expect(custom.since).toBe(new Date('2030-01-01T00:00').toISOString());
+  expect(custom.until).toBeUndefined();
 });
 
 it('pretty-prints JSON, with or without colours, and leaves other lines unchanged', () => {

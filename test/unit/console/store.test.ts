@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventStreamParser } from '../../../console/api/event-stream.ts';
+import { eventStreamParser } from '../../../console/api/event-stream.ts';
 import { linkTo, parseRoute } from '../../../console/store/link.ts';
 import { retryDelayMs } from '../../../console/store/retry.ts';
 import { merge, reuse } from '../../../console/store/reuse.ts';
@@ -8,17 +8,17 @@ describe('an event stream', () => {
   it('is parsed into messages at any chunk boundary, ignoring heartbeats', () => {
     const text = ': begin\n\nevent: changes\ndata: {"a":1}\n\n: still here\n\nid: 7\nevent: changes\ndata: {"a":2}\n\n';
     for (let cut = 0; cut <= text.length; cut++) {
-      const parser = new EventStreamParser();
-      const messages = [...parser.push(text.slice(0, cut)), ...parser.push(text.slice(cut))];
+      const parse = eventStreamParser();
+      const messages = [...parse(text.slice(0, cut)), ...parse(text.slice(cut))];
       expect(messages.map(({ event, data }) => `${event} ${data}`)).toEqual(['changes {"a":1}', 'changes {"a":2}']);
     }
   });
 
   it('fails when a message exceeds the size limit', () => {
-    const parser = new EventStreamParser();
+    const parse = eventStreamParser();
     expect(() => {
-      for (let chunk = 0; chunk < 100; chunk++) parser.push(`data: ${'x'.repeat(64 * 1_024)}`);
-    }).toThrow(RangeError);
+      for (let chunk = 0; chunk < 100; chunk++) parse(`data: ${'x'.repeat(64 * 1_024)}`);
+    }).toThrow(/max buffer size/);
   });
 });
 
