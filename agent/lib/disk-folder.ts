@@ -1,6 +1,7 @@
 import { open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { compareText } from './core/order.ts';
 import type { Folder, FolderFile } from './folder.ts';
 import { makePrivateDirectory, writePrivateFile } from './local-files.ts';
@@ -89,6 +90,6 @@ async function withDiskError<T>(act: () => Promise<T>): Promise<T> {
     return await act();
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ShoalError('not-stored', `the disk of this host failed: ${reason}`, { cause });
+    throw new ShoalError('not-stored', msg('lib.disk-failed', { reason }), { cause });
   }
 }

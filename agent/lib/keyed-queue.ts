@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 
 /**
  * Runs tasks with the same key one at a time, and tasks with different keys concurrently. Each key holds at most
@@ -16,7 +17,7 @@ export class KeyedQueue {
   async run<T>(key: string, task: () => Promise<T>): Promise<T> {
     const tail = this.#tails.get(key) ?? { promise: Promise.resolve(), waiting: 0 };
     if (tail.waiting >= this.#maxWaiting) {
-      throw new ShoalError('rate-limited', `${tail.waiting} changes of ${key} are waiting already; try again`);
+      throw new ShoalError('rate-limited', msg('lib.queue-full', { count: tail.waiting, key }));
     }
     tail.waiting += 1;
     const mine = tail.promise.then(task, task);

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Store, StoreOp } from './store.ts';
 
 const byUtf8 = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
@@ -37,6 +38,6 @@ export class FakeStore implements Store {
   }
 
   #assertOpen(): void {
-    if (!this.#isOpen) throw new ShoalError('not-ready', 'The store is closed');
+    if (!this.#isOpen) throw new ShoalError('not-ready', msg('mesh.store-closed'));
   }
 }

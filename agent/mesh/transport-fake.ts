@@ -2,6 +2,7 @@ import { type Duplex, duplexPair } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Delta, GossipMessage } from './core/messages.ts';
 import type { Admission, CallHandler, CallOptions, StreamHandler, Transport, TransportStats } from './transport.ts';
@@ -82,7 +83,7 @@ export class FakeNetwork {
 }
 
 const pair = (a: HostId, b: HostId): string => [a, b].sort().join(' ');
-const unreachable = (): ShoalError => new ShoalError('host-unreachable', 'The host cannot be reached.');
+const unreachable = (): ShoalError => new ShoalError('host-unreachable', msg('mesh.dial-failed'));
 
 /** Freezes a message deeply, because all receivers share the same object. */
 function freeze(value: object): void {
@@ -186,8 +187,8 @@ class FakeTransport implements Transport {
 
   async call(to: HostId, method: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const { timeoutMs, signal } = options;
-    if (body.length > limits.callBodyBytes) throw new ShoalError('too-large', 'The body of the call is too large.');
-    if (signal?.aborted) throw new ShoalError('cancelled', 'The call was cancelled.');
+    if (body.length > limits.callBodyBytes) throw new ShoalError('too-large', msg('mesh.request-too-large'));
+    if (signal?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'));
     if (!this.#connect(to)) throw unreachable();
     const peer = this.#connected.get(to);
     const ended = this.#ended.get(to)?.signal;
@@ -198,9 +199,9 @@ class FakeTransport implements Transport {
       stop.abort(error);
     };
     const cancelTimer = this.#clock.after(timeoutMs, () =>
-      fail(new ShoalError('timeout', `No runHandler within ${timeoutMs} ms.`)),
+      fail(new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }))),
     );
-    const onAbort = () => fail(new ShoalError('cancelled', 'The call was cancelled.'));
+    const onAbort = () => fail(new ShoalError('cancelled', msg('mesh.call-cancelled')));
     const onEnded = () => fail(unreachable());
     signal?.addEventListener('abort', onAbort);
     ended?.addEventListener('abort', onEnded);
@@ -219,8 +220,9 @@ class FakeTransport implements Transport {
   }
 
   async openStream(to: HostId, method: string, header: Uint8Array, { signal }: CallOptions): Promise<Duplex> {
-    if (header.length > limits.streamHeaderBytes) throw new ShoalError('too-large', 'The header is too large.');
-    if (signal?.aborted) throw new ShoalError('cancelled', 'The call was cancelled.');
+    if (header.length > limits.streamHeaderBytes)
+      throw new ShoalError('too-large', msg('mesh.stream-header-too-large'));
+    if (signal?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'));
     const peer = this.#connect(to) ? this.#connected.get(to) : undefined;
     const ended = this.#ended.get(to)?.signal;
     if (peer === undefined || ended === undefined) throw unreachable();
@@ -272,9 +274,9 @@ class FakeTransport implements Transport {
   async serve(from: HostId, method: string, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     await Promise.resolve();
     const handler = this.#handlers.get(method);
-    if (handler === undefined) throw new ShoalError('invalid-request', 'There is no such method.');
+    if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-method'));
     const running = this.#running.get(from) ?? 0;
-    if (running >= limits.callsPerPeer) throw new ShoalError('rate-limited', 'Too many calls of one host at once.');
+    if (running >= limits.callsPerPeer) throw new ShoalError('rate-limited', msg('mesh.too-many-calls'));
     this.#running.set(from, running + 1);
     try {
       return await runHandler(handler, from, body, signal, limits.callBodyBytes);
@@ -287,13 +289,13 @@ class FakeTransport implements Transport {
   async serveStream(from: HostId, method: string, header: Uint8Array, stream: Duplex): Promise<void> {
     await Promise.resolve();
     const handler = this.#streamHandlers.get(method);
-    if (handler === undefined) throw new ShoalError('invalid-request', 'There is no such stream.');
+    if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-stream'));
     const gone = new AbortController();
-    stream.once('close', () => gone.abort(new ShoalError('cancelled', 'The caller is gone.')));
+    stream.once('close', () => gone.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected'))));
     try {
       (await handler(from, header, gone.signal))(stream);
     } catch (error) {
-      throw error instanceof ShoalError ? error : new ShoalError('internal', 'The host failed to answer.');
+      throw error instanceof ShoalError ? error : new ShoalError('internal', msg('mesh.handler-failed'));
     }
   }
 
@@ -389,8 +391,8 @@ async function runHandler(handler: CallHandler, from: HostId, body: Uint8Array, 
   try {
     reply = await handler(from, body, signal);
   } catch (error) {
-    throw error instanceof ShoalError ? error : new ShoalError('internal', 'The host failed to answer.');
+    throw error instanceof ShoalError ? error : new ShoalError('internal', msg('mesh.handler-failed'));
   }
-  if (reply.length > maxBytes) throw new ShoalError('too-large', 'The answer is too large for one call.');
+  if (reply.length > maxBytes) throw new ShoalError('too-large', msg('mesh.response-too-large'));
   return reply.slice();
 }

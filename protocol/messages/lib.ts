@@ -1,2 +1,5 @@
 /** English templates for the messages of `agent/lib`. */
-export const lib = {} as const;
+export const lib = {
+  'lib.disk-failed': "Cannot access this host's disk: {reason}",
+  'lib.queue-full': 'Too many changes to {key} are queued ({count}). Try again later.',
+} as const;

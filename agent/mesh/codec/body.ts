@@ -1,5 +1,6 @@
 import type Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { shape } from './shape.ts';
 
 /** Encodes and decodes the body of a request or response. */
@@ -39,7 +40,7 @@ export function parseJson(bytes: Uint8Array): unknown {
 
 /** @throws ShoalError invalid-request if the value is undefined, meaning that it was missing or invalid */
 export function required<T>(value: T | undefined): T {
-  if (value === undefined) throw new ShoalError('invalid-request', 'The body is not what its protocol says.');
+  if (value === undefined) throw new ShoalError('invalid-request', msg('mesh.body-invalid'));
   return value;
 }
 
@@ -47,6 +48,6 @@ function attempt<T>(read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    throw new ShoalError('invalid-request', 'The body cannot be read.', { cause });
+    throw new ShoalError('invalid-request', msg('mesh.body-malformed'), { cause });
   }
 }

@@ -1,5 +1,6 @@
 import { Level } from 'level';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Store, StoreOp } from '../store.ts';
 import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './reserved-space.ts';
 
@@ -95,7 +96,7 @@ export class LevelStore implements Store {
 /** Throws the error for a full or broken disk. */
 function notStored(error: unknown): never {
   const reason = systemTextOf(reasonOf(error));
-  throw new ShoalError('not-stored', `A member could not write to its disk: ${reason}.`, { cause: error });
+  throw new ShoalError('not-stored', msg('mesh.disk-write-failed', { reason }), { cause: error });
 }
 
 /** Unwraps an error. When opening fails, LevelDB puts the real reason in `cause`. */
@@ -121,17 +122,13 @@ function toShoalError(error: unknown): ShoalError {
   const cause = { cause: error };
   switch (codeOf(reason)) {
     case 'LEVEL_LOCKED':
-      return new ShoalError('conflict', 'Another agent uses this data directory', cause);
+      return new ShoalError('conflict', msg('mesh.store-locked'), cause);
     case 'LEVEL_DATABASE_NOT_OPEN':
     case 'LEVEL_ITERATOR_NOT_OPEN':
-      return new ShoalError('not-ready', 'The store is closed', cause);
+      return new ShoalError('not-ready', msg('mesh.store-closed'), cause);
     case 'LEVEL_CORRUPTION':
-      return new ShoalError('internal', 'The database in the data directory is damaged', cause);
+      return new ShoalError('internal', msg('mesh.store-corrupt'), cause);
     default:
-      return new ShoalError(
-        'internal',
-        `The database in the data directory can not be read or written: ${systemTextOf(reason)}`,
-        cause,
-      );
+      return new ShoalError('internal', msg('mesh.store-failed', { reason: systemTextOf(reason) }), cause);
   }
 }

@@ -2,6 +2,7 @@ import type { Stream } from '@libp2p/interface';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { Log } from '../../lib/log.ts';
 import type { CallHandler, CallOptions } from '../transport.ts';
@@ -59,8 +60,7 @@ async function sendRequest(
 ): Promise<CallReply> {
   const { open, keep } = streams;
   const { timeoutMs, signal: cancel } = options;
-  if (request.body.length > limits.callBodyBytes)
-    throw new ShoalError('too-large', 'The body of the call is too large.');
+  if (request.body.length > limits.callBodyBytes) throw new ShoalError('too-large', msg('mesh.request-too-large'));
   const deadline = deadlineAfter(timeoutMs);
   const signal = cancel === undefined ? deadline : AbortSignal.any([cancel, deadline]);
   let stream = kept;
@@ -72,17 +72,17 @@ async function sendRequest(
     stream.send(withLength(encodeRequest({ ...request, keepAlive, timeoutMs: waitMs })));
     if (!keepAlive) closeWrite(stream);
     const reply = decodeReply(await readFrame(stream, CALL_FRAME_BYTES, signal));
-    if (reply === undefined) throw new ShoalError('internal', "The host's answer cannot be read.");
+    if (reply === undefined) throw new ShoalError('internal', msg('mesh.response-malformed'));
     if (reply.keepAlive && keep !== undefined) keep(stream);
     else closeWrite(stream);
     return reply;
   } catch (cause) {
     stream?.abort(new Error('the call ended'));
     if (kept !== undefined && cause instanceof EndOfStream) return sendRequest(undefined, streams, request, options);
-    if (cancel?.aborted) throw new ShoalError('cancelled', 'The call was cancelled.', { cause });
-    if (deadline.aborted) throw new ShoalError('timeout', `No answer within ${timeoutMs} ms.`, { cause });
+    if (cancel?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'), { cause });
+    if (deadline.aborted) throw new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }), { cause });
     if (cause instanceof ShoalError) throw cause;
-    throw new ShoalError('host-unreachable', 'The connection ended before the answer came.', { cause });
+    throw new ShoalError('host-unreachable', msg('mesh.connection-closed'), { cause });
   }
 }
 
@@ -132,10 +132,10 @@ export class CallServer {
     // This side has already closed the stream, so the caller retries on another one.
     if (stream.writeStatus !== 'writable') return false;
     const reply =
-      request === undefined ? refusal('The request cannot be read.') : await this.#respond(request, serving);
+      request === undefined ? refusal(msg('mesh.request-malformed')) : await this.#respond(request, serving);
     if (stream.writeStatus !== 'writable') return false;
     const isTooLarge = reply.ok && reply.body.length > maxBytes;
-    const tooLarge = new ShoalError('too-large', 'The answer is too large for one call.');
+    const tooLarge = new ShoalError('too-large', msg('mesh.response-too-large'));
     const keepAlive = request?.keepAlive === true;
     stream.send(withLength(encodeReply(isTooLarge ? { ok: false, error: tooLarge } : reply, keepAlive)));
     if (!keepAlive) closeWrite(stream);
@@ -144,10 +144,10 @@ export class CallServer {
 
   async #respond(request: CallRequest, { stream, from, find }: Serving): Promise<CallReply> {
     const handler = find(request.method);
-    if (handler === undefined) return refusal('There is no such method.');
+    if (handler === undefined) return refusal(msg('mesh.unknown-method'));
     const running = this.#running.get(from) ?? 0;
     if (running >= limits.callsPerPeer) {
-      return { ok: false, error: new ShoalError('rate-limited', 'Too many calls of one host at once.') };
+      return { ok: false, error: new ShoalError('rate-limited', msg('mesh.too-many-calls')) };
     }
     this.#running.set(from, running + 1);
     this.#busy.add(stream);
@@ -168,7 +168,7 @@ export class CallServer {
   #errorOf(error: unknown, request: CallRequest): ShoalError {
     if (error instanceof ShoalError) return error;
     this.#log.error({ error, method: request.method, call: request.id }, 'a call handler failed');
-    return new ShoalError('internal', 'The host failed to answer.');
+    return new ShoalError('internal', msg('mesh.handler-failed'));
   }
 }
 
@@ -189,7 +189,7 @@ async function during<T>(stream: Stream, timeoutMs: number, step: (signal: Abort
     () => end.abort(new DOMException('The operation timed out.', 'TimeoutError')),
     timeoutMs,
   ).unref();
-  const isGone = () => end.abort(new ShoalError('cancelled', 'The caller is gone.'));
+  const isGone = () => end.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected')));
   stream.addEventListener('close', isGone);
   try {
     return await step(end.signal);
@@ -199,7 +199,7 @@ async function during<T>(stream: Stream, timeoutMs: number, step: (signal: Abort
   }
 }
 
-const refusal = (detail: string): CallReply => ({ ok: false, error: new ShoalError('invalid-request', detail) });
+const refusal = (detail: Message): CallReply => ({ ok: false, error: new ShoalError('invalid-request', detail) });
 
 /** Closes the write side of a stream. */
 function closeWrite(stream: Stream): void {

@@ -3,6 +3,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Admission } from '../transport.ts';
 import { hostIdOf } from './gate.ts';
 import { DIAL_MS } from './node.ts';
@@ -105,11 +106,11 @@ export class Connections {
 
   async #dial(peer: HostId): Promise<Connection> {
     const addresses = this.#addresses(peer);
-    if (addresses.length === 0) throw new ShoalError('host-unreachable', 'No address of the host is known.');
+    if (addresses.length === 0) throw new ShoalError('host-unreachable', msg('mesh.no-address'));
     try {
       return await this.#node.dial(addresses, { signal: AbortSignal.timeout(DIAL_MS) });
     } catch (cause) {
-      throw new ShoalError('host-unreachable', "None of the host's addresses answers.", { cause });
+      throw new ShoalError('host-unreachable', msg('mesh.dial-failed'), { cause });
     }
   }
 

@@ -2,6 +2,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { GossipMessage } from '../core/messages.ts';
@@ -135,9 +136,9 @@ export class Gossip {
 
   #receive(peer: HostId, bytes: Uint8Array): void {
     const { gate, reconnector, codec, counters } = this.#deps;
-    if (!gate.isMember(peer)) throw new ShoalError('evicted', 'The host is no member any more.');
+    if (!gate.isMember(peer)) throw new ShoalError('evicted', msg('mesh.no-longer-member'));
     const frame = codec.decodeFrame(bytes);
-    if (!frame.isValid) throw new ShoalError('invalid-request', 'The frame cannot be read.');
+    if (!frame.isValid) throw new ShoalError('invalid-request', msg('mesh.frame-malformed'));
     if (frame.rejected > 0) counters.rejectedFrames++;
     this.#link(peer).received(frame.messages.some((message) => sendModeOf(message) !== 'reply'));
     if (!this.#up.has(peer)) {
@@ -188,7 +189,7 @@ export class Gossip {
       // Close the unusable connection so that the reconnector dials a new one. The exception is a joining host: it does
       // not serve gossip yet, and is still waiting for the join response.
       if (!this.#deps.isJoining(connection)) endConnection(connection, 'no gossip stream could be opened');
-      throw new ShoalError('host-unreachable', 'The host does not accept the link.', { cause });
+      throw new ShoalError('host-unreachable', msg('mesh.link-rejected'), { cause });
     }
   }
 }

@@ -5,6 +5,7 @@ import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Identity } from '../identity.ts';
 
@@ -38,7 +39,7 @@ function storedIdentity(bytes: Uint8Array, path: string): HostIdentity {
   try {
     return identityOf(bytes);
   } catch (cause) {
-    throw new ShoalError('invalid-request', `${path} is damaged. Restore it, or make this host join anew.`, { cause });
+    throw new ShoalError('invalid-request', msg('mesh.key-corrupt', { path }), { cause });
   }
 }
 

@@ -4,6 +4,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { makeCall } from './calls.ts';
 import { createNode } from './node.ts';
 import { protocolStrings } from './protocols.ts';
@@ -53,7 +54,7 @@ export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
 
 async function tryEachAddress(node: Libp2p, options: DialJoinOptions): Promise<Uint8Array> {
   const { meshId, addresses, request, timeoutMs, signal } = options;
-  let last: unknown = new ShoalError('invalid-request', 'The token has no address.');
+  let last: unknown = new ShoalError('invalid-request', msg('mesh.join-token-without-address'));
   for (const address of addresses) {
     try {
       return await makeCall(
@@ -77,6 +78,6 @@ const isTransient = (error: unknown): boolean => error instanceof ShoalError && 
 /** Requires a peer id in the address. Without it, any server at that address could receive the join secret. */
 function trusted(address: string) {
   if (!/\/p2p\/[1-9A-HJ-NP-Za-km-z]+$/.test(address))
-    throw new ShoalError('invalid-request', 'A join address names its host.');
+    throw new ShoalError('invalid-request', msg('mesh.join-address-without-id'));
   return multiaddr(address);
 }

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { Log } from '../../lib/log.ts';
 import type { CallOptions, StreamHandler } from '../transport.ts';
@@ -36,7 +37,7 @@ export async function openStream(
   { method, header, id }: StreamRequest,
   { timeoutMs, signal: cancel }: CallOptions,
 ): Promise<Duplex> {
-  if (header.length > limits.streamHeaderBytes) throw new ShoalError('too-large', 'The header is too large.');
+  if (header.length > limits.streamHeaderBytes) throw new ShoalError('too-large', msg('mesh.stream-header-too-large'));
   const deadline = deadlineAfter(timeoutMs);
   const signal = cancel === undefined ? deadline : AbortSignal.any([cancel, deadline]);
   let stream: Duplex | undefined;
@@ -45,15 +46,15 @@ export async function openStream(
     stream = await open(signal);
     stream.write(withLength(encodeRequest({ method, body: header, id, timeoutMs: Math.max(1, timeoutMs) })));
     const reply = decodeReply(await readHead(stream, CALL_FRAME_BYTES, signal));
-    if (reply === undefined) throw new ShoalError('internal', "The host's answer cannot be read.");
+    if (reply === undefined) throw new ShoalError('internal', msg('mesh.response-malformed'));
     if (!reply.ok) throw reply.error;
     return stream;
   } catch (cause) {
     stream?.on('error', () => {}).destroy();
-    if (cancel?.aborted) throw new ShoalError('cancelled', 'The call was cancelled.', { cause });
-    if (deadline.aborted) throw new ShoalError('timeout', `No answer within ${timeoutMs} ms.`, { cause });
+    if (cancel?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'), { cause });
+    if (deadline.aborted) throw new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }), { cause });
     if (cause instanceof ShoalError) throw cause;
-    throw new ShoalError('host-unreachable', 'The connection ended before the answer came.', { cause });
+    throw new ShoalError('host-unreachable', msg('mesh.connection-closed'), { cause });
   }
 }
 
@@ -69,7 +70,7 @@ export class StreamServer {
   async serve(stream: Duplex, from: HostId, find: (method: string) => StreamHandler | undefined): Promise<void> {
     stream.on('error', (error) => this.#log.debug({ peer: from, error: String(error) }, 'stream failed'));
     const gone = new AbortController();
-    stream.once('close', () => gone.abort(new ShoalError('cancelled', 'The caller is gone.')));
+    stream.once('close', () => gone.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected'))));
     this.#count(from, 1);
     stream.once('close', () => this.#count(from, -1));
     try {
@@ -81,10 +82,10 @@ export class StreamServer {
       const request = decodeRequest(head);
       const handler = request && find(request.method);
       if (request === undefined || handler === undefined) {
-        throw new ShoalError('invalid-request', 'There is no such stream.');
+        throw new ShoalError('invalid-request', msg('mesh.unknown-stream'));
       }
       if ((this.#open.get(from) ?? 0) > limits.streamsPerPeer) {
-        throw new ShoalError('rate-limited', 'Too many streams of one host at once.');
+        throw new ShoalError('rate-limited', msg('mesh.too-many-streams'));
       }
       const begin = await handler(from, request.body, gone.signal);
       stream.write(withLength(encodeReply({ ok: true, body: new Uint8Array() })));
@@ -92,7 +93,7 @@ export class StreamServer {
     } catch (error) {
       if (!(error instanceof ShoalError))
         this.#log.debug({ peer: from, error: String(error) }, 'failed to accept a stream');
-      const known = error instanceof ShoalError ? error : new ShoalError('internal', 'The host failed to answer.');
+      const known = error instanceof ShoalError ? error : new ShoalError('internal', msg('mesh.handler-failed'));
       stream.end(withLength(encodeReply({ ok: false, error: known })));
       stream.resume();
     }

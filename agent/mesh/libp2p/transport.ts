@@ -6,6 +6,7 @@ import type { Libp2p } from 'libp2p';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type HostId, type MeshId, ulid } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
@@ -112,11 +113,7 @@ class Libp2pTransport implements Transport {
       await node.start();
     } catch (cause) {
       await this.stop();
-      throw new ShoalError(
-        'conflict',
-        `Cannot listen on ${this.#options.listen.join(', ')}; another process may have the port.`,
-        { cause },
-      );
+      throw new ShoalError('conflict', msg('mesh.listen-failed', { addresses: this.#options.listen }), { cause });
     }
     running.reconnector.keep(this.#kept);
   }
@@ -329,7 +326,7 @@ class Libp2pTransport implements Transport {
 
   async #open(to: HostId, kind: 'call' | 'stream', signal: AbortSignal): Promise<Stream> {
     const running = this.#running;
-    if (running === undefined) throw new ShoalError('not-ready', 'The transport does not run.');
+    if (running === undefined) throw new ShoalError('not-ready', msg('mesh.transport-stopped'));
     const protocols = protocolStrings(this.#options.meshId, kind);
     // Retry once if the first connection turns out to be closed. That is safe because nothing was sent on it.
     for (let isRetry = false; ; isRetry = true) {

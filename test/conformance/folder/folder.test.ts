@@ -54,7 +54,7 @@ describe('a folder on disk', () => {
     await writeFile(join(path, 'half.json.new'), '{');
     expect(await folder.list()).toEqual([]);
     for (const name of ['../up', '.hidden', 'a/b', '', 'x.new']) {
-      await expect(folder.put(name, Buffer.from(''))).rejects.toThrow('no name');
+      await expect(folder.put(name, Buffer.from(''))).rejects.toThrow('not a valid file name');
     }
   });
 

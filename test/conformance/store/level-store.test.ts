@@ -43,7 +43,7 @@ describe('LevelStore on disk', () => {
     const first = await LevelStore.open(directory);
     await expect(LevelStore.open(directory)).rejects.toMatchObject({
       code: 'conflict',
-      message: 'Another agent uses this data directory',
+      message: expect.stringContaining('Another agent uses this data directory'),
     });
     await first.close();
   });

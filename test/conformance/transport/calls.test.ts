@@ -38,7 +38,13 @@ describe.each([
       'taken',
       1,
     ],
-    ['any other error', new Error('secret path'), 'internal', 'The host failed to answer.', 0],
+    [
+      'any other error',
+      new Error('secret path'),
+      'internal',
+      "The host failed to handle the request. See its agent's log.",
+      0,
+    ],
   ])('carries %s', async (_, thrown, code, message, fieldErrors) => {
     b.transport.handle('fail', async () => {
       throw thrown;
