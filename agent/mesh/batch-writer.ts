@@ -2,20 +2,20 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { Store, StoreOp } from './store.ts';
 
-/** What nobody waits for, such as what others told, may be written this much later, together with what comes meanwhile. */
+/** The delay for changes that no caller waits for, such as gossip, so that they can be batched. */
 const LATER_MS = 200;
-/** What could not be written is tried again this often, also when nothing new comes. */
+/** The retry interval after a failed write. */
 const AGAIN_MS = 5_000;
 
 /**
- * One synced write at a time; what comes meanwhile goes into the next. What could not be written stays, goes with the
- * next write, and `flushed` says so until it is on disk: nobody is told that a record is safe when it is not.
+ * Batches changes into one synced write at a time. The changes of a failed write are retried with the next batch.
+ * `flushed` rejects until they are on disk, so a record is never reported as stored when it is not.
  */
 export class BatchWriter {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** By key: of two changes of one key only the later one counts. */
+  /** The pending changes by key. A later change to a key replaces an earlier one. */
   readonly #waiting = new Map<string, StoreOp>();
   #running: Promise<void> | undefined;
   #next: Promise<void> | undefined;
@@ -33,7 +33,7 @@ export class BatchWriter {
     return this.#isFailing;
   }
 
-  /** Takes in what is to be written soon; `flushed` writes it now. */
+  /** Queues changes to be written shortly. Call `flushed` to write them now. */
   add(ops: readonly StoreOp[]): void {
     for (const op of ops) this.#waiting.set(op.key, op);
     if (this.#waiting.size > 0) this.#writeIn(LATER_MS);
@@ -44,12 +44,12 @@ export class BatchWriter {
     this.#isDue = true;
     this.#clock.after(delayMs, () => {
       this.#isDue = false;
-      // Whoever needs to know awaits `flushed`; a failure must not go unhandled for those who don't.
+      // Ignore the error here. Callers that need the result await `flushed` themselves.
       this.flushed().catch(() => undefined);
     });
   }
 
-  /** Writes everything added so far. Resolves when it is synced; rejects when the write of it failed. */
+  /** Writes all queued changes. Resolves when they are synced, and rejects if the write fails. */
   flushed(): Promise<void> {
     if (this.#waiting.size > 0) this.#next ??= this.#write();
     return this.#next ?? this.#running ?? Promise.resolve();
@@ -66,8 +66,7 @@ export class BatchWriter {
       this.#isFailing = false;
     } catch (error) {
       for (const op of ops) if (!this.#waiting.has(op.key)) this.#waiting.set(op.key, op);
-      if (!this.#isFailing)
-        this.#log.error({ error }, 'records cannot be written to disk; every write tries them again');
+      if (!this.#isFailing) this.#log.error({ error }, 'cannot write records to disk; retrying');
       this.#isFailing = true;
       this.#writeIn(AGAIN_MS);
       throw error;

@@ -5,19 +5,19 @@ import type { Store } from './store.ts';
 const PREFIX = 'addresses/';
 
 /**
- * Where each member said last that it can be reached, on disk. The catalog has the addresses of its admission, which may be long
- * gone, and after a power cut there is nobody to ask.
+ * Persists each member's most recent addresses. The catalog has only the addresses at join time, which may be outdated,
+ * and after a power cut there is no connected member to ask.
  */
 export class LastAddresses {
   readonly #writer: Pick<BatchWriter, 'add'>;
-  /** Separated by spaces, as on disk. */
+  /** Each member's addresses, separated by spaces as on disk. */
   readonly #known = new Map<string, string>();
 
   constructor(writer: Pick<BatchWriter, 'add'>) {
     this.#writer = writer;
   }
 
-  /** Forgets those who are no members any more. */
+  /** Loads the stored addresses and deletes those of former members. */
   async load(store: Store, isMember: (hostId: HostId) => boolean): Promise<void> {
     for await (const [key, value] of store.entries(PREFIX)) {
       const hostId = key.slice(PREFIX.length) as HostId;
@@ -26,12 +26,12 @@ export class LastAddresses {
     }
   }
 
-  /** Multiaddrs without the peer id. */
+  /** Returns a member's multiaddrs, without the peer id. */
   of(hostId: HostId): readonly string[] {
     return this.#known.get(hostId)?.split(' ') ?? [];
   }
 
-  /** Writes only what is new. */
+  /** Stores a member's addresses if they have changed. */
   learn(hostId: HostId, addresses: readonly string[]): void {
     const text = addresses.join(' ');
     if (text === '' || text === this.#known.get(hostId)) return;

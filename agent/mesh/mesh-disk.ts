@@ -18,23 +18,23 @@ const INCARNATION = 'mesh/incarnation';
 
 const hostRecord = Compile(HostRecord);
 
-/** What the mesh core starts from, and where its changes go. */
+/** The state loaded from disk, and the functions that persist changes to it. */
 export interface LoadedMesh {
   readonly catalog: CatalogState;
   readonly hosts: HostRecordStore;
   readonly addresses: LastAddresses;
-  /** Above that of every earlier start. */
+  /** Higher than in every previous run. */
   readonly startIncarnation: number;
-  /** Wall clock at the start. Milliseconds. */
+  /** The wall clock time at startup. */
   readonly startedAtMs: number;
   persist(records: readonly CatalogRecord[], removed: readonly string[]): void;
-  /** Resolves when everything persisted so far is synced; rejects when that failed. */
+  /** Resolves when everything passed to `persist` is synced, and rejects if the write fails. */
   flushed(): Promise<void>;
   /** Whether the last write failed. */
   isFailing(): boolean;
 }
 
-/** Reads the catalog from the store. Of host records only the addresses are stored: their hosts tell the rest again. */
+/** Loads the catalog and the members' addresses. Host records are not stored, because hosts republish them. */
 export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<LoadedMesh> {
   const nowMs = clock.nowMs();
   const writer = new BatchWriter(store, clock, log);
@@ -63,7 +63,7 @@ export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<Lo
   return disk;
 }
 
-/** One entry at a time: all at once take several times the memory of the catalog, and the process would never give it back. */
+/** Loads one record at a time. Reading all at once needs several times the memory, which the process never releases. */
 async function loadCatalog(store: Store, writer: BatchWriter, nowMs: number): Promise<CatalogState> {
   const catalog = newCatalog();
   for await (const [key, bytes] of store.entries(CATALOG)) {
@@ -73,7 +73,7 @@ async function loadCatalog(store: Store, writer: BatchWriter, nowMs: number): Pr
   return catalog;
 }
 
-/** The catalog's records of a joiner, or of a new mesh, before its agent ever ran. */
+/** Stores the initial catalog of a joining host or a new mesh, before the agent's first start. */
 export const storeRecords = (store: Store, records: readonly CatalogRecord[]): Promise<void> =>
   store.write(opsOf(records, []));
 
@@ -82,13 +82,13 @@ const opsOf = (records: readonly CatalogRecord[], removed: readonly string[]): S
   ...removed.map((key): StoreOp => ({ type: 'del', key: CATALOG + key })),
 ];
 
-/** Time alone would do, were clocks never set back. */
+/** Uses the wall clock, or the stored incarnation plus `START_STEP` if that is higher (the clock was set back). */
 function nextIncarnation(stored: Uint8Array | undefined, nowMs: number): number {
   const before = stored === undefined ? 0 : Number(new TextDecoder().decode(stored));
   return Math.max(nowMs, (Number.isSafeInteger(before) ? before : 0) + START_STEP);
 }
 
-/** A host whose disk is full starts all the same: its containers would count as lost. The writer goes on trying. */
+/** Lets the agent start on a full disk, or its containers would be considered lost. The writer keeps retrying. */
 function unlessFull(error: unknown): void {
   if (!(error instanceof ShoalError && error.code === 'not-stored')) throw error;
 }

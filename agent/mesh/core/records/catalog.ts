@@ -7,24 +7,24 @@ import type { CatalogRecord, Hlc } from './record.ts';
 import { RecordTable } from './record-table.ts';
 
 /**
- * A member's copy of the catalog, in memory. Owned by the mesh core and changed in place by `merge` and `expire` only;
- * everybody else reads it with the functions below.
+ * A member's in-memory copy of the catalog. Only `merge` and `expire` change it, in place. Other code reads it with the
+ * functions below.
  */
 export interface CatalogState {
-  /** Live records and tombstones by key, the losers of conflicts among them. */
+  /** Live records and tombstones by key, including history records. */
   readonly records: RecordTable;
-  /** History records by the key they lost, newest first. */
+  /** The history records (versions that lost a conflict) by their original key, newest first. */
   readonly losers: Map<string, readonly CatalogRecord[]>;
   readonly tree: HashTree;
-  /** Keys of live records. */
+  /** The keys of live records. */
   readonly index: KeyIndex;
   readonly quarantine: Quarantine;
   readonly clock: HlcClock;
-  /** Events older than this were dropped because there are too many; they are not taken in again. */
+  /** Events older than this were dropped because of the count limit and are not accepted again. */
   eventFloor: Hlc | undefined;
-  /** The same of tombstones, in milliseconds since the Unix epoch. */
+  /** The same cutoff for tombstones, in milliseconds since the Unix epoch. */
   tombstoneFloorMs: number;
-  /** Retention step that `expire` ran for last. */
+  /** The retention step in which `expire` last ran. */
   expiredStep: number;
 }
 
@@ -40,18 +40,18 @@ export const newCatalog = (): CatalogState => ({
   expiredStep: -1,
 });
 
-/** The live record of a key. */
+/** Returns the live record for a key, or undefined if there is none. */
 export const getRecord = (state: CatalogState, key: string): CatalogRecord | undefined => state.records.live(key);
 
-/** Live records whose key starts with `prefix`, in key order. The prefix contains a whole family (`apps/`). */
+/** Returns the live records under `prefix`, in key order. The prefix must include the record kind, as in `apps/`. */
 export function listRecords(state: CatalogState, prefix: string): readonly CatalogRecord[] {
   return state.index.scan(prefix).flatMap((key) => state.records.live(key) ?? []);
 }
 
-/** Equal on two members exactly when they hold the same versions of the same keys (but for hash collisions). O(1). */
+/** Returns a hash in O(1) that is equal on two members if they hold the same versions of the same keys. */
 export const catalogSummary = (state: CatalogState): string => state.tree.root();
 
-/** Makes `record` the one held under its key. Part of `merge`. */
+/** Stores a record and updates the hash tree and the index. Only for `merge` and `expire`. */
 export function putRecord(state: CatalogState, record: CatalogRecord): void {
   const before = state.records.get(record.key);
   if (before !== undefined) state.tree.toggle(before.key, before.hlc);
@@ -61,7 +61,7 @@ export function putRecord(state: CatalogState, record: CatalogRecord): void {
   state.records.set(record);
 }
 
-/** Forgets a key, as if it had never been. Part of `merge` and `expire`. */
+/** Removes a key without leaving a tombstone. Only for `merge` and `expire`. */
 export function forgetKey(state: CatalogState, key: string): void {
   const record = state.records.get(key);
   if (record === undefined) return;

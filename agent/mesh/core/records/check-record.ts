@@ -3,10 +3,10 @@ import { isHlc, parseHlc } from './hlc.ts';
 import { isKey, parseKey } from './keys.ts';
 import type { CatalogRecord } from './record.ts';
 
-/** Most stamps in `CatalogRecord.ancestors`. */
+/** The maximum length of `CatalogRecord.ancestors`. */
 export const ANCESTORS_MAX = 8;
 
-/** Why a record can't be taken in, whoever sent it. */
+/** The reasons for rejecting a record. */
 export type RecordFault =
   | 'bad-key'
   | 'bad-stamp'
@@ -18,7 +18,7 @@ export type RecordFault =
   | 'from-the-future'
   | 'full';
 
-/** The first thing wrong with a record by itself, or undefined. Never throws. */
+/** Validates a record on its own. Returns the first problem found, or undefined if it is valid. Never throws. */
 export function faultOf(record: CatalogRecord): RecordFault | undefined {
   if (!isKey(record.key)) return 'bad-key';
   const stamp = parseHlc(record.hlc);
@@ -38,7 +38,7 @@ export function faultOf(record: CatalogRecord): RecordFault | undefined {
   return isJsonObject(record.value) ? undefined : 'bad-value';
 }
 
-/** Stamps, newest first, all older than the record's own. */
+/** Checks that the ancestors are valid timestamps, sorted newest first and older than the record. */
 function areAncestors({ hlc, ancestors }: CatalogRecord): boolean {
   if (ancestors.length > ANCESTORS_MAX) return false;
   let newer = hlc;
@@ -58,7 +58,7 @@ function isJsonObject(text: string): boolean {
   }
 }
 
-/** Bytes of a text in UTF-8. */
+/** Returns the size of a string in UTF-8 bytes. */
 function utf8Length(text: string): number {
   let bytes = text.length;
   for (let i = 0; i < text.length; i++) {

@@ -3,16 +3,16 @@ import type { CatalogState } from './catalog.ts';
 import { merge } from './merge.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
-/** Version of the form on disk. */
+/** The version of the on-disk format. */
 const FORM = 1;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** A record as it lies on disk: a JSON array, so that the next form can be told apart by its first element. */
+/** Encodes a record for the disk as a JSON array whose first element is the format version. */
 export const encodeRecord = ({ key, hlc, author, deleted, value, ancestors }: CatalogRecord): Uint8Array =>
   encoder.encode(JSON.stringify([FORM, key, hlc, author, deleted, value, ancestors]));
 
-/** Checks the form only; `merge` checks what is in it. */
+/** Decodes a stored record. It checks only the structure, and `merge` validates the content. */
 export function decodeRecord(
   bytes: Uint8Array,
 ): { readonly ok: true; readonly record: CatalogRecord } | { readonly ok: false; readonly reason: 'undecodable' } {
@@ -33,10 +33,9 @@ export function decodeRecord(
 }
 
 /**
- * Takes in one entry of the own disk, at the start; their order does not matter. One that can't be read is quarantined under its name and
- * stays on disk.
+ * Loads one stored record at startup, in any order. An unreadable record is quarantined and stays on disk.
  *
- * @returns keys to be deleted on the disk
+ * @returns the keys to delete from the disk
  */
 export function loadRecord(state: CatalogState, name: string, bytes: Uint8Array, nowMs: number): readonly string[] {
   const decoded = decodeRecord(bytes);

@@ -6,17 +6,17 @@ import { following, parseHlc, tick } from './hlc.ts';
 import { familyOf } from './key-index.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
-/** One wanted change. */
+/** A requested change to one key. */
 export interface CatalogWrite {
   readonly key: string;
-  /** JSON text of an object; undefined deletes. */
+  /** A JSON object as text, or undefined to delete the key. */
   readonly value: string | undefined;
   /**
-   * It only carries out what the live record says, so it is no later word than that: what somebody says of it meanwhile, on the other
-   * side of a partition, wins.
+   * Marks a controller write that only acts on the current record. Its timestamp directly follows that record's, so it
+   * never overrides a concurrent user edit, such as one from the other side of a partition.
    */
   readonly isFollowUp?: boolean;
-  /** The stamp the live record must have; null: there must be none. Left out: whatever is there is replaced. */
+  /** The timestamp that the live record must have, or null if none may exist. Omit it to write unconditionally. */
   readonly expected?: Hlc | null;
 }
 
@@ -26,18 +26,18 @@ export type DraftOutcome =
       readonly ok: false;
       readonly reason: 'precondition-failed' | RecordFault;
       readonly key: string;
-      /** The stamp of the live record, if there is one. */
+      /** The timestamp of the live record, if there is one. */
       readonly actual: Hlc | undefined;
     };
 
-/** What there can be enough of to fill the catalog. */
+/** The record kinds that can be numerous enough to fill the catalog. */
 const filling: readonly string[] = ['manifests', 'tags', 'versions', 'files'];
-/** It leaves room for tombstones, and for the rest: deletions, evictions and deploys need a few new records each. */
+/** The limit for those kinds. It leaves capacity for tombstones and for deletions, evictions and deploys. */
 const FILLED_MAX = limits.catalogRecords - limits.tombstones - 25_000;
 
 /**
- * Makes the records of some writes, all or none, stamped by this member's clock and knowing what they replace. Nothing
- * but the clock changes: hand the records to `merge` once they may count.
+ * Creates the records for a batch of writes, all or none, with new timestamps and their ancestors. Only the clock is
+ * changed: pass the records to `merge` to apply them.
  */
 export function draft(
   state: CatalogState,

@@ -1,30 +1,30 @@
 import { emptyHash, type Hash64, hash64, toHex, xor64 } from '../../../lib/core/hash.ts';
 import type { Hlc } from './record.ts';
 
-/** Buckets of the upper level are numbered from 0, the leaves' numbers follow: one number names any node but the root. */
+/** Upper buckets are numbered from 0 and the leaves follow, so one number identifies any node except the root. */
 export const UPPER_BUCKETS = 32;
 const LEAVES_PER_UPPER = 32;
 export const LEAF_BUCKETS = UPPER_BUCKETS * LEAVES_PER_UPPER;
 export const ALL_BUCKETS = UPPER_BUCKETS + LEAF_BUCKETS;
 
-/** The leaves below an upper bucket. */
+/** Returns the leaves under an upper bucket. */
 export const leavesOf = (upper: number): readonly number[] =>
   Array.from({ length: LEAVES_PER_UPPER }, (_, i) => UPPER_BUCKETS + upper * LEAVES_PER_UPPER + i);
 
 const upperOf = (leaf: number): number => Math.floor((leaf - UPPER_BUCKETS) / LEAVES_PER_UPPER);
 
-/** The leaf that a key belongs to; the same on every member. */
+/** Returns the leaf that a key belongs to, which is the same on every member. */
 export const leafOf = (key: string): number => UPPER_BUCKETS + (hash64(key, 1).high % LEAF_BUCKETS);
 
 /**
- * Hash tree over (key, stamp) pairs: a node is the XOR of the hashes below it, so a change costs three XORs and two
- * members with the same pairs have the same tree, whatever came first.
+ * A hash tree over (key, timestamp) pairs. Each node is the XOR of the hashes below it, so an update costs three XORs
+ * and the tree does not depend on the order of updates.
  */
 export class HashTree {
   #root: Hash64 = emptyHash;
   readonly #buckets: Hash64[] = new Array<Hash64>(ALL_BUCKETS).fill(emptyHash);
 
-  /** Adds a pair, or takes it out when it was added. */
+  /** Adds a pair, or removes it if it was added before. */
   toggle(key: string, hlc: Hlc): void {
     const hash = hash64(`${key}\n${hlc}`);
     const leaf = leafOf(key);
@@ -36,7 +36,7 @@ export class HashTree {
     return toHex(this.#root);
   }
 
-  /** Undefined when there is no such bucket. */
+  /** Returns a bucket's hash, or undefined if there is no such bucket. */
   hashOf(bucket: number): string | undefined {
     const hash = this.#buckets[bucket];
     return hash === undefined ? undefined : toHex(hash);

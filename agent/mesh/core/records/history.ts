@@ -3,16 +3,16 @@ import { compareHlc } from './hlc.ts';
 import { keys } from './keys.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
-/** Losers kept per key; beyond it the oldest go. */
+/** The maximum number of losing versions kept per key. The oldest are dropped first. */
 export const HISTORY_MAX = 8;
 
-/** The loser of a conflict as it is kept: the record as it was under a key of its own, so every member makes the same. */
+/** Converts a losing version to its history record. Only the key changes, so every member creates the same record. */
 export const asHistory = (loser: CatalogRecord): CatalogRecord => ({
   ...loser,
   key: keys.history(loser.key, loser.hlc),
 });
 
-/** Whether the writer of `later` knew `earlier`. When the list of ancestors is full, anything older than it counts as known. */
+/** Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions. */
 function covers(later: CatalogRecord, earlier: Hlc): boolean {
   if (later.hlc <= earlier) return false;
   const oldest = later.ancestors.at(-1);
@@ -21,10 +21,10 @@ function covers(later: CatalogRecord, earlier: Hlc): boolean {
 }
 
 /**
- * The losers to keep of a key, newest first: those that neither the winner nor another loser was made from. A function of
- * the set, so the order in which versions arrive does not matter.
+ * Returns the losing versions to keep for a key, newest first: those that are not an ancestor of the winner or of
+ * another losing version. The result does not depend on the order in which versions arrive.
  *
- * @param losers history records, in any order; several with one stamp count once
+ * @param losers history records in any order; duplicates are ignored
  */
 export function losersToKeep(
   winner: CatalogRecord | undefined,

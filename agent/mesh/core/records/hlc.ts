@@ -3,7 +3,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { compareText } from '../../../lib/core/order.ts';
 import type { Hlc } from './record.ts';
 
-/** The latest stamp this member made or saw. Owned by the catalog's state, updated in place, never goes back. */
+/** A hybrid logical clock: the latest timestamp that this member issued or saw. It never goes backwards. */
 export interface HlcClock {
   /** Milliseconds since the Unix epoch. */
   ms: number;
@@ -16,21 +16,21 @@ export interface HlcParts {
   readonly author: HostId;
 }
 
-/** Characters of a stamp before its author. */
+/** The number of characters before the author in a timestamp. */
 export const HLC_TIME_LENGTH = 18;
 const COUNTER_MAX = 0xffff;
 const PATTERN = /^([0-9a-f]{12})-([0-9a-f]{4})-([A-Za-z0-9_-]{1,128})$/;
 
 export const newClock = (): HlcClock => ({ ms: 0, counter: 0 });
 
-/** The stamp as text whose order is the clock's order. */
+/** Formats a timestamp so that text order equals clock order. */
 export const formatHlc = ({ ms, counter, author }: HlcParts): Hlc =>
   `${ms.toString(16).padStart(12, '0')}-${counter.toString(16).padStart(4, '0')}-${author}` as Hlc;
 
-/** Whether `parseHlc` can read it. */
+/** Returns whether the text is a valid timestamp. */
 export const isHlc = (text: string): text is Hlc => PATTERN.test(text);
 
-/** Undefined for anything that `formatHlc` does not write. */
+/** Parses a timestamp. Returns undefined if it is invalid. */
 export function parseHlc(text: string): HlcParts | undefined {
   const match = PATTERN.exec(text);
   if (match === null) return undefined;
@@ -38,13 +38,13 @@ export function parseHlc(text: string): HlcParts | undefined {
   return { ms: Number.parseInt(ms, 16), counter: Number.parseInt(counter, 16), author: author as HostId };
 }
 
-/** Milliseconds of a stamp that was parsed before. */
+/** Returns the milliseconds of a timestamp that is known to be valid. */
 export const hlcMs = (hlc: Hlc): number => Number.parseInt(hlc.slice(0, 12), 16);
 
-/** Negative when `a` is the earlier. Total: only equal stamps compare as 0. */
+/** Compares timestamps in their total order. The result is negative if `a` is earlier. */
 export const compareHlc: (a: Hlc, b: Hlc) => number = compareText;
 
-/** A new stamp, later than every stamp made or received before, whatever the wall clock does. */
+/** Issues a timestamp later than all that were issued or received before, even if the wall clock jumps back. */
 export function tick(clock: HlcClock, nowMs: number, author: HostId): Hlc {
   const now = Math.max(0, Math.floor(nowMs));
   if (now > clock.ms) {
@@ -59,15 +59,16 @@ export function tick(clock: HlcClock, nowMs: number, author: HostId): Hlc {
   return formatHlc({ ms: clock.ms, counter: clock.counter, author });
 }
 
-/** The next stamp after another one, at the same time: for what only carries out what was said then. */
+/** Returns the timestamp directly after `stamp`, for a controller write (see `CatalogWrite.isFollowUp`). */
 export function following(stamp: HlcParts, author: HostId): Hlc {
   const { ms, counter } = stamp;
   return formatHlc(counter < COUNTER_MAX ? { ms, counter: counter + 1, author } : { ms: ms + 1, counter: 0, author });
 }
 
 /**
- * Moves the clock past a stamp, unless that is more than `limits.clockAheadMs` ahead of our wall clock. A stamp that the
- * clock has passed already moves nothing and is fine: a member whose wall clock was set back goes on with its own.
+ * Advances the clock to a received timestamp, unless that is more than `limits.clockAheadMs` ahead of the wall clock. A
+ * timestamp that the logical clock has already passed is always accepted, so a member keeps working after its wall
+ * clock is set back.
  */
 export function receive(
   clock: HlcClock,
@@ -80,7 +81,7 @@ export function receive(
   return { ok: true };
 }
 
-/** Moves the clock past a stamp that is trusted, such as one from this member's own disk. */
+/** Advances the clock to a trusted timestamp, such as one from this member's own disk. */
 export function advance(clock: HlcClock, stamp: HlcParts): void {
   if (!isAfter(stamp, clock)) return;
   clock.ms = stamp.ms;

@@ -1,11 +1,11 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 
-/** A host's own record as it travels: payload is the JSON of `protocol/schemas/host.ts` HostRecord, signed by the host's key. */
+/** A host's record in wire format. The payload is a `HostRecord` as JSON, signed with the host's key. */
 export interface SignedHostRecord {
   readonly hostId: HostId;
-  /** Grows with every start of the host's agent. */
+  /** Increases at every start of the host's agent. */
   readonly incarnation: number;
-  /** Grows with every change within an incarnation. */
+  /** Increases with every change within an incarnation. */
   readonly sequence: number;
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;

@@ -5,7 +5,7 @@ import { emptyHash, hash64, toHex, xor64 } from '../../../lib/core/hash.ts';
 import { INCARNATION_MAX } from '../membership/liveness.ts';
 import type { SignedHostRecord } from './host-record.ts';
 
-/** Reads a payload; handed in, because the schema library stays out of the core. Never throws. */
+/** Decodes a payload and never throws. It is injected because the core must not import the schema library. */
 export type DecodeHostRecord = (
   payload: Uint8Array,
 ) => { readonly ok: true; readonly value: HostRecord } | { readonly ok: false; readonly reason: string };
@@ -19,9 +19,9 @@ export interface HostVersion {
 /** The newest record of one host. */
 export interface HeldHostRecord {
   readonly signed: SignedHostRecord;
-  /** What the newest readable record says; undefined when there was none. */
+  /** The content of the newest record that could be decoded, or undefined if there was none. */
   readonly value: HostRecord | undefined;
-  /** Why the newest record can't be read; it is kept and passed on all the same. */
+  /** Why the newest record cannot be decoded. The record is still stored and forwarded. */
   readonly fault: string | undefined;
   readonly receivedAtMs: number;
 }
@@ -30,13 +30,13 @@ export type PutOutcome =
   | { readonly ok: true; readonly held: HeldHostRecord }
   | { readonly ok: false; readonly reason: 'not-newer' | 'too-large' | 'bad-version' | 'full' };
 
-/** Negative when `a` is the older version. */
+/** Compares host record versions. The result is negative if `a` is older. */
 export const compareVersions = (a: Omit<HostVersion, 'hostId'>, b: Omit<HostVersion, 'hostId'>): number =>
   a.incarnation - b.incarnation || a.sequence - b.sequence;
 
 /**
- * The newest signed record per host. Signatures are checked before records come here. A record that can't be read still
- * counts as its host's newest, so that all members' summaries agree and nobody fetches it for ever.
+ * Stores the newest signed record of each host. Callers verify the signatures. A record that cannot be decoded still
+ * counts as the newest, so that summaries converge and anti-entropy does not fetch it forever.
  */
 export class HostRecordStore {
   readonly #held = new Map<HostId, HeldHostRecord>();
@@ -71,7 +71,7 @@ export class HostRecordStore {
     return this.#held.get(hostId);
   }
 
-  /** For a host that was evicted. */
+  /** Removes the record of an evicted host. */
   remove(hostId: HostId): void {
     const held = this.#held.get(hostId);
     if (held === undefined) return;
@@ -79,7 +79,7 @@ export class HostRecordStore {
     this.#held.delete(hostId);
   }
 
-  /** In no particular order. */
+  /** Returns all records, in no particular order. */
   all(): Iterable<HeldHostRecord> {
     return this.#held.values();
   }
@@ -92,7 +92,7 @@ export class HostRecordStore {
     }));
   }
 
-  /** Equal on two members exactly when they hold the same versions (but for hash collisions). O(1). */
+  /** Returns a hash in O(1) that is equal on two members if they hold the same versions. */
   summary(): string {
     return toHex(this.#summary);
   }

@@ -1,8 +1,8 @@
 import { limits } from '../../../../protocol/limits.ts';
 
-/** Something that could not be taken in, kept apart so that people see it and nothing else suffers. */
+/** A rejected record. It is listed so that operators can see it, and does not affect other records. */
 export interface Quarantined {
-  /** What it is: a key and stamp, cut to a bounded length. */
+  /** The record's key and timestamp, truncated. */
   readonly what: string;
   readonly reason: string;
   readonly atMs: number;
@@ -10,7 +10,7 @@ export interface Quarantined {
 
 const WHAT_LENGTH_MAX = 512;
 
-/** The last `limits.quarantine` entries, one per thing. */
+/** Keeps the most recent `limits.quarantine` rejected records, without duplicates. */
 export class Quarantine {
   readonly #entries = new Map<string, Quarantined>();
 
@@ -33,7 +33,7 @@ export class Quarantine {
     return this.#entries.get(what);
   }
 
-  /** Oldest first. */
+  /** Returns the entries, oldest first. */
   list(): readonly Quarantined[] {
     return [...this.#entries.values()];
   }

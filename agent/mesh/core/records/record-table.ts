@@ -3,8 +3,8 @@ import type { CatalogRecord, Deletion } from './record.ts';
 import { type PackedStamps, packedMs, TombstonePacker } from './tombstone-packer.ts';
 
 /**
- * Records by key and by leaf of the hash tree. A live one is always the same object. Tombstones are many and seldom read: they are kept
- * packed, and made anew for whoever asks.
+ * Stores records by key and by hash tree leaf. Reading a live record always returns the same object. Tombstones are
+ * numerous and rarely read, so they are stored packed and are unpacked on each read.
  */
 export class RecordTable {
   readonly #live = new Map<string, CatalogRecord>();
@@ -12,12 +12,12 @@ export class RecordTable {
   readonly #packer = new TombstonePacker();
   #size = 0;
 
-  /** Live records and tombstones. */
+  /** The number of live records and tombstones. */
   get size(): number {
     return this.#size;
   }
 
-  /** Undefined for a key that was deleted, too. */
+  /** Returns the live record, or undefined if the key is missing or deleted. */
   live(key: string): CatalogRecord | undefined {
     return this.#live.get(key);
   }
@@ -31,7 +31,7 @@ export class RecordTable {
     return this.#held(key) !== undefined;
   }
 
-  /** In place of what its key had. `faultOf` has found nothing wrong with it. */
+  /** Inserts or replaces a record. It must have passed `validateRecord`. */
   set(record: CatalogRecord): void {
     const { key } = record;
     const number = leafOf(key);
@@ -48,17 +48,17 @@ export class RecordTable {
     if (this.#leaves.get(leafOf(key))?.delete(key)) this.#size -= 1;
   }
 
-  /** In no particular order; none for a number that is no leaf's. */
+  /** Yields the records of a leaf in no particular order, and nothing for an invalid leaf number. */
   *inLeaf(leaf: number): Generator<CatalogRecord> {
     for (const [key, held] of this.#leaves.get(leaf) ?? []) yield this.#recordOf(key, held);
   }
 
-  /** In no particular order. */
+  /** Returns the live records in no particular order. */
   allLive(): MapIterator<CatalogRecord> {
     return this.#live.values();
   }
 
-  /** When each tombstone was made, in no particular order. Several times quicker than to unpack them. */
+  /** Yields the key and time of each tombstone, in no particular order. This is much faster than unpacking them. */
   *deletions(): Generator<Deletion> {
     for (const leaf of this.#leaves.values()) {
       for (const [key, held] of leaf) if (typeof held === 'string') yield { key, ms: packedMs(held) };

@@ -1,27 +1,27 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 
 /**
- * Hybrid logical clock stamp (Kulkarni et al. 2014) as a string whose order is the clock's order:
- * 12 hex digits of milliseconds, 4 of the counter, then the author, joined by `-`. Total: two authors never make equal ones.
+ * A hybrid logical clock timestamp (Kulkarni et al. 2014) as a string that sorts in clock order. It has 12 hex digits
+ * of milliseconds, 4 hex digits of counter and the author, joined by `-`. The author makes the order total.
  */
 export type Hlc = string & { readonly __brand: 'Hlc' };
 
 /**
- * One record of the catalog. The greater `hlc` wins everywhere, whatever the order of arrival.
- * `value` is JSON text, passed on as it came, so fields unknown to this version survive; empty when deleted.
+ * One catalog record. The version with the greater `hlc` wins on every member, in any order of arrival. `value` is JSON
+ * text, or empty in a tombstone. It is forwarded unchanged, which preserves fields from newer agent versions.
  */
 export interface CatalogRecord {
   readonly key: string;
   readonly hlc: Hlc;
   readonly author: HostId;
-  /** A tombstone; kept for `limits.tombstoneMs`. */
+  /** True for a tombstone, which is kept for `limits.tombstoneMs`. */
   readonly deleted: boolean;
   readonly value: string;
-  /** Stamps of the versions this one was made from, newest first, at most 8. Tells a successor from a conflict. */
+  /** The timestamps of up to 8 previous versions, newest first. They distinguish an update from a conflict. */
   readonly ancestors: readonly Hlc[];
 }
 
-/** Of a tombstone: what was deleted, and when. */
+/** The key and time of a tombstone. */
 export interface Deletion {
   readonly key: string;
   /** Milliseconds since the Unix epoch. */

@@ -3,16 +3,16 @@ import { limits } from '../../../../protocol/limits.ts';
 import { HLC_TIME_LENGTH, hlcMs } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
-/** The stamp of a tombstone and those of its ancestors, with spaces between them and `#3` for the fourth author that was met. */
+/** A tombstone's timestamp and ancestors, separated by spaces. Authors are replaced by an index, such as `#3`. */
 export type PackedStamps = string & { readonly __brand: 'PackedStamps' };
 
-/** When the tombstone was made, in milliseconds since the Unix epoch. */
+/** Returns the time of the deletion, in milliseconds since the Unix epoch. */
 export const packedMs = (packed: PackedStamps): number => hlcMs(packed as string as Hlc);
 
-/** Members come and go, and their numbers stay. Further authors are written out. */
+/** Limits the author table, which never shrinks. Further authors are stored in full. */
 const NUMBERED_MAX = 4 * limits.members;
 
-/** Makes one short string of what a tombstone says beside its key: some 60 bytes in place of 400 in objects and strings. */
+/** Packs a tombstone, without its key, into one string. That takes about 60 bytes of memory instead of 400. */
 export class TombstonePacker {
   readonly #authors: string[] = [];
   readonly #numbers = new Map<string, number>();
