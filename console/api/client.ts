@@ -10,7 +10,7 @@ import {
 import { noteServerTime } from '../store/clock.ts';
 import { forgetToken, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
-import { ApiProblem, isProblem, notOurs, unreachable } from './problem.ts';
+import { ApiProblem, isProblem, unexpectedResponse, unreachable } from './problem.ts';
 
 /** Default request timeout. It is longer than the 30 s after which the agent itself times out a command. */
 const TIMEOUT_MS = 40_000;
@@ -52,7 +52,7 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
     });
   } catch (error) {
     if (signal?.aborted === true) throw error;
-    throw unreachable(t(timeout.aborted ? 'problem.late' : 'problem.noConnection'));
+    throw unreachable(t(timeout.aborted ? 'problem.timeout' : 'problem.noConnection'));
   }
   noteServerTime(response.headers.get('date'));
   if (response.ok) return response;
@@ -76,7 +76,7 @@ export function newKey(): string {
 
 async function problemIn(response: Response): Promise<ApiProblem> {
   const body: unknown = await response.json().catch(() => undefined);
-  if (!isProblem(body)) return notOurs(response.status);
+  if (!isProblem(body)) return unexpectedResponse(response.status);
   if (response.status === 401) forgetToken();
   return new ApiProblem(body);
 }

@@ -1,7 +1,7 @@
 import type { ApiBody, ApiRequest } from '../../protocol/api-client.ts';
 import { isSame } from '../format/same.ts';
 import { send } from './client.ts';
-import { editedMeanwhile, problemOf } from './problem.ts';
+import { editConflict, problemOf } from './problem.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -32,7 +32,7 @@ export async function edit<N extends keyof typeof readRoutes>(
     const response = await send(readRoutes[name], { params });
     const current: Fields = await response.json();
     const hasConflict = Object.keys(changes).some((key) => !isSame(current[key], before[key]));
-    if (hasConflict) throw editedMeanwhile();
+    if (hasConflict) throw editConflict();
     const others = Object.fromEntries(Object.keys(after).map((key) => [key, current[key]]));
     const headers = { 'if-match': response.headers.get('etag') ?? '' };
     try {

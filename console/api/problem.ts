@@ -13,7 +13,7 @@ export class ApiProblem extends Error {
 }
 
 /** Creates a problem in the console. Its code must not be an API error code, or it would get that code's translation. */
-const made = (code: string, status: number, title: string, detail: string, retryable: boolean): Problem => ({
+const localProblem = (code: string, status: number, title: string, detail: string, retryable: boolean): Problem => ({
   type: `urn:shoal:error:${code}`,
   title,
   status,
@@ -24,21 +24,23 @@ const made = (code: string, status: number, title: string, detail: string, retry
 
 /** The request got no response: the agent or the network is down. */
 export const unreachable = (detail: string): ApiProblem =>
-  new ApiProblem(made('no-answer', 0, t('problem.noAnswer'), detail, true));
+  new ApiProblem(localProblem('no-answer', 0, t('problem.noResponse'), detail, true));
 
 /** The error response is not a problem document, for example because it came from a proxy. */
-export const notOurs = (status: number): ApiProblem =>
-  new ApiProblem(made('not-shoal', status, t('problem.notShoal'), t('problem.status', { status }), status >= 500));
+export const unexpectedResponse = (status: number): ApiProblem =>
+  new ApiProblem(
+    localProblem('not-shoal', status, t('problem.notShoal'), t('problem.status', { status }), status >= 500),
+  );
 
 /** Another user changed the same field, and saving would overwrite their change. */
-export const editedMeanwhile = (): ApiProblem =>
-  new ApiProblem(made('edited-meanwhile', 0, t('problem.edited'), t('problem.editedWhat'), false));
+export const editConflict = (): ApiProblem =>
+  new ApiProblem(localProblem('edited-meanwhile', 0, t('problem.edited'), t('problem.editedDescription'), false));
 
 /** Converts any thrown value to a problem document. */
 export function problemOf(error: unknown): Problem {
   if (error instanceof ApiProblem) return error.problem;
   const detail = error instanceof Error ? error.message : String(error);
-  return made('console-failed', 0, t('problem.console'), detail, false);
+  return localProblem('console-failed', 0, t('problem.console'), detail, false);
 }
 
 export function isProblem(value: unknown): value is Problem {

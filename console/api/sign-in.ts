@@ -1,4 +1,4 @@
-import { forgetAll } from '../store/resource.ts';
+import { clearCache } from '../store/resource.ts';
 import { signIn } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { open } from './client.ts';
@@ -16,7 +16,7 @@ export async function signInWith(value: string): Promise<void> {
     // The API's message is written for API clients, so the sign-in form shows its own.
     throw problemOf(error).code === 'unauthenticated' ? refused() : error;
   }
-  forgetAll();
+  clearCache();
   signIn(value);
 }
 
@@ -25,5 +25,5 @@ const refused = (): ApiProblem =>
     ...problemOf(undefined),
     code: 'unauthenticated',
     title: t('signIn.refused'),
-    detail: t('signIn.refusedWhat'),
+    detail: t('signIn.refusedDescription'),
   });

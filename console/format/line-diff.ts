@@ -19,15 +19,15 @@ export function changedLines(before: string, after: string): readonly ChangedLin
   const commonFrom = countCommon(a, b);
   const changed: ChangedLine[] = [];
   for (let [i, j] = [0, 0]; i < a.length || j < b.length; ) {
-    const [gone, come] = [a[i], b[j]];
-    if (gone === come) {
+    const [removed, added] = [a[i], b[j]];
+    if (removed === added) {
       i += 1;
       j += 1;
-    } else if (come === undefined || (gone !== undefined && commonFrom(i + 1, j) >= commonFrom(i, j + 1))) {
-      changed.push({ sign: '−', number: same + i + 1, text: gone ?? '' });
+    } else if (added === undefined || (removed !== undefined && commonFrom(i + 1, j) >= commonFrom(i, j + 1))) {
+      changed.push({ sign: '−', number: same + i + 1, text: removed ?? '' });
       i += 1;
     } else {
-      changed.push({ sign: '+', number: same + j + 1, text: come });
+      changed.push({ sign: '+', number: same + j + 1, text: added });
       j += 1;
     }
   }

@@ -4,5 +4,5 @@ const NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 export const isName = (text: string): boolean => NAME.test(text);
 
 /** Checks that the text is an integer from 1 to `max`. */
-export const isCount = (text: string, most: number): boolean =>
-  /^\d{1,7}$/.test(text) && Number(text) >= 1 && Number(text) <= most;
+export const isCount = (text: string, max: number): boolean =>
+  /^\d{1,7}$/.test(text) && Number(text) >= 1 && Number(text) <= max;

@@ -2,8 +2,8 @@ import type { Problem } from '../../protocol/schemas/common.ts';
 import type { MessageKey } from '../text/messages.ts';
 
 const steps: Readonly<Record<string, MessageKey>> = {
-  'host-unreachable': 'next.hostAway',
-  'engine-unavailable': 'next.hostAway',
+  'host-unreachable': 'next.hostDown',
+  'engine-unavailable': 'next.hostDown',
   'not-found': 'next.gone',
   cancelled: 'next.again',
   'no-answer': 'next.unreachable',
@@ -24,4 +24,4 @@ const steps: Readonly<Record<string, MessageKey>> = {
 
 /** Returns the message that suggests what the user can do about a problem. */
 export const nextStep = ({ code, retryable }: Problem): MessageKey =>
-  steps[code] ?? (retryable ? 'next.retry' : 'next.look');
+  steps[code] ?? (retryable ? 'next.retry' : 'next.agentLog');

@@ -28,7 +28,7 @@ const membership = new RegExp(`^(${LABEL})\\s+in\\s+\\(?([^()]+)\\)?$`);
 const operators: readonly Constraint['op'][] = ['==', '!=', 'in', '>=', '<=', '>', '<'];
 
 /** Parses a constraint: `zone==a`, `arch!=arm64`, `zone in (a,b)` or `cores>=16`. */
-export function readConstraint(line: string): Constraint | undefined {
+export function parseConstraint(line: string): Constraint | undefined {
   const among = membership.exec(line);
   const [, label, op, list] = among === null ? (comparison.exec(line) ?? []) : [undefined, among[1], 'in', among[2]];
   const known = operators.find((operator) => operator === op);
@@ -40,7 +40,7 @@ export const writeConstraint = ({ label, op, values }: Constraint): string =>
   op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
 
 /** Parses an affinity rule: `with=db` or `apart=shop/batch`. A trailing `!` makes the rule required. */
-export function readAffinity(line: string): Affinity | undefined {
+export function parseAffinity(line: string): Affinity | undefined {
   const [, rule, app, must] = /^(with|apart)=([a-z0-9/-]+)(!?)$/.exec(line) ?? [];
   if ((rule !== 'with' && rule !== 'apart') || app === undefined) return undefined;
   return { app, rule, ...(must === '!' ? { required: true } : {}) };
@@ -49,7 +49,7 @@ export function readAffinity(line: string): Affinity | undefined {
 export const writeAffinity = ({ rule, app, required }: Affinity): string => `${rule}=${app}${required ? '!' : ''}`;
 
 /** Parses a spread rule: `zone`, or `class:big=3,small=1` with weights. */
-export function readSpread(line: string): Spread | undefined {
+export function parseSpread(line: string): Spread | undefined {
   const [label = '', ...rest] = line.split(':');
   if (rest.length === 0) return { label };
   const weights = rest
@@ -70,7 +70,7 @@ export const writeSpread = ({ label, weights }: Spread): string =>
         .join(',')}`;
 
 /** Parses a volume mount: `data:/var/lib/data`. A trailing `:ro` makes it read-only. */
-export function readVolume(line: string): Volume | undefined {
+export function parseVolume(line: string): Volume | undefined {
   const [, name, target, mode] = /^([a-z0-9-]+):(\/[^:]*)(?::(ro|rw))?$/.exec(line) ?? [];
   if (name === undefined || target === undefined) return undefined;
   return { name, target, ...(mode === 'ro' ? { readOnly: true } : {}) };
@@ -80,7 +80,7 @@ export const writeVolume = ({ name, target, readOnly }: Volume): string =>
   `${name}:${target}${readOnly === true ? ':ro' : ''}`;
 
 /** Parses a port mapping: `80`, `8080:80` or `53/udp`. */
-export function readPort(text: string): Port | undefined {
+export function parsePort(text: string): Port | undefined {
   const match = /^(?:(\d{1,5}):)?(\d{1,5})(?:\/(tcp|udp))?$/.exec(text);
   if (match === null) return undefined;
   return {
@@ -98,7 +98,7 @@ export const writePublished = (ports: readonly PublishedPort[]): string =>
   ports.map(({ host, container, protocol }) => `${host}→${container}/${protocol}`).join(' ') || '–';
 
 /** Parses environment variables, one `NAME=value` per line. */
-export function readEnv(text: string): Record<string, string> | undefined {
+export function parseEnv(text: string): Record<string, string> | undefined {
   const pairs = text.split('\n').filter((line) => line.trim() !== '');
   if (pairs.some((line) => line.indexOf('=') < 1)) return undefined;
   return Object.fromEntries(
@@ -106,5 +106,5 @@ export function readEnv(text: string): Record<string, string> | undefined {
   );
 }
 
-export const readWhole = (text: string): number | undefined =>
+export const parseInteger = (text: string): number | undefined =>
   /^\s*\d{1,6}\s*$/.test(text) ? Number(text) : undefined;

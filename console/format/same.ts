@@ -1,10 +1,10 @@
 /** JSON forms that all mean "not set". */
-const nothing = new Set([undefined, 'null', '""', '{}']);
+const emptyValues = new Set([undefined, 'null', '""', '{}']);
 
 /** Compares two API values. Key order is ignored, and all empty values are equal. */
 export function isSame(a: unknown, b: unknown): boolean {
   const [one, other] = [a, b].map((value) => JSON.stringify(sorted(value)));
-  return one === other || (nothing.has(one) && nothing.has(other));
+  return one === other || (emptyValues.has(one) && emptyValues.has(other));
 }
 
 function sorted(value: unknown): unknown {

@@ -9,10 +9,10 @@ export function sparkPath(
   values: readonly (number | undefined)[],
   {
     slots,
-    most,
+    max,
     width,
     height,
-  }: { readonly slots: number; readonly most: number; readonly width: number; readonly height: number },
+  }: { readonly slots: number; readonly max: number; readonly width: number; readonly height: number },
 ): string {
   const stepPx = width / Math.max(1, slots - 1);
   const shown = values.slice(-slots);
@@ -24,7 +24,7 @@ export function sparkPath(
       isDrawing = false;
       continue;
     }
-    const share = most <= 0 ? 0 : Math.min(1, Math.max(0, value / most));
+    const share = max <= 0 ? 0 : Math.min(1, Math.max(0, value / max));
     path += `${isDrawing ? 'L' : 'M'}${round(startPx + index * stepPx)} ${round(height - share * height)}`;
     isDrawing = true;
   }

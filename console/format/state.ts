@@ -7,9 +7,9 @@ import type { MessageKey } from '../text/messages.ts';
 import type { Tone } from './tone.ts';
 
 /** How a state is displayed: its tone and the key of its label. */
-export interface Shown {
+export interface StatusDisplay {
   readonly tone: Tone;
-  readonly word: MessageKey;
+  readonly label: MessageKey;
 }
 
 const phases: Readonly<Record<Container['phase'], Tone>> = {
@@ -27,34 +27,34 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
 };
 
 /** Combines a container's phase, its health and its host's status into one status. */
-export function containerState(container: Container): Shown {
+export function containerState(container: Container): StatusDisplay {
   const why = staleReason(container);
-  if (why !== undefined) return { tone: 'bad', word: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
-  if (container.hostStatus === 'suspect') return { tone: 'warn', word: 'container.unsure' };
-  if (container.phase !== 'running') return { tone: phases[container.phase], word: `container.${container.phase}` };
-  if (container.health === 'unhealthy') return { tone: 'bad', word: 'container.unhealthy' };
+  if (why !== undefined) return { tone: 'bad', label: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
+  if (container.hostStatus === 'suspect') return { tone: 'warn', label: 'container.hostSuspect' };
+  if (container.phase !== 'running') return { tone: phases[container.phase], label: `container.${container.phase}` };
+  if (container.health === 'unhealthy') return { tone: 'bad', label: 'container.unhealthy' };
   if (container.ready)
-    return { tone: 'ok', word: container.health === 'none' ? 'container.running' : 'container.healthy' };
-  return { tone: 'busy', word: 'container.checking' };
+    return { tone: 'ok', label: container.health === 'none' ? 'container.running' : 'container.healthy' };
+  return { tone: 'busy', label: 'container.checking' };
 }
 
 /** Returns a host's status: `ok` if it accepts containers, otherwise the reason why it does not. */
-export function hostState(host: Host): Shown {
-  if (host.status === 'dead') return { tone: 'bad', word: 'host.dead' };
-  if (host.status === 'left') return { tone: 'idle', word: 'host.left' };
-  if (host.status === 'suspect') return { tone: 'warn', word: 'host.suspect' };
-  if (host.engine.state === 'unreachable') return { tone: 'bad', word: 'host.noEngine' };
-  if (host.drainedBy !== undefined) return { tone: 'busy', word: 'host.draining' };
-  if (host.drainedAt !== undefined) return { tone: 'idle', word: 'host.drained' };
-  if (host.cordoned) return { tone: 'warn', word: 'host.cordoned' };
-  return { tone: 'ok', word: 'host.alive' };
+export function hostState(host: Host): StatusDisplay {
+  if (host.status === 'dead') return { tone: 'bad', label: 'host.dead' };
+  if (host.status === 'left') return { tone: 'idle', label: 'host.left' };
+  if (host.status === 'suspect') return { tone: 'warn', label: 'host.suspect' };
+  if (host.engine.state === 'unreachable') return { tone: 'bad', label: 'host.noEngine' };
+  if (host.drainedBy !== undefined) return { tone: 'busy', label: 'host.draining' };
+  if (host.drainedAt !== undefined) return { tone: 'idle', label: 'host.drained' };
+  if (host.cordoned) return { tone: 'warn', label: 'host.cordoned' };
+  return { tone: 'ok', label: 'host.alive' };
 }
 
 /** Returns when the host entered the state that `hostState` reports, or undefined if that is not known. */
 export function stateSince(host: Host): string | undefined {
-  const { word } = hostState(host);
-  if (word === 'host.drained') return host.drainedAt;
-  const isOfMembership = host.status !== 'alive' || word === 'host.alive';
+  const { label } = hostState(host);
+  if (label === 'host.drained') return host.drainedAt;
+  const isOfMembership = host.status !== 'alive' || label === 'host.alive';
   return isOfMembership ? host.since : undefined;
 }
 
@@ -65,19 +65,19 @@ const operationTones: Readonly<Record<Operation['state'], Tone>> = {
   cancelled: 'idle',
 };
 
-export const operationState = ({ state }: Operation): Shown => ({
+export const operationState = ({ state }: Operation): StatusDisplay => ({
   tone: operationTones[state],
-  word: `operation.${state}`,
+  label: `operation.${state}`,
 });
 
 /** Returns an app's status, with its ready and desired replica counts. */
 export function appState(
   app: App,
   containers: readonly Container[],
-): Shown & { readonly ready: number; readonly wanted: number } {
+): StatusDisplay & { readonly ready: number; readonly wanted: number } {
   const wanted = app.deployments.reduce((sum, { replicas }) => sum + replicas, 0);
   const ready = countReadyReplicas(containers);
-  const shown = (tone: Tone, word: MessageKey) => ({ tone, word, ready, wanted });
+  const shown = (tone: Tone, label: MessageKey) => ({ tone, label, ready, wanted });
   if (app.state === 'deleting') return shown('busy', 'app.deleting');
   const phases = app.deployments.flatMap(({ rollout }) => (rollout === undefined ? [] : phaseOf(rollout)));
   if (phases.includes('paused')) return shown('warn', 'app.rolloutPaused');

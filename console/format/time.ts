@@ -10,7 +10,7 @@ export function formatAge(timestamp: string, nowMs: number): string {
 }
 
 /** Formats a timestamp as a full date and time in the user's time zone. */
-export function formatMoment(timestamp: string, locale: string): string {
+export function formatDateTime(timestamp: string, locale: string): string {
   const at = new Date(timestamp);
   return Number.isNaN(at.getTime())
     ? timestamp

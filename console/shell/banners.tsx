@@ -3,10 +3,10 @@ import { nowMs } from '../store/clock.ts';
 import { useHosts } from '../store/lists.ts';
 import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
-import { type OtherMember, otherMembers } from './other-addresses.ts';
+import { type OtherMember, otherMembers } from './other-members.ts';
 
 /** The banner appears only after the connection has been down this long. */
-const SPEAK_MS = 4_000;
+const BANNER_DELAY_MS = 4_000;
 
 /** Warns that the page may be out of date because the serving member is unreachable or has lost contact with other members. */
 export function Banners() {
@@ -14,9 +14,12 @@ export function Banners() {
   const { value: hosts = [] } = useHosts();
   const served = servedBy.value;
   const now = liveness.value;
-  if (now.state === 'reconnecting' && nowMs.value - now.sinceMs > SPEAK_MS) {
+  if (now.state === 'reconnecting' && nowMs.value - now.sinceMs > BANNER_DELAY_MS) {
     return (
-      <Gone name={served?.hostName ?? location.host} others={otherMembers(hosts, served?.hostId, location.hash)} />
+      <DisconnectedBanner
+        name={served?.hostName ?? location.host}
+        others={otherMembers(hosts, served?.hostId, location.hash)}
+      />
     );
   }
   if (now.state !== 'live' || served === undefined || served.alive === served.members) {
@@ -29,7 +32,7 @@ export function Banners() {
         <Icon name="warning" />
         <p>
           <strong>{t(served.isolated ? 'banner.isolated' : 'banner.partition', { alive, members })}</strong>{' '}
-          {t(served.isolated ? 'banner.isolatedWhat' : 'banner.partitionWhat')}
+          {t(served.isolated ? 'banner.isolatedDescription' : 'banner.partitionDescription')}
         </p>
         <a href="#/hosts">{t('nav.hosts')}</a>
       </div>
@@ -39,7 +42,7 @@ export function Banners() {
 
 const SHOWN_MAX = 8;
 
-function Gone({ name, others }: { readonly name: string; readonly others: readonly OtherMember[] }) {
+function DisconnectedBanner({ name, others }: { readonly name: string; readonly others: readonly OtherMember[] }) {
   const links = others.filter((other) => 'url' in other);
   const [tunnel] = links.length > 0 ? [] : others.filter((other) => 'port' in other);
   return (
@@ -47,8 +50,14 @@ function Gone({ name, others }: { readonly name: string; readonly others: readon
       <div class="banner" role="alert">
         <Icon name="warning" />
         <p>
-          <strong>{t('banner.gone', { name })}</strong>{' '}
-          {t(links.length > 0 ? 'banner.goneOthers' : tunnel === undefined ? 'banner.goneAlone' : 'banner.goneTunnel')}
+          <strong>{t('banner.disconnected', { name })}</strong>{' '}
+          {t(
+            links.length > 0
+              ? 'banner.disconnectedOthers'
+              : tunnel === undefined
+                ? 'banner.disconnectedAlone'
+                : 'banner.disconnectedTunnel',
+          )}
           {tunnel !== undefined && (
             <>
               {' '}

@@ -1,26 +1,26 @@
 import { useEffect, useLayoutEffect } from 'preact/hooks';
-import { useRights } from '../store/rights.ts';
+import { usePermissions } from '../store/permissions.ts';
 import { route } from '../store/router.ts';
 import { token } from '../store/session.ts';
 import { t } from '../text/text.ts';
-import { closeDialog, DialogPlace } from '../ui/dialog.tsx';
-import { closeMenu, MenuPlace } from '../ui/menu.tsx';
+import { closeDialog, DialogOutlet } from '../ui/dialog.tsx';
+import { closeMenu, MenuOutlet } from '../ui/menu.tsx';
 import { Banners } from './banners.tsx';
 import { Header } from './header.tsx';
-import { listenToKeys } from './keys.tsx';
 import { Nav } from './nav.tsx';
 import { Screen } from './screen.tsx';
+import { registerShortcuts } from './shortcuts.tsx';
 import { SignIn } from './sign-in.tsx';
 
 /** The root component. It shows the sign-in form, or the layout with the screen that the URL selects. */
 export function Console() {
-  return token.value === undefined ? <SignIn /> : <Frame />;
+  return token.value === undefined ? <SignIn /> : <Layout />;
 }
 
-function Frame() {
-  useRights();
+function Layout() {
+  usePermissions();
   // Register the shortcuts before the first paint, so that no keystroke is lost.
-  useLayoutEffect(listenToKeys, []);
+  useLayoutEffect(registerShortcuts, []);
   // Close dialogs and menus on sign-out, so that the next user does not see them.
   useEffect(
     () => () => {
@@ -29,12 +29,12 @@ function Frame() {
     },
     [],
   );
-  const place = route.value.parts.join('/');
+  const path = route.value.parts.join('/');
   // After navigation, scroll to the top. Move the focus to the content if the focused link was removed.
   useEffect(() => {
     window.scrollTo(0, 0);
     if (document.activeElement === document.body) document.getElementById('main')?.focus({ preventScroll: true });
-  }, [place]);
+  }, [path]);
   return (
     <div class="shell">
       <a class="skip" href={location.hash || '#/'} onClick={() => document.getElementById('main')?.focus()}>
@@ -46,8 +46,8 @@ function Frame() {
       <main id="main" class="main" tabIndex={-1}>
         <Screen />
       </main>
-      <MenuPlace />
-      <DialogPlace />
+      <MenuOutlet />
+      <DialogOutlet />
     </div>
   );
 }

@@ -1,13 +1,13 @@
 import { formatElapsed } from '../format/time.ts';
 import { liveness, servedBy } from '../store/changes.ts';
 import { nowMs } from '../store/clock.ts';
-import { me } from '../store/rights.ts';
+import { me } from '../store/permissions.ts';
 import { signOut } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Badge } from '../ui/status.tsx';
-import { showKeys } from './keys.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
+import { showShortcuts } from './shortcuts.tsx';
 
 /** The page is marked as stale after the connection has been down this long. */
 const STALE_MS = 15_000;
@@ -15,7 +15,7 @@ const STALE_MS = 15_000;
 /** The top bar. It shows the serving member, the connection state and the user's preferences. */
 export function Header() {
   const served = servedBy.value;
-  const sees = served && t('shell.sees', { alive: served.alive, members: served.members });
+  const memberCount = served && t('shell.memberCount', { alive: served.alive, members: served.members });
   return (
     <header class="header">
       <a class="brand" href="#/" aria-label="Shoal">
@@ -29,12 +29,12 @@ export function Header() {
             <strong>{served.hostName}</strong>
             <span class="wide">
               {' · '}
-              {sees}
+              {memberCount}
             </span>
           </span>
         )}
         {served !== undefined && (
-          <span class="narrow" role="img" aria-label={sees} title={sees}>
+          <span class="narrow" role="img" aria-label={memberCount} title={memberCount}>
             {served.alive}/{served.members}
           </span>
         )}
@@ -54,7 +54,7 @@ export function Header() {
         class="quiet icon-only wide"
         title={t('keys.title')}
         aria-label={t('keys.title')}
-        onClick={showKeys}
+        onClick={showShortcuts}
       >
         <Icon name="keyboard" />
       </button>

@@ -2,10 +2,10 @@ import { linkTo } from '../store/link.ts';
 import { useList } from '../store/resource.ts';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
-import { useCurrentInSight } from '../ui/current-in-sight.ts';
 import { Icon, type IconName } from '../ui/icon.tsx';
+import { useScrollToCurrent } from '../ui/scroll-to-current.ts';
 
-const places = [
+const screens = [
   'overview',
   'topology',
   'apps',
@@ -20,7 +20,7 @@ const places = [
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
   const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun;
-  const row = useCurrentInSight(current);
+  const row = useScrollToCurrent(current);
   const { value: running } = useList('listOperations', {
     query: { state: 'running' },
     topics: ['operations'],
@@ -29,12 +29,12 @@ export function Nav() {
   return (
     <nav ref={row} class="nav" aria-label={t('nav.label')}>
       <ul>
-        {places.map((place) => (
-          <li key={place}>
-            <a href={linkTo([place])} aria-current={place === current ? 'page' : undefined}>
-              <Icon name={place} />
-              {t(`nav.${place}`)}
-              {place === 'operations' && running !== undefined && running.length > 0 && (
+        {screens.map((screen) => (
+          <li key={screen}>
+            <a href={linkTo([screen])} aria-current={screen === current ? 'page' : undefined}>
+              <Icon name={screen} />
+              {t(`nav.${screen}`)}
+              {screen === 'operations' && running !== undefined && running.length > 0 && (
                 <span class="count">
                   {running.length}
                   <span class="visually-hidden"> {t('operation.running')}</span>

@@ -7,13 +7,13 @@ const icons = { system: 'auto', light: 'sun', dark: 'moon' } as const;
 
 /** A button that cycles through the system, light and dark themes. */
 export function ThemeChoice() {
-  const words = `${t('theme.label')}: ${t(`theme.${theme.value}`)}`;
+  const text = `${t('theme.label')}: ${t(`theme.${theme.value}`)}`;
   return (
     <button
       type="button"
       class="quiet icon-only"
-      title={words}
-      aria-label={words}
+      title={text}
+      aria-label={text}
       onClick={() => {
         theme.value = next[theme.value];
       }}
@@ -23,13 +23,13 @@ export function ThemeChoice() {
   );
 }
 
-const others: Readonly<Record<Language, { readonly to: Language; readonly word: string }>> = {
-  en: { to: 'zh', word: '中文' },
-  zh: { to: 'en', word: 'English' },
+const others: Readonly<Record<Language, { readonly to: Language; readonly label: string }>> = {
+  en: { to: 'zh', label: '中文' },
+  zh: { to: 'en', label: 'English' },
 };
 
 export function LanguageChoice() {
-  const { to, word } = others[language.value];
+  const { to, label } = others[language.value];
   return (
     <button
       type="button"
@@ -39,7 +39,7 @@ export function LanguageChoice() {
         language.value = to;
       }}
     >
-      {word}
+      {label}
     </button>
   );
 }

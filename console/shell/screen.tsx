@@ -4,22 +4,22 @@ import { OperationsScreen } from '../screens/operations/operations.tsx';
 import { OverviewScreen } from '../screens/overview/overview.tsx';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
-import { IfMay } from '../ui/if-may.tsx';
-import { later } from '../ui/later.tsx';
+import { IfAllowed } from '../ui/if-allowed.tsx';
+import { lazy } from '../ui/lazy.tsx';
 import { Empty } from '../ui/panel.tsx';
 
 // These screens are loaded on first use, to keep the first load within its size budget.
-const AccessScreen = later(async () => (await import('../screens/access/access.tsx')).AccessScreen);
-const AppScreen = later(async () => (await import('../screens/apps/app.tsx')).AppScreen);
-const ContainerScreen = later(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
-const DeployScreen = later(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
-const EventsScreen = later(async () => (await import('../screens/events/events.tsx')).EventsScreen);
-const HostScreen = later(async () => (await import('../screens/hosts/host.tsx')).HostScreen);
-const ImageScreen = later(async () => (await import('../screens/images/image.tsx')).ImageScreen);
-const ImagesScreen = later(async () => (await import('../screens/images/images.tsx')).ImagesScreen);
-const OperationScreen = later(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
-const RepositoryScreen = later(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
-const TopologyScreen = later(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
+const AccessScreen = lazy(async () => (await import('../screens/access/access.tsx')).AccessScreen);
+const AppScreen = lazy(async () => (await import('../screens/apps/app.tsx')).AppScreen);
+const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
+const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
+const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
+const HostScreen = lazy(async () => (await import('../screens/hosts/host.tsx')).HostScreen);
+const ImageScreen = lazy(async () => (await import('../screens/images/image.tsx')).ImageScreen);
+const ImagesScreen = lazy(async () => (await import('../screens/images/images.tsx')).ImagesScreen);
+const OperationScreen = lazy(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
+const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
+const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 
 /** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
 export function Screen() {
@@ -33,15 +33,15 @@ export function Screen() {
       return first === undefined ? <HostsScreen /> : <HostScreen key={first} id={first} />;
     case 'apps':
       if (first === undefined || second === undefined) return <AppsScreen />;
-      return <AppScreen key={`${first}/${second}`} group={first} app={second} place={third} />;
+      return <AppScreen key={`${first}/${second}`} group={first} app={second} section={third} />;
     case 'containers':
       if (first === undefined) return <TopologyScreen />;
-      return <ContainerScreen key={first} id={first} place={second} />;
+      return <ContainerScreen key={first} id={first} section={second} />;
     case 'deploy':
       return (
-        <IfMay does="app.deploy" otherwise={<NoSuchPage />}>
+        <IfAllowed permission="app.deploy" fallback={<NotFound />}>
           <DeployScreen />
-        </IfMay>
+        </IfAllowed>
       );
     case 'images':
       if (first === undefined) return <ImagesScreen />;
@@ -54,11 +54,11 @@ export function Screen() {
     case 'access':
       return <AccessScreen />;
     default:
-      return <NoSuchPage />;
+      return <NotFound />;
   }
 }
 
-const NoSuchPage = () => (
+const NotFound = () => (
   <Empty title={t('shell.noPage')}>
     <a href="#/">{t('nav.overview')}</a>
   </Empty>

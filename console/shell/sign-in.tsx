@@ -41,9 +41,9 @@ export function SignIn() {
         <h1>{t('signIn.title')}</h1>
         {wasRefused.value && problem === undefined && <p class="note">{t('signIn.again')}</p>}
         <Field label={t('signIn.token')} hint={t('signIn.hint')}>
-          {(ties) => (
+          {(inputProps) => (
             <input
-              {...ties}
+              {...inputProps}
               type="password"
               autocomplete="current-password"
               name="token"

@@ -3,7 +3,7 @@ import type { ApiEvent } from '../../protocol/api-client.ts';
 import { readClock } from './clock.ts';
 import { followStream } from './follow-stream.ts';
 import { token } from './session.ts';
-import { whileWatched } from './while-watched.ts';
+import { whileActive } from './while-active.ts';
 
 export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images';
 
@@ -34,11 +34,11 @@ export function onChange(listener: Listener): () => void {
 export function followChanges(): () => void {
   return effect(() => {
     if (token.value === undefined) return;
-    return whileWatched((over) => {
+    return whileActive((abortSignal) => {
       liveness.value = { state: 'connecting' };
-      void followStream('watchChanges', over, {
+      void followStream('watchChanges', abortSignal, {
         onEvent: ({ event, data }) => event === 'changes' && publish(data),
-        onBreak: markReconnecting,
+        onDisconnect: markReconnecting,
       });
     });
   });

@@ -4,7 +4,7 @@ import type { LogEntry } from '../../protocol/schemas/logs.ts';
 export type LogRow =
   | { readonly seq: number; readonly entry: LogEntry }
   /** A marker for lines that were skipped because they arrived too fast to display. */
-  | { readonly seq: number; readonly leftOut: number };
+  | { readonly seq: number; readonly skipped: number };
 
 /** The oldest rows are evicted when the buffer exceeds either of these limits. */
 export const LOG_ROWS_MAX = 10_000;
@@ -17,7 +17,7 @@ const charsOf = (row: LogRow): number =>
 export class LogBuffer {
   rows: LogRow[] = [];
   /** The total number of skipped lines. */
-  leftOut = 0;
+  skipped = 0;
   #nextSeq = 0;
   #chars = 0;
 
@@ -27,12 +27,12 @@ export class LogBuffer {
   }
 
   /** The number of rows that were evicted. */
-  get gone(): number {
+  get evicted(): number {
     return this.#nextSeq - this.rows.length;
   }
 
-  push(entries: readonly LogEntry[], leftOut: number): void {
-    if (leftOut > 0) this.#leaveOut(leftOut);
+  push(entries: readonly LogEntry[], skipped: number): void {
+    if (skipped > 0) this.#addSkipped(skipped);
     for (const entry of entries) this.#add({ seq: this.#nextSeq, entry });
     let drop = 0;
     for (const row of this.rows) {
@@ -43,12 +43,12 @@ export class LogBuffer {
     if (drop > 0) this.rows = this.rows.slice(drop);
   }
 
-  #leaveOut(count: number): void {
-    this.leftOut += count;
+  #addSkipped(count: number): void {
+    this.skipped += count;
     const last = this.rows.at(-1);
-    if (last !== undefined && 'leftOut' in last)
-      this.rows[this.rows.length - 1] = { ...last, leftOut: last.leftOut + count };
-    else this.#add({ seq: this.#nextSeq, leftOut: count });
+    if (last !== undefined && 'skipped' in last)
+      this.rows[this.rows.length - 1] = { ...last, skipped: last.skipped + count };
+    else this.#add({ seq: this.#nextSeq, skipped: count });
   }
 
   #add(row: LogRow): void {
@@ -65,7 +65,7 @@ export class LogBuffer {
 export class LogQueue {
   #messages: string[] = [];
   #chars = 0;
-  #leftOut = 0;
+  #skipped = 0;
 
   push(messages: readonly string[]): void {
     for (const message of messages) {
@@ -79,7 +79,7 @@ export class LogQueue {
     }
     if (drop === 0) return;
     this.#messages = this.#messages.slice(drop);
-    this.#leftOut += drop;
+    this.#skipped += drop;
   }
 
   get isEmpty(): boolean {
@@ -87,11 +87,11 @@ export class LogQueue {
   }
 
   /** Removes up to `max` of the oldest messages, and returns them with the number that were dropped before them. */
-  take(most: number): { readonly messages: readonly string[]; readonly leftOut: number } {
-    const messages = this.#messages.splice(0, most);
+  take(max: number): { readonly messages: readonly string[]; readonly skipped: number } {
+    const messages = this.#messages.splice(0, max);
     for (const { length } of messages) this.#chars -= length;
-    const leftOut = this.#leftOut;
-    this.#leftOut = 0;
-    return { messages, leftOut };
+    const skipped = this.#skipped;
+    this.#skipped = 0;
+    return { messages, skipped };
   }
 }

@@ -5,10 +5,10 @@ import { eventStreamParser } from '../api/event-stream.ts';
 import { type LogQuery, type LogSource, lineSplitter, openLog, parseLogEntry } from '../api/logs.ts';
 import { ApiProblem } from '../api/problem.ts';
 import { readClock } from './clock.ts';
-import { DAY_MS, SILENCE_MS } from './follow-stream.ts';
+import { IDLE_TIMEOUT_MS, STREAM_TIMEOUT_MS } from './follow-stream.ts';
 import { LogBuffer, LogQueue } from './log-buffer.ts';
 import { retryDelayMs } from './retry.ts';
-import { whileWatched } from './while-watched.ts';
+import { whileActive } from './while-active.ts';
 
 export type LogState = 'reading' | 'reconnecting' | 'ended';
 
@@ -30,14 +30,14 @@ export class LogStream {
   readonly #position = new LogPosition();
   /** Maps each container whose logs are unavailable to the name of its host. */
   readonly #missing = new Map<string, string>();
-  #hasHeard = false;
+  #hasReceivedData = false;
   #nextTake: ReturnType<typeof setTimeout> | undefined;
 
   /** @param query the log is followed unless it has `until` or `previous` */
   constructor(source: LogSource, query: LogQuery) {
     this.#source = source;
     this.#query = query;
-    this.#end = whileWatched((over) => void this.#keepReading(over));
+    this.#end = whileActive((abortSignal) => void this.#keepReading(abortSignal));
   }
 
   /** The names of the hosts whose logs are currently unavailable. */
@@ -50,16 +50,16 @@ export class LogStream {
     clearTimeout(this.#nextTake);
   }
 
-  async #keepReading(over: AbortSignal): Promise<void> {
+  async #keepReading(abortSignal: AbortSignal): Promise<void> {
     if (this.state.peek() === 'ended') return;
-    for (let tries = 0; !over.aborted; tries++) {
+    for (let tries = 0; !abortSignal.aborted; tries++) {
       try {
-        if (await this.#read(over)) {
+        if (await this.#read(abortSignal)) {
           this.state.value = 'ended';
           return;
         }
       } catch (error) {
-        if (over.aborted) return;
+        if (abortSignal.aborted) return;
         // Any other error means that the connection broke.
         const problem = error instanceof ApiProblem ? error.problem : undefined;
         this.problem.value = problem;
@@ -68,43 +68,43 @@ export class LogStream {
           return;
         }
       }
-      if (over.aborted) return;
-      if (this.#hasHeard) tries = 0;
+      if (abortSignal.aborted) return;
+      if (this.#hasReceivedData) tries = 0;
       this.state.value = 'reconnecting';
-      this.#hasHeard = false;
+      this.#hasReceivedData = false;
       await new Promise((resolve) => setTimeout(resolve, retryDelayMs(tries, Math.random())));
     }
   }
 
   /** Reads from one connection. Returns true if the log has ended. */
-  async #read(over: AbortSignal): Promise<boolean> {
+  async #read(abortSignal: AbortSignal): Promise<boolean> {
     while (!this.#queue.isEmpty) this.#take();
     const isFollowed = this.#query.until === undefined && this.#query.previous === undefined;
-    const silence = new AbortController();
-    let timer = setTimeout(() => silence.abort(), SILENCE_MS);
+    const idleTimeout = new AbortController();
+    let timer = setTimeout(() => idleTimeout.abort(), IDLE_TIMEOUT_MS);
     try {
       const { body } = await openLog(this.#source, this.#nextQuery(isFollowed), {
-        signal: AbortSignal.any([over, silence.signal]),
-        timeoutMs: DAY_MS,
+        signal: AbortSignal.any([abortSignal, idleTimeout.signal]),
+        timeoutMs: STREAM_TIMEOUT_MS,
       });
       if (body === null) return true;
       this.problem.value = undefined;
       this.state.value = 'reading';
-      const cut = isFollowed ? eventsIn() : linesIn();
+      const parseChunk = isFollowed ? eventParser() : lineParser();
       const reader = body.pipeThrough(new TextDecoderStream()).getReader();
       for (let next = await reader.read(); !next.done; next = await reader.read()) {
         clearTimeout(timer);
-        if (isFollowed) timer = setTimeout(() => silence.abort(), SILENCE_MS);
-        const { messages, isEnd } = cut(next.value);
+        if (isFollowed) timer = setTimeout(() => idleTimeout.abort(), IDLE_TIMEOUT_MS);
+        const { messages, isEnd } = parseChunk(next.value);
         this.#queue.push(messages);
         this.#takeSoon();
         if (isEnd) return true;
-        this.#hasHeard = true;
+        this.#hasReceivedData = true;
       }
       return !isFollowed;
     } finally {
       clearTimeout(timer);
-      silence.abort();
+      idleTimeout.abort();
     }
   }
 
@@ -130,26 +130,26 @@ export class LogStream {
 
   #take(): void {
     if (this.#queue.isEmpty) return;
-    const { messages, leftOut } = this.#queue.take(TAKE_MAX);
+    const { messages, skipped } = this.#queue.take(TAKE_MAX);
     const entries = messages
       .map(parseLogEntry)
       .filter((entry) => entry.type === 'missing' || this.#position.take(entry, readClock()));
-    if (entries.length === 0 && leftOut === 0) return;
+    if (entries.length === 0 && skipped === 0) return;
     for (const entry of entries) {
       if (entry.type === 'missing') this.#missing.set(entry.containerId, entry.hostName);
       else this.#missing.delete(entry.containerId);
     }
-    this.buffer.push(entries, leftOut);
+    this.buffer.push(entries, skipped);
     this.version.value += 1;
   }
 }
 
-interface Cut {
+interface ParsedChunk {
   readonly messages: readonly string[];
   readonly isEnd: boolean;
 }
 
-function eventsIn(): (text: string) => Cut {
+function eventParser(): (text: string) => ParsedChunk {
   const parse = eventStreamParser();
   return (text) => {
     const events = parse(text);
@@ -160,7 +160,7 @@ function eventsIn(): (text: string) => Cut {
   };
 }
 
-function linesIn(): (text: string) => Cut {
+function lineParser(): (text: string) => ParsedChunk {
   const split = lineSplitter();
   return (text) => ({ messages: split(text), isEnd: false });
 }

@@ -18,26 +18,26 @@ import { onChange, type Topic } from './changes.ts';
 import { reuse, reuseOne } from './reuse.ts';
 
 /** The latest result of loading something from the API. */
-export interface Reading<T> {
+export interface ResourceState<T> {
   readonly value: T | undefined;
   /** Why the last attempt failed. The previous value is kept. */
   readonly problem: Problem | undefined;
 }
 
 /** The minimum time between reloads. Change notifications can arrive 20 times per second. */
-const PACE_MS = 200;
+const RELOAD_INTERVAL_MS = 200;
 /** After a load, wait this many times its duration, so that loading takes at most a quarter of the time. */
-const REST_FACTOR = 3;
+const IDLE_FACTOR = 3;
 /** The minimum delay after a failed load. */
 const RETRY_MS = 3_000;
 /** The cache size. Unused resources stay cached, so that going back to a screen shows its data immediately. */
-const KEPT_MAX = 40;
+const CACHE_SIZE_MAX = 40;
 
 type Loader<T> = (signal: AbortSignal, previous: T | undefined) => Promise<T>;
 
 /** A cached API response. While a component uses it, it is reloaded whenever one of its topics changes. */
 class Resource<T> {
-  readonly #reading = signal<Reading<T>>({ value: undefined, problem: undefined });
+  readonly #result = signal<ResourceState<T>>({ value: undefined, problem: undefined });
   readonly #loader: Loader<T>;
   readonly #topics: ReadonlySet<Topic>;
   #readers = 0;
@@ -53,8 +53,8 @@ class Resource<T> {
     this.#loader = loader;
   }
 
-  get reading(): ReadonlySignal<Reading<T>> {
-    return this.#reading;
+  get result(): ReadonlySignal<ResourceState<T>> {
+    return this.#result;
   }
 
   get isIdle(): boolean {
@@ -101,21 +101,21 @@ class Resource<T> {
     const abort = new AbortController();
     this.#abort = abort;
     const startMs = performance.now();
-    const { value: previous } = this.#reading.peek();
+    const { value: previous } = this.#result.peek();
     try {
       const value = await this.#loader(abort.signal, previous);
       if (abort.signal.aborted) return;
-      if (value !== previous || this.#reading.peek().problem !== undefined)
-        this.#reading.value = { value, problem: undefined };
+      if (value !== previous || this.#result.peek().problem !== undefined)
+        this.#result.value = { value, problem: undefined };
     } catch (error) {
       if (abort.signal.aborted) return;
       const problem = problemOf(error);
-      this.#reading.value = { value: previous, problem };
+      this.#result.value = { value: previous, problem };
       this.#isStale ||= problem.retryable;
     }
     this.#abort = undefined;
-    const restMs = this.#reading.peek().problem === undefined ? PACE_MS : RETRY_MS;
-    this.#nextMs = performance.now() + Math.max(restMs, REST_FACTOR * (performance.now() - startMs));
+    const delayMs = this.#result.peek().problem === undefined ? RELOAD_INTERVAL_MS : RETRY_MS;
+    this.#nextMs = performance.now() + Math.max(delayMs, IDLE_FACTOR * (performance.now() - startMs));
     if (this.#isStale) this.refresh();
   }
 }
@@ -128,14 +128,14 @@ function resourceOf<T>(key: string, make: () => Resource<T>): Resource<T> {
   resources.delete(key);
   resources.set(key, known as Resource<unknown>);
   for (const [oldKey, { isIdle }] of resources) {
-    if (resources.size <= KEPT_MAX) break;
+    if (resources.size <= CACHE_SIZE_MAX) break;
     if (isIdle && oldKey !== key) resources.delete(oldKey);
   }
   return known;
 }
 
 /** Clears the cache, because the next user may have fewer permissions. */
-export function forgetAll(): void {
+export function clearCache(): void {
   resources.clear();
 }
 
@@ -150,7 +150,10 @@ const cacheKey = (name: RouteName, kind: string, ...requests: readonly UntypedRe
   [name, kind, ...requests.map((request) => buildRequest(name, request).path)].join(' ');
 
 /** Loads one response, and keeps it up to date while the component is mounted. */
-export function useItem<N extends CallRoute>(name: N, options: ApiRequest<N> & ReloadOptions): Reading<ApiResponse<N>> {
+export function useItem<N extends CallRoute>(
+  name: N,
+  options: ApiRequest<N> & ReloadOptions,
+): ResourceState<ApiResponse<N>> {
   return useResource(cacheKey(name, 'item', options), options, async (signal, previous) =>
     reuseOne(previous, await load(name, options, signal)),
   );
@@ -160,14 +163,17 @@ export function useItem<N extends CallRoute>(name: N, options: ApiRequest<N> & R
 export function useList<N extends ListRoute>(
   name: N,
   options: ApiRequest<N> & ReloadOptions & { readonly keyOf: (item: ApiItem<N>) => string },
-): Reading<readonly ApiItem<N>[]> {
+): ResourceState<readonly ApiItem<N>[]> {
   return useResource(cacheKey(name, 'list', options), options, async (signal, previous) =>
     reuse(previous, await listAll(name, options, signal), options.keyOf),
   );
 }
 
 /** Works like `useList`, but reloads only the changes. It is for long lists that change often. */
-export function useSyncedList<N extends DeltaRoute>(name: N, topics: readonly Topic[]): Reading<readonly ApiItem<N>[]> {
+export function useSyncedList<N extends DeltaRoute>(
+  name: N,
+  topics: readonly Topic[],
+): ResourceState<readonly ApiItem<N>[]> {
   // The cached resource keeps the first loader that it was given, and with it this variable.
   let snapshot: ListSnapshot<ApiItem<N>> | undefined;
   return useResource(cacheKey(name, 'synced'), { topics }, async (signal, previous) => {
@@ -182,7 +188,7 @@ export function useEach<N extends CallRoute>(
   name: N,
   requests: readonly ApiRequest<N>[],
   options: ReloadOptions,
-): Reading<readonly (ApiResponse<N> | undefined)[]> {
+): ResourceState<readonly (ApiResponse<N> | undefined)[]> {
   return useResource(cacheKey(name, 'each', ...requests), options, async (signal) => {
     const results = await Promise.allSettled(requests.map((request) => load(name, request, signal)));
     const failed = results.find((result) => result.status === 'rejected');
@@ -192,28 +198,28 @@ export function useEach<N extends CallRoute>(
 }
 
 /** Loads a response once, bypassing the cache. Forms use it, so that their initial values do not change while the user types. */
-export const useOnce = <N extends CallRoute>(name: N, request: ApiRequest<N>): Reading<ApiResponse<N>> =>
+export const useOnce = <N extends CallRoute>(name: N, request: ApiRequest<N>): ResourceState<ApiResponse<N>> =>
   useAsync(cacheKey(name, 'once', request), (signal) => load(name, request, signal));
 
 /** Runs a loader on mount, and again whenever the key changes. */
-export function useAsync<T>(key: string, loader: (signal: AbortSignal) => Promise<T>): Reading<T> {
-  const [reading, setReading] = useState<Reading<T>>({ value: undefined, problem: undefined });
+export function useAsync<T>(key: string, loader: (signal: AbortSignal) => Promise<T>): ResourceState<T> {
+  const [result, setResult] = useState<ResourceState<T>>({ value: undefined, problem: undefined });
   useEffect(() => {
     const abort = new AbortController();
     loader(abort.signal)
-      .then((value) => abort.signal.aborted || setReading({ value, problem: undefined }))
+      .then((value) => abort.signal.aborted || setResult({ value, problem: undefined }))
       .catch((error: unknown) => {
-        if (!abort.signal.aborted) setReading({ value: undefined, problem: problemOf(error) });
+        if (!abort.signal.aborted) setResult({ value: undefined, problem: problemOf(error) });
       });
     return () => abort.abort();
   }, [key]);
-  return reading;
+  return result;
 }
 
 const load = <N extends CallRoute>(name: N, request: ApiRequest<N>, signal: AbortSignal): Promise<ApiResponse<N>> =>
   call(name, { ...request, signal });
 
-function useResource<T>(key: string, { topics = [], pollMs }: ReloadOptions, loader: Loader<T>): Reading<T> {
+function useResource<T>(key: string, { topics = [], pollMs }: ReloadOptions, loader: Loader<T>): ResourceState<T> {
   const resource = resourceOf(key, () => new Resource(topics, loader));
   useEffect(() => resource.acquire(), [resource]);
   useEffect(() => {
@@ -221,7 +227,7 @@ function useResource<T>(key: string, { topics = [], pollMs }: ReloadOptions, loa
     const timer = setInterval(() => !document.hidden && resource.refresh(), pollMs);
     return () => clearInterval(timer);
   }, [resource, pollMs]);
-  return resource.reading.value;
+  return resource.result.value;
 }
 
 /** Reloads the cached resources of a route. Call it after changing them, so that the screen updates immediately. */

@@ -30,13 +30,13 @@ export function merge<T>(
   removed: ReadonlySet<string>,
   keyOf: (item: T) => string,
 ): readonly T[] {
-  const news = new Map(changed.map((item) => [keyOf(item), item]));
+  const updates = new Map(changed.map((item) => [keyOf(item), item]));
   const kept = before.flatMap((item) => {
     const key = keyOf(item);
     if (removed.has(key)) return [];
-    const now = news.get(key);
-    news.delete(key);
+    const now = updates.get(key);
+    updates.delete(key);
     return [now ?? item];
   });
-  return [...kept, ...news.values()];
+  return [...kept, ...updates.values()];
 }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** The token is kept in `sessionStorage`, not in a cookie, so other sites cannot send it. `tabs.ts` shares it between tabs. */
+/** The token is kept in `sessionStorage`, not in a cookie, so other sites cannot send it. `share-sign-in.ts` shares it between tabs. */
 const KEY = 'shoal-token';
 
 /** The API token of the signed-in user. */

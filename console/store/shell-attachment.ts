@@ -38,11 +38,11 @@ export class ShellAttachment {
   readonly #containerId: string;
   readonly #sessionId: string;
   readonly #display: ShellDisplay;
-  readonly #over = new AbortController();
+  readonly #controller = new AbortController();
   #link: ShellLink | undefined;
-  #room: { readonly cols: number; readonly rows: number } | undefined;
+  #requestedSize: { readonly cols: number; readonly rows: number } | undefined;
   /** Older agents never report the terminal size. They use the size that the last viewer requested. */
-  #isToldSize = false;
+  #hasReportedSize = false;
   /** Identifies this tab across reconnects, so that input that did not arrive can be sent again. */
   readonly #client = newKey();
   readonly #typed = new PendingInput();
@@ -61,14 +61,14 @@ export class ShellAttachment {
 
   /** Detaches from the session, which keeps running. */
   stop(): void {
-    this.#over.abort();
+    this.#controller.abort();
     this.#link?.close();
   }
 
   /** Requests a terminal size. The session reports the actual size, which also depends on its other viewers. */
   fit(cols: number, rows: number): void {
-    this.#room = { cols, rows };
-    if (!this.#isToldSize) this.#display.resize(cols, rows);
+    this.#requestedSize = { cols, rows };
+    if (!this.#hasReportedSize) this.#display.resize(cols, rows);
     this.#link?.send({ type: 'resize', cols, rows });
   }
 
@@ -93,22 +93,22 @@ export class ShellAttachment {
   }
 
   async #keepAttached(first: ShellTicket | undefined): Promise<void> {
-    const over = this.#over.signal;
+    const abortSignal = this.#controller.signal;
     let ticket = first;
     let offset = 0;
     let hasSeen = first !== undefined;
-    for (let tries = 0; !over.aborted; tries++) {
+    for (let tries = 0; !abortSignal.aborted; tries++) {
       let problem: Problem | undefined;
       try {
         ticket ??= await call('createShellTicket', {
           params: { container: this.#containerId, session: this.#sessionId },
-          signal: over,
+          signal: abortSignal,
         });
         this.isRecorded.value = ticket.isRecorded === true;
         const link = this.#connect(ticket, offset, hasSeen);
         await link.opened();
         const end = await link.ended;
-        if (over.aborted) return;
+        if (abortSignal.aborted) return;
         if (end.type === 'exit') {
           this.state.value = { type: 'ended', code: end.code };
           return;
@@ -117,7 +117,7 @@ export class ShellAttachment {
         offset = link.offset;
         if (end.type === 'problem') throw problemIn(end.text);
       } catch (error) {
-        if (over.aborted) return;
+        if (abortSignal.aborted) return;
         problem = isProblem(error) ? error : problemOf(error);
         if (!problem.retryable) {
           this.state.value = { type: 'failed', problem };
@@ -139,7 +139,7 @@ export class ShellAttachment {
       output: (bytes) => this.#display.output(bytes),
       inputDrained: () => this.#pass(),
       resized: (cols, rows) => {
-        this.#isToldSize = true;
+        this.#hasReportedSize = true;
         this.#display.resize(cols, rows);
       },
       arrived: (arrived) => {
@@ -150,7 +150,7 @@ export class ShellAttachment {
       attached: (at, expected) => {
         this.#display.attached(!hasSeen, at - expected);
         this.state.value = { type: 'open' };
-        if (this.#room !== undefined) link.send({ type: 'resize', ...this.#room });
+        if (this.#requestedSize !== undefined) link.send({ type: 'resize', ...this.#requestedSize });
       },
     });
     this.#link = link;

@@ -2,26 +2,26 @@ import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { Transfer } from '../../protocol/schemas/image.ts';
 import { followStream } from './follow-stream.ts';
-import type { Reading } from './resource.ts';
-import { whileWatched } from './while-watched.ts';
+import type { ResourceState } from './resource.ts';
+import { whileActive } from './while-active.ts';
 
 /** Streams the layer transfers in progress, updated about once per second, while the component is mounted. */
-export function useTransfers(): Reading<readonly Transfer[]> {
-  const reading = useSignal<Reading<readonly Transfer[]>>({ value: undefined, problem: undefined });
+export function useTransfers(): ResourceState<readonly Transfer[]> {
+  const result = useSignal<ResourceState<readonly Transfer[]>>({ value: undefined, problem: undefined });
   useEffect(
     () =>
-      whileWatched((over) => {
-        void followStream('watchTransfers', over, {
+      whileActive((abortSignal) => {
+        void followStream('watchTransfers', abortSignal, {
           onEvent: ({ event, data }) => {
             if (event !== 'transfers') return;
-            reading.value = { value: data.items, problem: undefined };
+            result.value = { value: data.items, problem: undefined };
           },
-          onBreak: (problem) => {
-            reading.value = { ...reading.peek(), problem };
+          onDisconnect: (problem) => {
+            result.value = { ...result.peek(), problem };
           },
         });
       }),
-    [reading],
+    [result],
   );
-  return reading.value;
+  return result.value;
 }

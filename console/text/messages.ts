@@ -6,4 +6,4 @@ export type Messages = Readonly<Record<MessageKey, string>>;
 
 /** Fills in the `{placeholders}` of a message. Values are inserted as plain text. */
 export const fill = (message: string, values: Readonly<Record<string, string | number>>): string =>
-  message.replaceAll(/\{(\w+)\}/g, (place, name: string) => String(values[name] ?? place));
+  message.replaceAll(/\{(\w+)\}/g, (placeholder, name: string) => String(values[name] ?? placeholder));

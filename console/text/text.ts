@@ -8,7 +8,7 @@ export type Language = 'en' | 'zh';
 
 const KEY = 'shoal-language';
 
-/** English comes with the page; other languages are loaded when they are wanted. */
+/** English is part of the first load. Other languages are loaded when they are selected. */
 const others: Readonly<Record<Exclude<Language, 'en'>, () => Promise<Texts>>> = {
   zh: async () => {
     const { zh, problemTitles, translate } = await import('./zh/index.ts');
@@ -18,7 +18,7 @@ const others: Readonly<Record<Exclude<Language, 'en'>, () => Promise<Texts>>> = 
 
 interface Texts {
   readonly messages: Messages;
-  /** By the code of the problem. The API's own are English. */
+  /** Translated problem titles by error code. The API sends them in English. */
   readonly problemTitles: Readonly<Record<string, string>>;
   /** Renders a message of the API. Returns undefined to show the English text that the API sent with it. */
   readonly translate: (message: unknown) => string | undefined;
@@ -27,7 +27,7 @@ interface Texts {
 const english: Texts = { messages: en, problemTitles: {}, translate: () => undefined };
 const texts = signal(english);
 
-/** The language of everything that is not a name. */
+/** The selected language. */
 export const language = signal<Language>(chosen());
 
 function chosen(): Language {
@@ -35,7 +35,7 @@ function chosen(): Language {
   return stored.startsWith('zh') ? 'zh' : 'en';
 }
 
-/** A message, its `{places}` filled in. */
+/** Returns a message in the selected language, with its `{placeholders}` filled in. */
 export function t(key: MessageKey, values: Readonly<Record<string, string | number>> = {}): string {
   return fill(texts.value.messages[key], values);
 }
@@ -47,11 +47,11 @@ export const apiText = (text: string, coded: Message | undefined): string => tex
 export const detailText = (source: { readonly detail?: string; readonly codedDetail?: Message } | undefined): string =>
   apiText(source?.detail ?? '', source?.codedDetail);
 
-/** What has gone wrong, in a few words. */
+/** Returns a problem's title in the selected language. */
 export const titleOf = ({ code, title }: Pick<Problem, 'code' | 'title'>): string =>
   texts.value.problemTitles[code] ?? title;
 
-/** Loads the language whenever it is chosen, and keeps the choice. */
+/** Loads the messages and saves the selection whenever the language changes. */
 export function applyLanguage(): () => void {
   return effect(() => {
     const wanted = language.value;

@@ -1,4 +1,4 @@
-import { formatAge, formatMoment } from '../format/time.ts';
+import { formatAge, formatDateTime } from '../format/time.ts';
 import { nowMs } from '../store/clock.ts';
 import { language } from '../text/text.ts';
 
@@ -6,7 +6,7 @@ import { language } from '../text/text.ts';
 export function Age({ at }: { readonly at: string | undefined }) {
   if (at === undefined) return null;
   return (
-    <time class="nowrap" dateTime={at} title={formatMoment(at, language.value)}>
+    <time class="nowrap" dateTime={at} title={formatDateTime(at, language.value)}>
       {formatAge(at, nowMs.value)}
     </time>
   );

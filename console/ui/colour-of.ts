@@ -11,15 +11,15 @@ export function colourOf(token: string): string {
 }
 
 /** Calls back after the user or the operating system changes the theme. Returns a function that unsubscribes. */
-export function onColours(callback: () => void): () => void {
-  let isOver = false;
-  const later = (): void => void requestAnimationFrame(() => !isOver && callback());
+export function onThemeChange(callback: () => void): () => void {
+  let isStopped = false;
+  const notify = (): void => void requestAnimationFrame(() => !isStopped && callback());
   const system = matchMedia('(prefers-color-scheme: dark)');
-  system.addEventListener('change', later);
-  const end = theme.subscribe(later);
+  system.addEventListener('change', notify);
+  const end = theme.subscribe(notify);
   return () => {
-    isOver = true;
-    system.removeEventListener('change', later);
+    isStopped = true;
+    system.removeEventListener('change', notify);
     end();
   };
 }

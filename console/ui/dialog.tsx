@@ -22,16 +22,16 @@ export function closeDialog(): void {
 }
 
 /** Renders the open dialog. The native `dialog` element traps the focus and restores it. */
-export function DialogPlace() {
+export function DialogOutlet() {
   const content = shown.value;
   const ref = useRef<HTMLDialogElement>(null);
   /** Counts our `close()` calls whose `close` event has not fired yet. Another dialog may be open by the time it fires. */
-  const untold = useRef(0);
+  const pendingCloses = useRef(0);
   useEffect(() => {
     const dialog = ref.current;
     if (content !== undefined && dialog?.open === false) dialog.showModal();
     if (content !== undefined || dialog?.open !== true) return;
-    untold.current += 1;
+    pendingCloses.current += 1;
     dialog.close();
   }, [content]);
   const isBusy = (): boolean => content !== undefined && working.peek() === content;
@@ -39,7 +39,7 @@ export function DialogPlace() {
     if (isBusy()) event.preventDefault();
   };
   const onClose = (): void => {
-    if (untold.current > 0) untold.current -= 1;
+    if (pendingCloses.current > 0) pendingCloses.current -= 1;
     // Browsers do not allow cancelling a second Escape in a row, so reopen the dialog.
     else if (isBusy()) ref.current?.showModal();
     else closeDialog();
@@ -61,14 +61,14 @@ interface ActionDialogProps {
   readonly title: string;
   readonly action: string;
   readonly isDanger?: boolean;
-  readonly canAct?: boolean;
+  readonly canSubmit?: boolean;
   /** Sends the request. The dialog shows any error. If this opens another dialog, that one replaces it. */
-  readonly onAct: () => Promise<unknown>;
+  readonly onSubmit: () => Promise<unknown>;
   readonly children?: ComponentChildren;
 }
 
 /** A dialog that confirms an action. If the action fails, it stays open and shows the error. */
-export function ActionDialog({ title, action, isDanger, canAct = true, onAct, children }: ActionDialogProps) {
+export function ActionDialog({ title, action, isDanger, canSubmit = true, onSubmit, children }: ActionDialogProps) {
   const isBusy = working.value !== undefined && working.value === shown.value;
   const [problem, setProblem] = useState<Problem>();
   const submit = async (event: Event): Promise<void> => {
@@ -77,7 +77,7 @@ export function ActionDialog({ title, action, isDanger, canAct = true, onAct, ch
     working.value = asked;
     setProblem(undefined);
     try {
-      await onAct();
+      await onSubmit();
       if (shown.peek() === asked) closeDialog();
     } catch (error) {
       setProblem(problemOf(error));
@@ -94,7 +94,7 @@ export function ActionDialog({ title, action, isDanger, canAct = true, onAct, ch
         <button type="button" disabled={isBusy} onClick={closeDialog}>
           {t('action.cancel')}
         </button>
-        <button type="submit" class={isDanger ? 'danger' : 'primary'} disabled={isBusy || !canAct}>
+        <button type="submit" class={isDanger ? 'danger' : 'primary'} disabled={isBusy || !canSubmit}>
           {isBusy ? t('state.working') : action}
         </button>
       </footer>

@@ -3,7 +3,7 @@ import type { AccessAction } from '../../protocol/actions.ts';
 import { t } from '../text/text.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
 import { openDialog } from './dialog.tsx';
-import { IfMay } from './if-may.tsx';
+import { IfAllowed } from './if-allowed.tsx';
 
 interface Props {
   readonly edits: AccessAction;
@@ -11,25 +11,27 @@ interface Props {
   readonly edit: () => ComponentChild;
   /** The title and description of the delete confirmation. */
   readonly title: string;
-  readonly what: string;
+  readonly description: string;
   readonly onDelete: () => Promise<void>;
 }
 
 /** The Edit and Delete buttons of a table row. */
-export function EditAndDelete({ edits, deletes, edit, title, what, onDelete }: Props) {
-  const ask = () => <ConfirmDialog title={title} action={t('action.delete')} what={what} onAct={onDelete} />;
+export function EditAndDelete({ edits, deletes, edit, title, description, onDelete }: Props) {
+  const ask = () => (
+    <ConfirmDialog title={title} action={t('action.delete')} description={description} onSubmit={onDelete} />
+  );
   return (
     <>
-      <IfMay does={edits}>
+      <IfAllowed permission={edits}>
         <button type="button" onClick={() => openDialog(edit)}>
           {t('action.edit')}
         </button>
-      </IfMay>
-      <IfMay does={deletes}>
+      </IfAllowed>
+      <IfAllowed permission={deletes}>
         <button type="button" class="danger" onClick={() => openDialog(ask)}>
           {t('action.delete')}
         </button>
-      </IfMay>
+      </IfAllowed>
     </>
   );
 }

@@ -5,8 +5,8 @@ import { Age } from './age.tsx';
 import { Empty } from './panel.tsx';
 
 /** Lists events, newest first, with links to the related app, operation and host. */
-export function EventList({ events, nothing }: { readonly events: readonly Event[]; readonly nothing: string }) {
-  if (events.length === 0) return <Empty title={nothing} />;
+export function EventList({ events, emptyText }: { readonly events: readonly Event[]; readonly emptyText: string }) {
+  if (events.length === 0) return <Empty title={emptyText} />;
   return (
     <ol class="timeline">
       {events.toReversed().map((event) => (

@@ -4,32 +4,32 @@ import { useId } from 'preact/hooks';
 interface FieldProps {
   readonly label: string;
   readonly hint?: string | undefined;
-  readonly fault?: string | undefined;
+  readonly error?: string | undefined;
   readonly isWide?: boolean;
   /** Renders the input. It receives the attributes that associate the input with its label, hint and error. */
-  readonly children: (ties: FieldTies) => ComponentChildren;
+  readonly children: (inputProps: InputProps) => ComponentChildren;
 }
 
-interface FieldTies {
+interface InputProps {
   readonly id: string;
   readonly 'aria-describedby': string | undefined;
   readonly 'aria-invalid': boolean;
 }
 
 /** Wraps an input with a label, a hint and a validation error. */
-export function Field({ label, hint, fault, isWide, children }: FieldProps) {
+export function Field({ label, hint, error, isWide, children }: FieldProps) {
   const id = useId();
   return (
     <div class={isWide ? 'field whole' : 'field'}>
       <label for={id}>{label}</label>
       {children({
         id,
-        'aria-describedby': (fault ?? hint) === undefined ? undefined : `${id}-words`,
-        'aria-invalid': fault !== undefined,
+        'aria-describedby': (error ?? hint) === undefined ? undefined : `${id}-text`,
+        'aria-invalid': error !== undefined,
       })}
-      {(fault ?? hint) !== undefined && (
-        <span id={`${id}-words`}>
-          {fault !== undefined && <span class="fault">{fault}</span>}
+      {(error ?? hint) !== undefined && (
+        <span id={`${id}-text`}>
+          {error !== undefined && <span class="error">{error}</span>}
           {hint !== undefined && <span class="hint">{hint}</span>}
         </span>
       )}

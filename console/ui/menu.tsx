@@ -29,7 +29,7 @@ export function closeMenu(): void {
 const GAP_PX = 8;
 
 /** Renders the open menu. Arrow keys move the focus, and Escape closes the menu and restores the focus. */
-export function MenuPlace() {
+export function MenuOutlet() {
   const menu = opened.value;
   return menu === undefined ? null : <Menu key={menu.title} {...menu} />;
 }
@@ -41,14 +41,14 @@ function close(anchor: HTMLElement): void {
 
 function Menu({ title, items, anchor }: OpenMenu) {
   const ref = useRef<HTMLDivElement>(null);
-  const [place, setPlace] = useState({ left: -9_999, top: 0 });
+  const [position, setPosition] = useState({ left: -9_999, top: 0 });
   useLayoutEffect(() => {
     const { left, top, bottom } = anchor.getBoundingClientRect();
     const { offsetWidth, offsetHeight } = ref.current ?? { offsetWidth: 0, offsetHeight: 0 };
-    const hasRoom = bottom + offsetHeight + GAP_PX <= window.innerHeight;
-    setPlace({
+    const fitsBelow = bottom + offsetHeight + GAP_PX <= window.innerHeight;
+    setPosition({
       left: Math.max(GAP_PX, Math.min(left, window.innerWidth - offsetWidth - GAP_PX)),
-      top: hasRoom ? bottom + 4 : Math.max(GAP_PX, top - offsetHeight - 4),
+      top: fitsBelow ? bottom + 4 : Math.max(GAP_PX, top - offsetHeight - 4),
     });
     ref.current?.querySelector('button')?.focus();
   }, [anchor]);
@@ -56,16 +56,16 @@ function Menu({ title, items, anchor }: OpenMenu) {
     const leave = ({ target }: Event): void => {
       if (!(target instanceof Node && ref.current?.contains(target))) opened.value = undefined;
     };
-    const vanish = (): void => {
+    const dismiss = (): void => {
       opened.value = undefined;
     };
     document.addEventListener('pointerdown', leave);
-    window.addEventListener('resize', vanish);
-    window.addEventListener('hashchange', vanish);
+    window.addEventListener('resize', dismiss);
+    window.addEventListener('hashchange', dismiss);
     return () => {
       document.removeEventListener('pointerdown', leave);
-      window.removeEventListener('resize', vanish);
-      window.removeEventListener('hashchange', vanish);
+      window.removeEventListener('resize', dismiss);
+      window.removeEventListener('hashchange', dismiss);
     };
   }, []);
   const move = (event: KeyboardEvent): void => {
@@ -86,7 +86,7 @@ function Menu({ title, items, anchor }: OpenMenu) {
       tabIndex={-1}
       aria-label={title}
       onKeyDown={move}
-      style={{ left: `${place.left}px`, top: `${place.top}px` }}
+      style={{ left: `${position.left}px`, top: `${position.top}px` }}
     >
       <div class="title">{title}</div>
       {items.map(({ label, isDanger, isDisabled, onChoose }) => (

@@ -4,7 +4,7 @@ interface MeterProps {
   /** The amount held by pending reservations, drawn hatched. */
   readonly held?: number;
   readonly total: number;
-  readonly words: string;
+  readonly text: string;
 }
 
 /** A bar that is fuller than this is highlighted. */
@@ -14,14 +14,14 @@ const percent = (part: number, total: number): string =>
   `${total <= 0 ? 0 : Math.min(100, Math.max(0, (part / total) * 100))}%`;
 
 /** A usage bar with its value as text. */
-export function Meter({ label, used, held = 0, total, words }: MeterProps) {
+export function Meter({ label, used, held = 0, total, text }: MeterProps) {
   return (
     <span class="meter">
-      <span class="track" role="img" aria-label={`${label}: ${words}`}>
+      <span class="track" role="img" aria-label={`${label}: ${text}`}>
         <span class={used / total > TIGHT ? 'used tight' : 'used'} style={{ width: percent(used, total) }} />
         {held > 0 && <span class="hatched" style={{ width: percent(held, total) }} />}
       </span>
-      <span class="words">{words}</span>
+      <span class="value">{text}</span>
     </span>
   );
 }

@@ -36,9 +36,9 @@ export const SearchChoice = ({ label, value, all, options, onChoice }: SearchCho
     onChange={({ currentTarget }) => onChoice(currentTarget.value)}
   >
     <option value="">{all}</option>
-    {options.map(([option, words]) => (
+    {options.map(([option, text]) => (
       <option key={option} value={option}>
-        {words}
+        {text}
       </option>
     ))}
   </select>

@@ -1,4 +1,4 @@
-import { useCurrentInSight } from './current-in-sight.ts';
+import { useScrollToCurrent } from './scroll-to-current.ts';
 
 export interface Tab {
   readonly id: string;
@@ -16,7 +16,7 @@ export function Tabs({
   readonly current: string;
   readonly label: string;
 }) {
-  const row = useCurrentInSight(current);
+  const row = useScrollToCurrent(current);
   return (
     <nav ref={row} class="tabs" aria-label={label}>
       {tabs.map((tab) => (

@@ -3,7 +3,7 @@ import { Field } from './field.tsx';
 interface TextFieldProps {
   readonly label: string;
   readonly hint?: string | undefined;
-  readonly fault?: string | undefined;
+  readonly error?: string | undefined;
   readonly value: string;
   readonly onText: (text: string) => void;
   readonly placeholder?: string;
@@ -15,14 +15,14 @@ interface TextFieldProps {
 }
 
 /** A labelled text input or text area. */
-export function TextField({ label, hint, fault, value, onText, isWide = false, ...more }: TextFieldProps) {
+export function TextField({ label, hint, error, value, onText, isWide = false, ...more }: TextFieldProps) {
   const { placeholder, rows = 1, isSecret, isReadOnly } = more;
   return (
-    <Field label={label} hint={hint} fault={fault} isWide={isWide}>
-      {(ties) =>
+    <Field label={label} hint={hint} error={error} isWide={isWide}>
+      {(inputProps) =>
         rows > 1 ? (
           <textarea
-            {...ties}
+            {...inputProps}
             rows={rows}
             value={value}
             placeholder={placeholder}
@@ -31,7 +31,7 @@ export function TextField({ label, hint, fault, value, onText, isWide = false, .
           />
         ) : (
           <input
-            {...ties}
+            {...inputProps}
             {...(isSecret ? ({ type: 'password', autocomplete: 'new-password' } as const) : { autocomplete: 'off' })}
             value={value}
             placeholder={placeholder}
@@ -49,18 +49,18 @@ interface ChoiceFieldProps {
   readonly label: string;
   readonly hint?: string | undefined;
   readonly value: string;
-  readonly choices: readonly { readonly value: string; readonly word: string }[];
+  readonly choices: readonly { readonly value: string; readonly label: string }[];
   readonly onChoice: (value: string) => void;
 }
 
 export function ChoiceField({ label, hint, value, choices, onChoice }: ChoiceFieldProps) {
   return (
     <Field label={label} hint={hint}>
-      {(ties) => (
-        <select {...ties} value={value} onChange={({ currentTarget }) => onChoice(currentTarget.value)}>
-          {choices.map(({ value: one, word }) => (
+      {(inputProps) => (
+        <select {...inputProps} value={value} onChange={({ currentTarget }) => onChoice(currentTarget.value)}>
+          {choices.map(({ value: one, label }) => (
             <option key={one} value={one}>
-              {word}
+              {label}
             </option>
           ))}
         </select>

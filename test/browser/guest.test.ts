@@ -41,7 +41,7 @@ afterAll(async () => {
 
 async function visit(page: Page, place: string): Promise<void> {
   const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '' };
-  await page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (word) => ids[word as keyof typeof ids])}`);
+  await page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (name) => ids[name as keyof typeof ids])}`);
   await page.locator('main h1, main .empty').first().waitFor();
   await expect.poll(() => page.getByText('Loading', { exact: true }).count()).toBe(0);
 }

@@ -101,8 +101,8 @@ it('shows the progress of a layer transfer, and removes it when it completes', a
   const row = page.getByRole('row').filter({ hasText: digest.slice(0, 19) });
   await row.getByRole('link', { name: 'h2' }).waitFor();
   await row.getByText(/^h1 \d/).waitFor();
-  const before = await row.locator('.meter .words').innerText();
-  await expect.poll(() => row.locator('.meter .words').innerText()).not.toBe(before);
+  const before = await row.locator('.meter .value').innerText();
+  await expect.poll(() => row.locator('.meter .value').innerText()).not.toBe(before);
   await pushing;
   await row.waitFor({ state: 'detached' });
   await cluster.script('limit', 'h2', 'none');

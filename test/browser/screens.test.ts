@@ -84,7 +84,7 @@ async function openSignedIn(options: Parameters<typeof openPage>[1] = {}) {
   await signIn(opened.page, url, ADMIN_TOKEN);
   const visit = async (place: string): Promise<void> => {
     const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '' };
-    await opened.page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (word) => ids[word as keyof typeof ids])}`);
+    await opened.page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (name) => ids[name as keyof typeof ids])}`);
     await opened.page.locator('main h1, main .empty, main .problem').first().waitFor();
     await expect.poll(() => opened.page.getByText('Loading', { exact: true }).count()).toBe(0);
   };
@@ -355,11 +355,11 @@ it('keeps a dialog open that is opened just as another one closes', async () => 
     const closed = new Promise((resolve) => {
       new MutationObserver(() => dialog.open || resolve()).observe(dialog, { attributes: true });
     });
-    const told = new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }));
+    const closeEvent = new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }));
     button('dialog', 'Cancel').click();
     await closed;
     button('main', 'Create an API token').click();
-    await told;
+    await closeEvent;
   })()`);
   await page.getByRole('dialog').getByRole('heading', { name: 'Create an API token' }).waitFor();
   await page.keyboard.press('Escape');

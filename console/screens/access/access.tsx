@@ -10,9 +10,9 @@ import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
@@ -32,33 +32,33 @@ export function AccessScreen() {
       <PageHead
         title={t('nav.access')}
         actions={
-          <IfMay does="token.create">
+          <IfAllowed permission="token.create">
             <button type="button" class="primary" onClick={() => openDialog(() => <NewToken />)}>
               {t('token.create')}
             </button>
-          </IfMay>
+          </IfAllowed>
         }
       />
       <div class="stack">
-        <ReadingView of={members}>
+        <ResourceView of={members}>
           {(all) => (
             <Panel title={t('member.many')} isFlush>
               <Table caption={t('member.many')} columns={memberColumns()} items={all} keyOf={({ hostId }) => hostId} />
             </Panel>
           )}
-        </ReadingView>
+        </ResourceView>
         <CredentialsPanel />
-        <ReadingView of={tokens}>
+        <ResourceView of={tokens}>
           {(all) => (
             <Panel title={t('token.many')} isFlush>
               {all.length === 0 ? (
-                <Empty title={t('token.none')}>{t('token.noneWhat')}</Empty>
+                <Empty title={t('token.none')}>{t('token.noneDescription')}</Empty>
               ) : (
                 <Table caption={t('token.many')} columns={tokenColumns()} items={all} keyOf={({ id }) => id} />
               )}
             </Panel>
           )}
-        </ReadingView>
+        </ResourceView>
       </div>
     </>
   );
@@ -86,11 +86,11 @@ const memberColumns = (): readonly Column<Member>[] => [
     cell: (member) =>
       member.status !== 'evicted' &&
       member.status !== 'left' && (
-        <IfMay does="member.evict">
+        <IfAllowed permission="member.evict">
           <button type="button" class="danger" onClick={() => openDialog(() => <Evict member={member} />)}>
             {t('member.evict')}
           </button>
-        </IfMay>
+        </IfAllowed>
       ),
   },
 ];
@@ -107,17 +107,17 @@ const tokenColumns = (): readonly Column<Token>[] => [
     },
   },
   { label: t('token.uses'), isNumber: true, cell: ({ usedBy, maxUses }) => `${usedBy.length}/${maxUses}` },
-  { label: t('column.made'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+  { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {
     label: t('column.actions'),
     isActions: true,
     cell: ({ id, revoked }) =>
       !revoked && (
-        <IfMay does="token.revoke">
+        <IfAllowed permission="token.revoke">
           <button type="button" class="danger" onClick={() => openDialog(() => <Revoke id={id} />)}>
             {t('token.revoke')}
           </button>
-        </IfMay>
+        </IfAllowed>
       ),
   },
 ];
@@ -131,10 +131,10 @@ function Evict({ member: { hostId, name } }: { readonly member: Member }) {
       title={t('member.evictTitle', { name })}
       action={t('member.evict')}
       isDanger
-      canAct={typed === name}
-      onAct={() => call('evictMember', { params: { member: hostId }, body: { reason: reason.trim() || undefined } })}
+      canSubmit={typed === name}
+      onSubmit={() => call('evictMember', { params: { member: hostId }, body: { reason: reason.trim() || undefined } })}
     >
-      <p>{t('member.evictWhat')}</p>
+      <p>{t('member.evictDescription')}</p>
       <TextField label={t('member.evictReason')} value={reason} onText={setReason} />
       <TextField label={t('form.typeName', { name })} value={typed} onText={setTyped} />
     </ActionDialog>
@@ -147,8 +147,8 @@ async function revoke(id: string): Promise<void> {
 }
 
 const Revoke = ({ id }: { readonly id: string }) => (
-  <ActionDialog title={t('token.revokeTitle')} action={t('token.revoke')} isDanger onAct={() => revoke(id)}>
-    <p>{t('token.revokeWhat')}</p>
+  <ActionDialog title={t('token.revokeTitle')} action={t('token.revoke')} isDanger onSubmit={() => revoke(id)}>
+    <p>{t('token.revokeDescription')}</p>
   </ActionDialog>
 );
 
@@ -158,7 +158,7 @@ function NewToken() {
   const [uses, setUses] = useState('1');
   const [description, setDescription] = useState('');
   const isValid = isCount(hours, HOURS_MAX) && isCount(uses, USES_MAX);
-  const onAct = async (): Promise<void> => {
+  const onSubmit = async (): Promise<void> => {
     const { token } = await call('createToken', {
       body: {
         expiresInMs: Number(hours) * HOUR_MS,
@@ -167,19 +167,19 @@ function NewToken() {
       },
     });
     refresh('listTokens');
-    showSecret(t('token.made'), t('token.madeWhat'), token);
+    showSecret(t('token.created'), t('token.createdDescription'), token);
   };
   return (
-    <ActionDialog title={t('token.create')} action={t('token.create')} canAct={isValid} onAct={onAct}>
+    <ActionDialog title={t('token.create')} action={t('token.create')} canSubmit={isValid} onSubmit={onSubmit}>
       <TextField
         label={t('token.hours')}
-        fault={isCount(hours, HOURS_MAX) ? undefined : t('form.wholeNumber', { most: HOURS_MAX })}
+        error={isCount(hours, HOURS_MAX) ? undefined : t('form.wholeNumber', { max: HOURS_MAX })}
         value={hours}
         onText={setHours}
       />
       <TextField
         label={t('token.maxUses')}
-        fault={isCount(uses, USES_MAX) ? undefined : t('form.wholeNumber', { most: USES_MAX })}
+        error={isCount(uses, USES_MAX) ? undefined : t('form.wholeNumber', { max: USES_MAX })}
         value={uses}
         onText={setUses}
       />

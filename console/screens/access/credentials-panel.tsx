@@ -7,9 +7,9 @@ import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
@@ -21,23 +21,23 @@ const roles: readonly Role[] = ['guest', 'admin'];
 export function CredentialsPanel() {
   const credentials = useList('listCredentials', { topics: ['members'], keyOf: ({ id }) => id });
   return (
-    <ReadingView of={credentials}>
+    <ResourceView of={credentials}>
       {(all) => (
         <Panel
           title={t('credential.many')}
           isFlush
           actions={
-            <IfMay does="credential.create">
+            <IfAllowed permission="credential.create">
               <button type="button" onClick={() => openDialog(() => <NewCredential />)}>
                 {t('credential.create')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           <Table caption={t('credential.many')} columns={columns(all)} items={all} keyOf={({ id }) => id} />
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -50,14 +50,14 @@ const columns = (all: readonly Credential[]): readonly Column<Credential>[] => {
       cell: ({ role }) => <Status tone={role === 'admin' ? 'ok' : 'idle'}>{t(`role.${role}`)}</Status>,
     },
     { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description ?? ''}</span> },
-    { label: t('column.made'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+    { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {
       label: t('column.actions'),
       isActions: true,
       cell: ({ id, role }) => {
         const isLast = role === 'admin' && admins === 1;
         return (
-          <IfMay does="credential.revoke">
+          <IfAllowed permission="credential.revoke">
             <button
               type="button"
               class="danger"
@@ -67,7 +67,7 @@ const columns = (all: readonly Credential[]): readonly Column<Credential>[] => {
             >
               {t('token.revoke')}
             </button>
-          </IfMay>
+          </IfAllowed>
         );
       },
     },
@@ -78,8 +78,8 @@ const Revoke = ({ id }: { readonly id: string }) => (
   <ConfirmDialog
     title={t('credential.revokeTitle', { name: id })}
     action={t('token.revoke')}
-    what={t('credential.revokeWhat')}
-    onAct={async () => {
+    description={t('credential.revokeDescription')}
+    onSubmit={async () => {
       await call('revokeCredential', { params: { credential: id } });
       refresh('listCredentials');
     }}
@@ -91,25 +91,30 @@ function NewCredential() {
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>('guest');
   const [description, setDescription] = useState('');
-  const onAct = async (): Promise<void> => {
+  const onSubmit = async (): Promise<void> => {
     const { token } = await call('createCredential', {
       body: { id: name, role, description: description.trim() || undefined },
     });
     refresh('listCredentials');
-    showSecret(t('credential.made'), t('credential.madeWhat', { name }), token);
+    showSecret(t('credential.created'), t('credential.createdDescription', { name }), token);
   };
   return (
-    <ActionDialog title={t('credential.create')} action={t('credential.create')} canAct={isName(name)} onAct={onAct}>
+    <ActionDialog
+      title={t('credential.create')}
+      action={t('credential.create')}
+      canSubmit={isName(name)}
+      onSubmit={onSubmit}
+    >
       <TextField
         label={t('form.name')}
-        fault={name === '' || isName(name) ? undefined : t('deploy.nameFault')}
+        error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
         value={name}
         onText={setName}
       />
       <ChoiceField
         label={t('role.one')}
         value={role}
-        choices={roles.map((value) => ({ value, word: `${t(`role.${value}`)}: ${t(`role.${value}What`)}` }))}
+        choices={roles.map((value) => ({ value, label: `${t(`role.${value}`)}: ${t(`role.${value}Description`)}` }))}
         onChoice={(value) => setRole(value as Role)}
       />
       <TextField label={t('column.description')} value={description} onText={setDescription} />

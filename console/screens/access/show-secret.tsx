@@ -3,19 +3,19 @@ import { closeDialog, openDialog } from '../../ui/dialog.tsx';
 
 interface Secret {
   readonly title: string;
-  readonly what: string;
+  readonly description: string;
   readonly secret: string;
 }
 
 /** Replaces the open dialog with one that shows a newly created secret. */
-export function showSecret(title: string, what: string, secret: string): void {
-  openDialog(() => <SecretView title={title} what={what} secret={secret} />);
+export function showSecret(title: string, description: string, secret: string): void {
+  openDialog(() => <SecretView title={title} description={description} secret={secret} />);
 }
 
-const SecretView = ({ title, what, secret }: Secret) => (
+const SecretView = ({ title, description, secret }: Secret) => (
   <div>
     <h2 id="dialog-title">{title}</h2>
-    <p>{what}</p>
+    <p>{description}</p>
     <pre class="note">{secret}</pre>
     <footer>
       <button type="button" class="primary" onClick={closeDialog}>

@@ -19,8 +19,8 @@ export function AppSettings({ app }: { readonly app: App }) {
   const [after, setAfter] = useState(writeDuration(onHostLoss?.afterMs ?? 0));
   const [form, setForm] = useState(() => formOf({ rollout }));
   const afterMs = parseDurationOrSeconds(after);
-  const { request, unread } = requestOf(form, {});
-  const onAct = async (): Promise<void> => {
+  const { request, unparsed } = requestOf(form, {});
+  const onSubmit = async (): Promise<void> => {
     const params = { group: app.group, app: app.name };
     const typed = {
       description: description.trim(),
@@ -34,35 +34,35 @@ export function AppSettings({ app }: { readonly app: App }) {
     <ActionDialog
       title={t('appSettings.title', { app: `${app.group}/${app.name}` })}
       action={t('action.save')}
-      canAct={unread.size === 0 && (loss === '' || afterMs !== undefined)}
-      onAct={onAct}
+      canSubmit={unparsed.size === 0 && (loss === '' || afterMs !== undefined)}
+      onSubmit={onSubmit}
     >
       <TextField label={t('column.description')} value={description} onText={setDescription} />
       <ChoiceField
         label={t('appSettings.loss')}
         value={loss}
         choices={[
-          ...(onHostLoss === undefined ? [{ value: '', word: t('appSettings.loss.usual') }] : []),
-          { value: 'always', word: t('appSettings.loss.always') },
-          { value: 'majority', word: t('appSettings.loss.majority') },
-          { value: 'never', word: t('appSettings.loss.never') },
+          ...(onHostLoss === undefined ? [{ value: '', label: t('appSettings.loss.default') }] : []),
+          { value: 'always', label: t('appSettings.loss.always') },
+          { value: 'majority', label: t('appSettings.loss.majority') },
+          { value: 'never', label: t('appSettings.loss.never') },
         ]}
         onChoice={(value) => setLoss(value as Loss)}
       />
       {loss !== '' && loss !== 'never' && (
         <TextField
           label={t('appSettings.after')}
-          fault={afterMs === undefined ? t('form.unreadable') : undefined}
+          error={afterMs === undefined ? t('form.invalid') : undefined}
           value={after}
           onText={setAfter}
         />
       )}
       <PolicyFields
         form={form}
-        faults={new Map()}
-        unread={unread}
-        wasTried={false}
-        usual={{ strategy: t('appSettings.strategy.usual'), onFailure: t('appSettings.onFailure.usual') }}
+        errors={new Map()}
+        unparsed={unparsed}
+        wasSubmitted={false}
+        defaultLabels={{ strategy: t('appSettings.strategy.default'), onFailure: t('appSettings.onFailure.default') }}
         onChange={(change) => setForm({ ...form, ...change })}
       />
     </ActionDialog>

@@ -8,51 +8,51 @@ import { goTo, route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { EventList } from '../../ui/event-list.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
-import { later } from '../../ui/later.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
-import { LogsLater } from '../logs/logs-later.tsx';
-import { AppMetricsLater } from '../metrics/metrics-later.tsx';
+import { LazyLogs } from '../logs/lazy-logs.tsx';
+import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
 import { DeploymentPanel } from './deployment-panel.tsx';
 
-const AppSettings = later(async () => (await import('./app-settings.tsx')).AppSettings);
-const VersionsPanel = later(async () => (await import('./versions-panel.tsx')).VersionsPanel);
+const AppSettings = lazy(async () => (await import('./app-settings.tsx')).AppSettings);
+const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
 interface AppScreenProps {
   readonly group: string;
   readonly app: string;
   /** The tab from the URL path: `logs` or `metrics`. The other tabs are in the query. */
-  readonly place?: string | undefined;
+  readonly section?: string | undefined;
 }
 
 const tabs = ['replicas', 'logs', 'metrics', 'versions', 'operations', 'events'] as const;
 
 /** Shows one app, with tabs for its replicas, logs, metrics, versions, operations and events. */
-export function AppScreen({ group, app, place }: AppScreenProps) {
+export function AppScreen({ group, app, section }: AppScreenProps) {
   const { value: found, problem } = useApp({ group, app });
-  const { value: containers, problem: ofContainers } = useContainersOf({ group, app });
+  const { value: containers, problem: containersProblem } = useContainersOf({ group, app });
   const value = found && containers && { app: found, containers };
   return (
-    <ReadingView of={{ value, problem: problem ?? ofContainers }}>
-      {(read) => <AppView {...read} place={place} />}
-    </ReadingView>
+    <ResourceView of={{ value, problem: problem ?? containersProblem }}>
+      {(read) => <AppView {...read} section={section} />}
+    </ResourceView>
   );
 }
 
 interface AppViewProps {
   readonly app: App;
   readonly containers: readonly Container[];
-  readonly place: string | undefined;
+  readonly section: string | undefined;
 }
 
-function AppView({ app, containers, place }: AppViewProps) {
+function AppView({ app, containers, section }: AppViewProps) {
   const name = { group: app.group, app: app.name };
-  const { tone, word, ready, wanted } = appState(app, containers);
-  const tab = tabs.find((one) => one === (place ?? route.value.query.get('tab'))) ?? 'replicas';
+  const { tone, label, ready, wanted } = appState(app, containers);
+  const tab = tabs.find((one) => one === (section ?? route.value.query.get('tab'))) ?? 'replicas';
   const remove = async (): Promise<void> => {
     const operation = await call('deleteApp', { params: name });
     goTo(linkTo(['operations', operation.id]));
@@ -68,18 +68,18 @@ function AppView({ app, containers, place }: AppViewProps) {
               {app.name}
             </span>
             <Badge tone={tone}>
-              {t(word)} {ready}/{wanted}
+              {t(label)} {ready}/{wanted}
             </Badge>
           </span>
         }
         actions={
           <>
-            <IfMay does="app.put">
+            <IfAllowed permission="app.put">
               <button type="button" onClick={() => openDialog(() => <AppSettings app={app} />)}>
                 {t('appSettings.action')}
               </button>
-            </IfMay>
-            <IfMay does="app.delete">
+            </IfAllowed>
+            <IfAllowed permission="app.delete">
               <button
                 type="button"
                 class="danger"
@@ -89,21 +89,21 @@ function AppView({ app, containers, place }: AppViewProps) {
                       title={t('app.deleteTitle', { app: app.name })}
                       action={t('app.delete')}
                       isDanger
-                      onAct={remove}
+                      onSubmit={remove}
                     >
-                      <p>{t('app.deleteWhat', { containers: containers.length })}</p>
+                      <p>{t('app.deleteDescription', { containers: containers.length })}</p>
                     </ActionDialog>
                   ))
                 }
               >
                 {t('app.delete')}
               </button>
-            </IfMay>
-            <IfMay does="app.deploy">
+            </IfAllowed>
+            <IfAllowed permission="app.deploy">
               <a class="button primary" href={linkTo(['deploy'], { group: app.group, app: app.name })}>
                 {t('app.deployVersion')}
               </a>
-            </IfMay>
+            </IfAllowed>
           </>
         }
       />
@@ -133,10 +133,8 @@ function AppView({ app, containers, place }: AppViewProps) {
           ))}
         </div>
       )}
-      {tab === 'logs' && (
-        <LogsLater source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />
-      )}
-      {tab === 'metrics' && <AppMetricsLater containers={containers} />}
+      {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}
+      {tab === 'metrics' && <LazyAppMetrics containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}
       {tab === 'operations' && <AppOperations name={name} />}
       {tab === 'events' && <AppEvents name={name} />}
@@ -150,27 +148,27 @@ const replicasOf = (containers: readonly Container[]): readonly number[] =>
 type Name = { readonly group: string; readonly app: string };
 
 function AppOperations({ name }: { readonly name: Name }) {
-  const reading = useOperations({ ...name, limit: 100 });
+  const result = useOperations({ ...name, limit: 100 });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(operations) => (
         <Panel title={t('nav.operations')} isFlush>
           {operations.length === 0 ? <Empty title={t('operation.none')} /> : <OperationTable operations={operations} />}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
 function AppEvents({ name }: { readonly name: Name }) {
-  const reading = useEvents({ ...name, limit: 200 });
+  const result = useEvents({ ...name, limit: 200 });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(events) => (
         <Panel title={t('nav.events')} isFlush>
-          <EventList events={events} nothing={t('event.none')} />
+          <EventList events={events} emptyText={t('event.none')} />
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }

@@ -4,22 +4,22 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers } from '../../store/lists.ts';
-import { may } from '../../store/rights.ts';
+import { can } from '../../store/permissions.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
-import { later } from '../../ui/later.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 
-const GroupsTab = later(async () => (await import('./groups-tab.tsx')).GroupsTab);
-const ForwardsTab = later(async () => (await import('./forwards-tab.tsx')).ForwardsTab);
-const RecordingsTab = later(async () => (await import('./recordings-tab.tsx')).RecordingsTab);
+const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
+const ForwardsTab = lazy(async () => (await import('./forwards-tab.tsx')).ForwardsTab);
+const RecordingsTab = lazy(async () => (await import('./recordings-tab.tsx')).RecordingsTab);
 
 const tabs = {
   apps: 'nav.apps',
@@ -31,7 +31,7 @@ type Tab = keyof typeof tabs;
 const names = Object.keys(tabs) as readonly Tab[];
 
 /** Recordings can contain secrets, so their tab needs its own permission. */
-const isShown = (tab: Tab): boolean => tab !== 'recordings' || may('recording.read');
+const isShown = (tab: Tab): boolean => tab !== 'recordings' || can('recording.read');
 
 /** Lists the apps, with tabs for groups, log forwarding and shell recordings. */
 export function AppsScreen() {
@@ -47,11 +47,11 @@ export function AppsScreen() {
             {tab === 'apps' && (
               <SearchField label={t('app.search')} value={search} onText={(text) => setQuery({ q: text })} />
             )}
-            <IfMay does="app.deploy">
+            <IfAllowed permission="app.deploy">
               <a class="button primary" href="#/deploy">
                 {t('deploy.title')}
               </a>
-            </IfMay>
+            </IfAllowed>
           </>
         }
       />
@@ -78,7 +78,7 @@ function AppList({ search }: { readonly search: string }) {
   const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
   return (
     // Wait for the containers too, or every app would appear to be down.
-    <ReadingView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
+    <ResourceView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
       {(apps) => {
         const found = apps.filter((app) => nameOf(app).includes(search));
         return (
@@ -86,23 +86,23 @@ function AppList({ search }: { readonly search: string }) {
             {found.length > 0 && (
               <Table caption={t('nav.apps')} columns={columns(byApp)} items={found} keyOf={nameOf} />
             )}
-            {found.length === 0 && apps.length > 0 && <Empty title={t('filter.nothing')} />}
+            {found.length === 0 && apps.length > 0 && <Empty title={t('filter.noResults')} />}
             {apps.length === 0 && (
               <Empty title={t('app.none')}>
-                {t('app.noneWhat')}
+                {t('app.noneDescription')}
                 <div class="row">
-                  <IfMay does="app.deploy">
+                  <IfAllowed permission="app.deploy">
                     <a class="button primary" href="#/deploy">
                       {t('deploy.title')}
                     </a>
-                  </IfMay>
+                  </IfAllowed>
                 </div>
               </Empty>
             )}
           </Panel>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -115,8 +115,8 @@ function columns(containers: ReadonlyMap<string, readonly Container[]>): readonl
     {
       label: t('column.state'),
       cell: (app) => {
-        const { tone, word } = stateOf(app);
-        return <Status tone={tone}>{t(word)}</Status>;
+        const { tone, label } = stateOf(app);
+        return <Status tone={tone}>{t(label)}</Status>;
       },
     },
     {

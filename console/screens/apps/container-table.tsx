@@ -3,7 +3,7 @@ import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { writePublished } from '../../format/rules.ts';
 import { containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
-import { usePasts, useUsageTrails } from '../../store/usage-trail.ts';
+import { useBackfill, useRecentUsage } from '../../store/usage.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Icon } from '../../ui/icon.tsx';
@@ -21,12 +21,12 @@ interface ContainerTableProps {
 
 /** Lists containers with their status, location, usage and actions. */
 export function ContainerTable({ containers, isOnHost = false }: ContainerTableProps) {
-  const trails = useUsageTrails();
-  usePasts(
+  const recentUsage = useRecentUsage();
+  useBackfill(
     'containers',
     containers.map(({ id }) => id),
   );
-  const place: Column<Container> = isOnHost
+  const locationColumn: Column<Container> = isOnHost
     ? {
         label: t('nav.apps'),
         cell: ({ group, app }) => <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>,
@@ -44,16 +44,16 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
     {
       label: t('column.state'),
       cell: (container) => {
-        const { tone, word } = containerState(container);
+        const { tone, label } = containerState(container);
         return (
           <span>
-            <Status tone={tone}>{t(word)}</Status>
+            <Status tone={tone}>{t(label)}</Status>
             {container.reason !== undefined && <span class="muted small wrap"> {detailText(container.reason)}</span>}
           </span>
         );
       },
     },
-    place,
+    locationColumn,
     {
       label: t('column.version'),
       cell: ({ version, cluster }) => `v${version}${isOnHost && cluster !== 'default' ? ` · ${cluster}` : ''}`,
@@ -72,8 +72,8 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
       label: t('metrics.used'),
       cell: ({ id, cpuMilli, memoryBytes }) => (
         <span class="used-pair">
-          <CpuUsed trail={trails.get(id)} most={cpuMilli} />
-          <MemoryUsed trail={trails.get(id)} most={memoryBytes} />
+          <CpuUsed samples={recentUsage.get(id)} max={cpuMilli} />
+          <MemoryUsed samples={recentUsage.get(id)} max={memoryBytes} />
         </span>
       ),
     },

@@ -6,17 +6,17 @@ import { useOperation } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
-import { later } from '../../ui/later.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
 import { Decisions } from '../operations/decisions.tsx';
 import { RolloutPanel } from '../operations/rollout-panel.tsx';
 import { Steps } from '../operations/steps.tsx';
-import { isOfApp } from '../operations/subject.tsx';
+import { isAppOperation } from '../operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 
-const RollbackDialog = later(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
+const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
 
 interface DeploymentPanelProps {
   readonly name: { readonly group: string; readonly app: string };
@@ -28,21 +28,21 @@ interface DeploymentPanelProps {
 export function DeploymentPanel({ name, deployment, containers }: DeploymentPanelProps) {
   const { cluster, version, replicas, operationId, reached = [] } = deployment;
   const { value: operation } = useOperation(operationId);
-  const ofApp = operation !== undefined && isOfApp(operation) ? operation : undefined;
+  const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
   const inOrder = containers.toSorted((a, b) => a.replica - b.replica || a.version - b.version);
   const earlier = reached.filter((one) => one !== version).toReversed();
   return (
     <>
-      {ofApp?.rollout !== undefined && (
-        <RolloutPanel {...name} cluster={cluster} operationId={ofApp.id} rollout={ofApp.rollout} />
+      {appOperation?.rollout !== undefined && (
+        <RolloutPanel {...name} cluster={cluster} operationId={appOperation.id} rollout={appOperation.rollout} />
       )}
-      {ofApp?.state === 'running' && (
+      {appOperation?.state === 'running' && (
         <Panel
-          title={t(`kind.${ofApp.kind}`)}
+          title={t(`kind.${appOperation.kind}`)}
           isFlush
-          actions={<a href={linkTo(['operations', ofApp.id])}>{t('operation.one')}</a>}
+          actions={<a href={linkTo(['operations', appOperation.id])}>{t('operation.one')}</a>}
         >
-          <Steps operation={ofApp} />
+          <Steps operation={appOperation} />
         </Panel>
       )}
       <Panel
@@ -50,7 +50,7 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
         isFlush
         actions={
           <>
-            <IfMay does="app.scale">
+            <IfAllowed permission="app.scale">
               <button
                 type="button"
                 onClick={() =>
@@ -59,18 +59,18 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
               >
                 {t('scale.action')}
               </button>
-            </IfMay>
+            </IfAllowed>
             {earlier.length > 0 && (
-              <IfMay does="app.rollback">
+              <IfAllowed permission="app.rollback">
                 <button
                   type="button"
                   onClick={() => openDialog(() => <RollbackDialog name={name} cluster={cluster} earlier={earlier} />)}
                 >
                   {t('rollback.action')}
                 </button>
-              </IfMay>
+              </IfAllowed>
             )}
-            <IfMay does="app.undeploy">
+            <IfAllowed permission="app.undeploy">
               <button
                 type="button"
                 class="danger"
@@ -78,13 +78,13 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
               >
                 {t('undeploy.action')}
               </button>
-            </IfMay>
+            </IfAllowed>
           </>
         }
       >
         {containers.length === 0 ? <Empty title={t('app.noContainers')} /> : <ContainerTable containers={inOrder} />}
       </Panel>
-      {ofApp !== undefined && <Decisions operation={ofApp} />}
+      {appOperation !== undefined && <Decisions operation={appOperation} />}
     </>
   );
 }
@@ -95,7 +95,7 @@ interface InClusterProps {
 }
 
 function Undeploy({ name, cluster }: InClusterProps) {
-  const onAct = async (): Promise<void> => {
+  const onSubmit = async (): Promise<void> => {
     const operation = await call('undeploy', { params: { ...name, cluster } });
     goTo(linkTo(['operations', operation.id]));
   };
@@ -104,9 +104,9 @@ function Undeploy({ name, cluster }: InClusterProps) {
       title={t('undeploy.title', { app: name.app, cluster })}
       action={t('undeploy.action')}
       isDanger
-      onAct={onAct}
+      onSubmit={onSubmit}
     >
-      <p>{t('undeploy.what')}</p>
+      <p>{t('undeploy.description')}</p>
     </ActionDialog>
   );
 }

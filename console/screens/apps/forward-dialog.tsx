@@ -7,7 +7,7 @@ import { refresh } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
-import { changeOf, draftOf, type ForwardDraft, faultsOf, hasHeaders, isEncrypted } from './forward-draft.ts';
+import { changeOf, draftOf, type ForwardDraft, hasHeaders, isEncrypted, validate } from './forward-draft.ts';
 
 /** Creates or edits a log forward. The header value is write-only. */
 export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
@@ -16,16 +16,16 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
     <Field extends keyof ForwardDraft>(field: Field) =>
     (value: ForwardDraft[Field]): void =>
       setDraft((before) => ({ ...before, [field]: value }));
-  const faults = faultsOf(draft, forward);
+  const errors = validate(draft, forward);
   /** An empty field shows no error. */
-  const fault = (field: 'name' | 'url' | 'headerName' | 'caPem', words: string): string | undefined =>
-    draft[field] !== '' && faults.has(field) ? words : undefined;
+  const error = (field: 'name' | 'url' | 'headerName' | 'caPem', text: string): string | undefined =>
+    draft[field] !== '' && errors.has(field) ? text : undefined;
   return (
     <ActionDialog
       title={forward?.name ?? t('forward.add')}
       action={t('action.save')}
-      canAct={faults.size === 0}
-      onAct={async () => {
+      canSubmit={errors.size === 0}
+      onSubmit={async () => {
         const typed = changeOf(draft, forward);
         const body = forward === undefined ? typed : changesOf(forward, typed);
         await call('putLogForward', { params: { forward: draft.name }, body });
@@ -34,7 +34,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
     >
       <TextField
         label={t('form.name')}
-        fault={fault('name', t('deploy.nameFault'))}
+        error={error('name', t('deploy.nameError'))}
         value={draft.name}
         isReadOnly={forward !== undefined}
         onText={set('name')}
@@ -42,7 +42,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
       <TextField
         label={t('forward.to')}
         hint={t('forward.urlHint')}
-        fault={fault('url', t('form.unreadable'))}
+        error={error('url', t('form.invalid'))}
         placeholder="syslog+tls://logs.example.com:6514"
         value={draft.url}
         onText={set('url')}
@@ -53,7 +53,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
           <TextField
             label={t('forward.headerName')}
             hint={t('forward.headerHint')}
-            fault={faults.has('headerName') ? t('forward.headerFault') : undefined}
+            error={errors.has('headerName') ? t('forward.headerError') : undefined}
             value={draft.headerName}
             onText={set('headerName')}
           />
@@ -74,15 +74,15 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
             label={t('forward.certificate')}
             value={draft.isVerified ? 'yes' : 'no'}
             choices={[
-              { value: 'yes', word: t('forward.verified') },
-              { value: 'no', word: t('forward.unverified') },
+              { value: 'yes', label: t('forward.verified') },
+              { value: 'no', label: t('forward.unverified') },
             ]}
             onChoice={(value) => set('isVerified')(value === 'yes')}
           />
           <TextField
             label={t('forward.ca')}
             hint={t('forward.caHint')}
-            fault={fault('caPem', t('forward.pemFault'))}
+            error={error('caPem', t('forward.pemError'))}
             rows={3}
             value={draft.caPem}
             onText={set('caPem')}
@@ -104,8 +104,8 @@ function ScopeField({ scope, onScope }: { readonly scope: string; readonly onSco
       label={t('forward.logs')}
       value={scope}
       choices={[
-        { value: '', word: t('forward.all') },
-        ...all.map((value) => ({ value, word: value.includes('/') ? value : t('forward.allOf', { group: value }) })),
+        { value: '', label: t('forward.all') },
+        ...all.map((value) => ({ value, label: value.includes('/') ? value : t('forward.allOf', { group: value }) })),
       ]}
       onChoice={onScope}
     />

@@ -1,7 +1,7 @@
 import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { ForwardScope, LogForward } from '../../../protocol/schemas/log-forward.ts';
 import { isName } from '../../format/name.ts';
-import type { Shown } from '../../format/state.ts';
+import type { StatusDisplay } from '../../format/state.ts';
 
 /** The form values of a log forward. */
 export interface ForwardDraft {
@@ -40,18 +40,18 @@ export function draftOf(forward: LogForward | undefined): ForwardDraft {
 }
 
 /** Returns the invalid fields. Fields that do not apply to the URL's scheme are ignored. */
-export function faultsOf(draft: ForwardDraft, before: LogForward | undefined): ReadonlySet<keyof ForwardDraft> {
+export function validate(draft: ForwardDraft, before: LogForward | undefined): ReadonlySet<keyof ForwardDraft> {
   const { name, url, headerName, headerValue, caPem } = draft;
-  const faults = new Set<keyof ForwardDraft>();
-  if (!isName(name)) faults.add('name');
-  if (!URL_SHAPE.test(url.trim()) || URL.parse(url.trim())?.hostname === '') faults.add('url');
+  const errors = new Set<keyof ForwardDraft>();
+  if (!isName(name)) errors.add('name');
+  if (!URL_SHAPE.test(url.trim()) || URL.parse(url.trim())?.hostname === '') errors.add('url');
   if (hasHeaders(url)) {
-    if (headerName !== '' && !HEADER.test(headerName)) faults.add('headerName');
-    if (headerName === '' && headerValue !== '') faults.add('headerName');
-    if (headerName !== '' && headerValue === '' && before?.hasSecret !== true) faults.add('headerValue');
+    if (headerName !== '' && !HEADER.test(headerName)) errors.add('headerName');
+    if (headerName === '' && headerValue !== '') errors.add('headerName');
+    if (headerName !== '' && headerValue === '' && before?.hasSecret !== true) errors.add('headerValue');
   }
-  if (isEncrypted(url) && caPem.trim() !== '' && !PEM.test(caPem)) faults.add('caPem');
-  return faults;
+  if (isEncrypted(url) && caPem.trim() !== '' && !PEM.test(caPem)) errors.add('caPem');
+  return errors;
 }
 
 /** Builds the request body. Syslog has no headers, so switching to it removes the stored header. */
@@ -75,19 +75,19 @@ export function changeOf(draft: ForwardDraft, before: LogForward | undefined): A
 }
 
 const states = {
-  dropped: { tone: 'bad', word: 'forward.dropped' },
-  behind: { tone: 'warn', word: 'forward.behind' },
-  connected: { tone: 'ok', word: 'forward.connected' },
-  idle: { tone: 'idle', word: 'forward.idle' },
-} as const satisfies Record<LogForward['hosts'][number]['state'], Shown>;
+  dropped: { tone: 'bad', label: 'forward.dropped' },
+  behind: { tone: 'warn', label: 'forward.behind' },
+  connected: { tone: 'ok', label: 'forward.connected' },
+  idle: { tone: 'idle', label: 'forward.idle' },
+} as const satisfies Record<LogForward['hosts'][number]['state'], StatusDisplay>;
 
-export const hostForwardState = ({ state }: LogForward['hosts'][number]): Shown => states[state];
+export const hostForwardState = ({ state }: LogForward['hosts'][number]): StatusDisplay => states[state];
 
 /** Returns the worst status among the hosts. */
-export function forwardState({ hosts, missing }: Pick<LogForward, 'hosts' | 'missing'>): Shown {
+export function forwardState({ hosts, missing }: Pick<LogForward, 'hosts' | 'missing'>): StatusDisplay {
   const has = (wanted: keyof typeof states): boolean => hosts.some(({ state }) => state === wanted);
   if (has('dropped')) return states.dropped;
   if (has('behind')) return states.behind;
-  if (missing.length > 0) return { tone: 'warn', word: 'forward.unknown' };
+  if (missing.length > 0) return { tone: 'warn', label: 'forward.unknown' };
   return has('connected') ? states.connected : states.idle;
 }

@@ -8,9 +8,9 @@ import { language, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Facts, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ForwardDialog } from './forward-dialog.tsx';
@@ -23,9 +23,9 @@ type HostState = LogForward['hosts'][number];
 
 /** Lists the log forwards, and the per-host status of the one that the URL selects. */
 export function ForwardsTab() {
-  const reading = useList('listLogForwards', { pollMs: POLL_MS, keyOf: ({ name }) => name });
+  const result = useList('listLogForwards', { pollMs: POLL_MS, keyOf: ({ name }) => name });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(forwards) => {
         const wanted = route.value.query.get('forward');
         const chosen = forwards.find(({ name }) => name === wanted) ?? forwards[0];
@@ -35,15 +35,15 @@ export function ForwardsTab() {
               title={t('forward.many')}
               isFlush
               actions={
-                <IfMay does="log-forward.put">
+                <IfAllowed permission="log-forward.put">
                   <button type="button" onClick={() => openDialog(() => <ForwardDialog />)}>
                     {t('forward.add')}
                   </button>
-                </IfMay>
+                </IfAllowed>
               }
             >
               {forwards.length === 0 ? (
-                <Empty title={t('forward.none')}>{t('forward.noneWhat')}</Empty>
+                <Empty title={t('forward.none')}>{t('forward.noneDescription')}</Empty>
               ) : (
                 <Table
                   caption={t('forward.many')}
@@ -57,7 +57,7 @@ export function ForwardsTab() {
           </div>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -65,7 +65,7 @@ const count = (lines: number): string => lines.toLocaleString(language.value);
 const sum = ({ hosts }: LogForward, of: (host: HostState) => number): number =>
   hosts.reduce((total, host) => total + of(host), 0);
 
-function ScopeWords({ scope }: Pick<LogForward, 'scope'>) {
+function ScopeLabel({ scope }: Pick<LogForward, 'scope'>) {
   const text = scopeText(scope);
   if (text === '') return t('forward.all');
   return scope.app === undefined ? t('forward.allOf', { group: text }) : text;
@@ -81,12 +81,12 @@ const columns = (chosen: string | undefined): readonly Column<LogForward>[] => [
     ),
   },
   { label: t('forward.to'), cell: ({ url }) => <span class="wrap">{url}</span> },
-  { label: t('forward.logs'), cell: ({ scope }) => <ScopeWords scope={scope} /> },
+  { label: t('forward.logs'), cell: ({ scope }) => <ScopeLabel scope={scope} /> },
   {
     label: t('column.state'),
     cell: (forward) => {
-      const { tone, word } = forwardState(forward);
-      return <Status tone={tone}>{t(word)}</Status>;
+      const { tone, label } = forwardState(forward);
+      return <Status tone={tone}>{t(label)}</Status>;
     },
   },
   {
@@ -113,7 +113,7 @@ const columns = (chosen: string | undefined): readonly Column<LogForward>[] => [
         deletes="log-forward.delete"
         edit={() => <ForwardDialog forward={forward} />}
         title={t('forward.deleteTitle', { name: forward.name })}
-        what={t('forward.deleteWhat')}
+        description={t('forward.deleteDescription')}
         onDelete={async () => {
           await call('deleteLogForward', { params: { forward: forward.name } });
           refresh('listLogForwards');
@@ -161,12 +161,12 @@ const hostColumns = (): readonly Column<HostState>[] => [
   {
     label: t('column.state'),
     cell: (host) => {
-      const { tone, word } = hostForwardState(host);
-      return <Status tone={tone}>{t(word)}</Status>;
+      const { tone, label } = hostForwardState(host);
+      return <Status tone={tone}>{t(label)}</Status>;
     },
   },
   { label: t('forward.sentLines'), isNumber: true, cell: ({ sentLines }) => count(sentLines) },
   { label: t('forward.droppedLines'), isNumber: true, cell: ({ droppedLines }) => count(droppedLines) },
   { label: t('forward.waiting'), isNumber: true, cell: ({ waitingBytes }) => formatBytes(waitingBytes) },
-  { label: t('forward.why'), cell: ({ detail }) => <span class="wrap">{detail || '–'}</span> },
+  { label: t('forward.error'), cell: ({ detail }) => <span class="wrap">{detail || '–'}</span> },
 ];

@@ -13,34 +13,34 @@ import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 
 /** Lists the groups and the defaults that they set for their apps. */
 export function GroupsTab() {
-  const reading = useGroups();
+  const result = useGroups();
   const { value: apps = [] } = useApps();
   const { value: settings } = useShellSettings();
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(groups) => (
         <Panel
           title={t('group.many')}
           isFlush
           actions={
-            <IfMay does="group.put">
+            <IfAllowed permission="group.put">
               <button type="button" onClick={() => openDialog(() => <EditGroup />)}>
                 {t('group.create')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           {groups.length === 0 ? (
-            <Empty title={t('group.none')}>{t('group.noneWhat')}</Empty>
+            <Empty title={t('group.none')}>{t('group.noneDescription')}</Empty>
           ) : (
             <Table
               caption={t('group.many')}
@@ -51,13 +51,13 @@ export function GroupsTab() {
           )}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
 /** Labels the mesh-wide recording policy, which is undefined until it is loaded. */
-const asMesh = (policy: OnOff | undefined): string =>
-  t('recording.asMesh', { policy: policy === undefined ? '–' : t(`recording.${policy}`) });
+const meshDefaultLabel = (policy: OnOff | undefined): string =>
+  t('recording.meshDefault', { policy: policy === undefined ? '–' : t(`recording.${policy}`) });
 
 const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly Column<Group>[] => [
   { label: t('deploy.group'), cell: ({ name }) => <a href={linkTo(['apps'], { q: `${name}/` })}>{name}</a> },
@@ -71,13 +71,13 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
     label: t('recording.policy'),
     cell: ({ recordShells }) =>
       recordShells === undefined ? (
-        <span class="muted">{asMesh(meshPolicy)}</span>
+        <span class="muted">{meshDefaultLabel(meshPolicy)}</span>
       ) : (
         <Status tone={recordShells === 'on' ? 'ok' : 'idle'}>{t(`recording.${recordShells}`)}</Status>
       ),
   },
   { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description ?? ''}</span> },
-  { label: t('column.made'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+  { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {
     label: t('column.actions'),
     isActions: true,
@@ -87,7 +87,7 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
         deletes="group.delete"
         edit={() => <EditGroup group={group} />}
         title={t('group.deleteTitle', { name: group.name })}
-        what={t('group.deleteWhat')}
+        description={t('group.deleteDescription')}
         onDelete={async () => {
           await call('deleteGroup', { params: { group: group.name } });
           refresh('listGroups');
@@ -113,13 +113,13 @@ function EditGroup({ group }: { readonly group?: Group }) {
   const [policy, setPolicy] = useState<'' | OnOff>(group?.recordShells ?? '');
   const { value: settings } = useShellSettings();
   const bytes = parseBytes(memory);
-  const isRead = memory.trim() === '' || bytes !== undefined;
+  const isValid = memory.trim() === '' || bytes !== undefined;
   return (
     <ActionDialog
       title={group === undefined ? t('group.create') : t('group.editTitle', { name })}
       action={t('action.save')}
-      canAct={isName(name) && isRead}
-      onAct={async () => {
+      canSubmit={isName(name) && isValid}
+      onSubmit={async () => {
         const typed = {
           description: description.trim(),
           defaultMemoryBytes: bytes ?? null,
@@ -132,7 +132,7 @@ function EditGroup({ group }: { readonly group?: Group }) {
     >
       <TextField
         label={t('form.name')}
-        fault={name === '' || isName(name) ? undefined : t('deploy.nameFault')}
+        error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
         value={name}
         isReadOnly={group !== undefined}
         onText={setName}
@@ -141,7 +141,7 @@ function EditGroup({ group }: { readonly group?: Group }) {
       <TextField
         label={t('group.memory')}
         hint={t('group.memoryHint')}
-        fault={isRead ? undefined : t('form.unreadable')}
+        error={isValid ? undefined : t('form.invalid')}
         placeholder="256m"
         value={memory}
         onText={setMemory}
@@ -151,9 +151,9 @@ function EditGroup({ group }: { readonly group?: Group }) {
         hint={t('recording.groupHint')}
         value={policy}
         choices={[
-          { value: '', word: asMesh(settings?.recordShells) },
-          { value: 'on', word: t('recording.on') },
-          { value: 'off', word: t('recording.off') },
+          { value: '', label: meshDefaultLabel(settings?.recordShells) },
+          { value: 'on', label: t('recording.on') },
+          { value: 'off', label: t('recording.off') },
         ]}
         onChoice={(value) => setPolicy(value as '' | OnOff)}
       />

@@ -7,25 +7,25 @@ import { refresh, useItem, useList } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Facts, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField } from '../../ui/text-field.tsx';
+import { LazyReplay } from '../terminal/lazy-shell.tsx';
 import { recordingColumns } from '../terminal/recording-columns.tsx';
-import { ReplayLater } from '../terminal/shell-later.tsx';
 
 /** Shows the recording policy and all shell recordings, including those of removed containers. The URL selects one to play. */
 export function RecordingsTab() {
   const playing = route.value.query.get('recording');
   if (playing !== null) {
     return (
-      <ReplayLater
+      <LazyReplay
         key={playing}
         recordingId={playing}
-        leave={t('replay.leave')}
+        closeLabel={t('replay.leave')}
         onLeave={() => setQuery({ recording: '' })}
       />
     );
@@ -41,12 +41,12 @@ export function RecordingsTab() {
 function PolicyPanel() {
   const { value: groups = [] } = useGroups();
   return (
-    <ReadingView of={useShellSettings()}>
+    <ResourceView of={useShellSettings()}>
       {({ recordShells }) => (
         <Panel
           title={t('recording.policy')}
           actions={
-            <IfMay does="shells.set">
+            <IfAllowed permission="shells.set">
               <button
                 type="button"
                 class="quiet"
@@ -54,7 +54,7 @@ function PolicyPanel() {
               >
                 {t('action.edit')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           <Facts
@@ -69,7 +69,7 @@ function PolicyPanel() {
           />
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -83,16 +83,16 @@ function MeshPolicy({ policy }: { readonly policy: OnOff }) {
     <ActionDialog
       title={t('recording.policy')}
       action={t('action.save')}
-      onAct={async () => {
+      onSubmit={async () => {
         await call('changeShellSettings', { body: { recordShells: wanted } });
         refresh('getShellSettings');
       }}
     >
-      <p>{t('recording.policyWhat')}</p>
+      <p>{t('recording.policyDescription')}</p>
       <ChoiceField
         label={t('recording.mesh')}
         value={wanted}
-        choices={(['on', 'off'] as const).map((value) => ({ value, word: t(`recording.${value}`) }))}
+        choices={(['on', 'off'] as const).map((value) => ({ value, label: t(`recording.${value}`) }))}
         onChoice={(value) => setWanted(value as OnOff)}
       />
     </ActionDialog>
@@ -102,12 +102,12 @@ function MeshPolicy({ policy }: { readonly policy: OnOff }) {
 /** Lists recordings, newest first. The list is reloaded on new events, because opening or closing a shell creates an event. */
 function RecordingList() {
   const search = route.value.query.get('q') ?? '';
-  const reading = useList('listRecordings', { topics: ['events'], keyOf: ({ id }) => id });
+  const result = useList('listRecordings', { topics: ['events'], keyOf: ({ id }) => id });
   const missing = useItem('listRecordings', { query: { limit: 1 }, topics: ['events'] }).value?.missing ?? [];
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(recordings) => {
-        const found = recordings.filter((one) => wordsOf(one).includes(search.toLowerCase())).toReversed();
+        const found = recordings.filter((one) => searchTextOf(one).includes(search.toLowerCase())).toReversed();
         return (
           <Panel
             title={t('replay.recordings')}
@@ -121,20 +121,20 @@ function RecordingList() {
                 {t('recording.missing', { host: hostName, code })}
               </p>
             ))}
-            {recordings.length === 0 && <Empty title={t('recording.none')}>{t('recording.noneWhat')}</Empty>}
-            {recordings.length > 0 && found.length === 0 && <Empty title={t('filter.nothing')} />}
+            {recordings.length === 0 && <Empty title={t('recording.none')}>{t('recording.noneDescription')}</Empty>}
+            {recordings.length > 0 && found.length === 0 && <Empty title={t('filter.noResults')} />}
             {found.length > 0 && (
               <Table caption={t('replay.recordings')} columns={columns()} items={found} keyOf={({ id }) => id} />
             )}
           </Panel>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
 /** Returns the text that the search box matches. */
-const wordsOf = ({ container, group, app, hostName, openedBy, command }: Recording): string =>
+const searchTextOf = ({ container, group, app, hostName, openedBy, command }: Recording): string =>
   [container, `${group}/${app}`, hostName, openedBy, ...command].join(' ').toLowerCase();
 
 const columns = (): readonly Column<Recording>[] => [

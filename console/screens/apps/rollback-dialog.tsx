@@ -3,8 +3,8 @@ import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import { ActionDialog } from '../../ui/dialog.tsx';
-import { Fold } from '../../ui/fold.tsx';
 import { ChoiceField } from '../../ui/text-field.tsx';
 import { formOf, requestOf } from '../deploy/draft.ts';
 import { PolicyFields } from '../deploy/policy-fields.tsx';
@@ -20,8 +20,8 @@ interface Props {
 export function RollbackDialog({ name, cluster, earlier }: Props) {
   const [to, setTo] = useState(String(earlier[0]));
   const [form, setForm] = useState(() => formOf({}));
-  const { request, unread } = requestOf(form, {});
-  const onAct = async (): Promise<void> => {
+  const { request, unparsed } = requestOf(form, {});
+  const onSubmit = async (): Promise<void> => {
     const operation = await call('rollBack', {
       params: name,
       body: { cluster, to: Number(to), rollout: request.rollout },
@@ -32,26 +32,26 @@ export function RollbackDialog({ name, cluster, earlier }: Props) {
     <ActionDialog
       title={t('rollback.title', { app: name.app })}
       action={t('rollback.action')}
-      canAct={unread.size === 0}
-      onAct={onAct}
+      canSubmit={unparsed.size === 0}
+      onSubmit={onSubmit}
     >
-      <p>{t('rollback.what', { cluster })}</p>
+      <p>{t('rollback.description', { cluster })}</p>
       <ChoiceField
         label={t('column.version')}
         value={to}
-        choices={earlier.map((number) => ({ value: String(number), word: `v${number}` }))}
+        choices={earlier.map((number) => ({ value: String(number), label: `v${number}` }))}
         onChoice={setTo}
       />
-      <Fold title={t('deploy.rollout')} summary={t('deploy.ofApp')} isFaulty={unread.size > 0}>
+      <Collapsible title={t('deploy.rollout')} summary={t('deploy.appDefault')} hasError={unparsed.size > 0}>
         <PolicyFields
           form={form}
-          faults={new Map()}
-          unread={unread}
-          wasTried={false}
-          usual={{ strategy: t('deploy.ofApp'), onFailure: t('deploy.ofApp') }}
+          errors={new Map()}
+          unparsed={unparsed}
+          wasSubmitted={false}
+          defaultLabels={{ strategy: t('deploy.appDefault'), onFailure: t('deploy.appDefault') }}
           onChange={(change) => setForm({ ...form, ...change })}
         />
-      </Fold>
+      </Collapsible>
     </ActionDialog>
   );
 }

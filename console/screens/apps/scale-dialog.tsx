@@ -34,8 +34,8 @@ export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogPr
     <ActionDialog
       title={t('scale.title', { app: `${name.group}/${name.app}`, cluster: deployment.cluster })}
       action={t('scale.action')}
-      canAct={wanted !== undefined && more !== 0}
-      onAct={async () => {
+      canSubmit={wanted !== undefined && more !== 0}
+      onSubmit={async () => {
         const operation = await call('scale', {
           params: { ...name, cluster },
           body: { replicas: wanted ?? deployment.replicas },
@@ -46,11 +46,11 @@ export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogPr
       <Field
         label={t('column.replicas')}
         hint={t('scale.now', { replicas: deployment.replicas })}
-        fault={wanted === undefined ? t('form.wholeNumber', { most: REPLICAS_MAX }) : undefined}
+        error={wanted === undefined ? t('form.wholeNumber', { max: REPLICAS_MAX }) : undefined}
       >
-        {(ties) => (
+        {(inputProps) => (
           <input
-            {...ties}
+            {...inputProps}
             inputMode="numeric"
             value={text}
             onInput={({ currentTarget }) => setText(currentTarget.value)}

@@ -6,7 +6,7 @@ import { changedLines } from '../../format/line-diff.ts';
 import { useAsync } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 
 type AppName = Parameters<typeof fileText>[0];
 /** The SHA-256 of a file's content, or undefined if the file does not exist in that version. */
@@ -52,9 +52,9 @@ function OneFile({ app, file: { path, mode, sizeBytes, sha256 } }: OneFileProps)
 
 function FileText({ app, sha256 }: { readonly app: AppName; readonly sha256: string }) {
   return (
-    <ReadingView of={useTexts(app, [sha256])}>
+    <ResourceView of={useTexts(app, [sha256])}>
       {([text]) => <pre class="panel-body">{text ?? t('version.fileBinary')}</pre>}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -76,7 +76,7 @@ const LINES_MAX = 500;
 
 function Lines({ app, contents }: { readonly app: AppName; readonly contents: readonly Content[] }) {
   return (
-    <ReadingView of={useTexts(app, contents)}>
+    <ResourceView of={useTexts(app, contents)}>
       {([before, after]) => {
         const lines = before === undefined || after === undefined ? [] : changedLines(before, after);
         return (
@@ -90,6 +90,6 @@ function Lines({ app, contents }: { readonly app: AppName; readonly contents: re
           </>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }

@@ -7,9 +7,9 @@ import { useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { FileChange, VersionFiles } from './version-files.tsx';
@@ -17,10 +17,10 @@ import { FileChange, VersionFiles } from './version-files.tsx';
 /** Lists the versions of an app, and shows the spec and diff of the selected one. */
 export function VersionsPanel({ app }: { readonly app: App }) {
   const name = { group: app.group, app: app.name };
-  const reading = useVersions(name);
+  const result = useVersions(name);
   const chosen = Number(route.value.query.get('version') ?? app.latestVersion);
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(versions) => {
         const version = versions.find(({ number }) => number === chosen);
         return (
@@ -56,19 +56,19 @@ export function VersionsPanel({ app }: { readonly app: App }) {
           </div>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
 function columns(app: App, versions: readonly Version[]): readonly Column<Version>[] {
-  const place = ['apps', app.group, app.name];
+  const appLink = ['apps', app.group, app.name];
   const deployed = new Map(app.deployments.map(({ cluster, version }) => [version, cluster]));
   return [
     {
       label: t('column.version'),
       cell: ({ number }) => (
         <span class="row">
-          <a href={linkTo(place, { tab: 'versions', version: String(number) })}>v{number}</a>
+          <a href={linkTo(appLink, { tab: 'versions', version: String(number) })}>v{number}</a>
           {deployed.has(number) && <Badge tone="ok">{t('version.deployed')}</Badge>}
         </span>
       ),
@@ -89,16 +89,16 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
       : []),
     { label: t('capacity.memory'), isNumber: true, cell: ({ memoryBytes }) => formatBytes(memoryBytes) },
     { label: t('column.by'), cell: ({ createdBy }) => createdBy },
-    { label: t('column.made'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+    { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {
       label: t('column.actions'),
       isActions: true,
       cell: ({ number }) => (
-        <IfMay does="app.deploy">
+        <IfAllowed permission="app.deploy">
           <a class="button" href={linkTo(['deploy'], { group: app.group, app: app.name, version: String(number) })}>
             {t('version.deploy')}
           </a>
-        </IfMay>
+        </IfAllowed>
       ),
     },
   ];
@@ -114,7 +114,7 @@ interface DiffProps {
 function Diff({ name, to, others }: DiffProps) {
   const chosen = Number(route.value.query.get('against') ?? to - 1);
   const from = others.find((number) => number === chosen) ?? others[0] ?? to;
-  const reading = useItem('diffVersions', { params: { ...name, from, to }, topics: ['apps'] });
+  const result = useItem('diffVersions', { params: { ...name, from, to }, topics: ['apps'] });
   return (
     <Panel
       title={t('version.diff', { from, to })}
@@ -134,7 +134,7 @@ function Diff({ name, to, others }: DiffProps) {
         )
       }
     >
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {({ changes }) => (
           <ul class="diff stack-tight">
             {changes.length === 0 && <li class="muted">{t('version.noDiff')}</li>}
@@ -148,7 +148,7 @@ function Diff({ name, to, others }: DiffProps) {
             ))}
           </ul>
         )}
-      </ReadingView>
+      </ResourceView>
     </Panel>
   );
 }

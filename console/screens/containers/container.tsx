@@ -1,54 +1,56 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { writePublished } from '../../format/rules.ts';
-import { containerState, type Shown } from '../../format/state.ts';
+import { containerState, type StatusDisplay } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useEvents } from '../../store/lists.ts';
+import { can } from '../../store/permissions.ts';
 import { useItem } from '../../store/resource.ts';
-import { may } from '../../store/rights.ts';
 import { detailText, t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { openMenu } from '../../ui/menu.tsx';
 import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
-import { LogsLater } from '../logs/logs-later.tsx';
-import { ContainerMetricsLater } from '../metrics/metrics-later.tsx';
-import { ShellLater } from '../terminal/shell-later.tsx';
+import { LazyLogs } from '../logs/lazy-logs.tsx';
+import { LazyContainerMetrics } from '../metrics/lazy-metrics.tsx';
+import { LazyShell } from '../terminal/lazy-shell.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
 interface ContainerScreenProps {
   readonly id: string;
-  readonly place?: string | undefined;
+  readonly section?: string | undefined;
 }
 
-const places = ['logs', 'shell', 'metrics', 'events', 'about'] as const;
+const sections = ['logs', 'shell', 'metrics', 'events', 'about'] as const;
 
 /** Shows one container, with tabs for its logs, shell, metrics, events and details. */
-export function ContainerScreen({ id, place }: ContainerScreenProps) {
-  const reading = useItem('getContainer', { params: { container: id }, topics: ['containers', 'hosts'] });
-  const { value, problem } = reading;
+export function ContainerScreen({ id, section }: ContainerScreenProps) {
+  const result = useItem('getContainer', { params: { container: id }, topics: ['containers', 'hosts'] });
+  const { value, problem } = result;
   const isRemoved = value !== undefined && problem?.code === 'not-found';
   return (
-    <ReadingView of={isRemoved ? { value, problem: undefined } : reading}>
-      {(container) => <ContainerView container={container} place={place} isRemoved={isRemoved} />}
-    </ReadingView>
+    <ResourceView of={isRemoved ? { value, problem: undefined } : result}>
+      {(container) => <ContainerView container={container} section={section} isRemoved={isRemoved} />}
+    </ResourceView>
   );
 }
 
 interface ContainerViewProps {
   readonly container: Container;
-  readonly place: string | undefined;
+  readonly section: string | undefined;
   /** The container was removed while it was displayed. Its last loaded data stays visible. */
   readonly isRemoved: boolean;
 }
 
-function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
+function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
   const { id, name, group, app, hostId, hostName, version } = container;
-  const { tone, word }: Shown = isRemoved ? { tone: 'idle', word: 'container.removed' } : containerState(container);
-  const shown = places.filter((one) => one !== 'shell' || may('shell.open'));
-  const tab = shown.find((one) => one === place) ?? 'logs';
+  const { tone, label }: StatusDisplay = isRemoved
+    ? { tone: 'idle', label: 'container.removed' }
+    : containerState(container);
+  const shown = sections.filter((one) => one !== 'shell' || can('shell.open'));
+  const tab = shown.find((one) => one === section) ?? 'logs';
   // The host discards a removed container's logs and metrics, but its events remain in the mesh.
   const readable = shown.filter((one) => !isRemoved || one === tab || one === 'events' || one === 'about');
 
@@ -65,7 +67,7 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
           <span class="row">
             {name}{' '}
             <Badge tone={tone} title={detailText(container.reason)}>
-              {t(word)}
+              {t(label)}
             </Badge>
           </span>
         }
@@ -85,7 +87,7 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
       />
       {isRemoved && (
         <p class="note" role="status">
-          {t('container.removedWhat')}
+          {t('container.removedDescription')}
         </p>
       )}
       <Tabs
@@ -97,9 +99,9 @@ function ContainerView({ container, place, isRemoved }: ContainerViewProps) {
           href: linkTo(['containers', id, one]),
         }))}
       />
-      {tab === 'logs' && <LogsLater source={{ container: id }} name={name} />}
-      {tab === 'shell' && <ShellLater container={container} isRemoved={isRemoved} />}
-      {tab === 'metrics' && <ContainerMetricsLater container={container} />}
+      {tab === 'logs' && <LazyLogs source={{ container: id }} name={name} />}
+      {tab === 'shell' && <LazyShell container={container} isRemoved={isRemoved} />}
+      {tab === 'metrics' && <LazyContainerMetrics container={container} />}
       {tab === 'events' && <ContainerEvents id={id} />}
       {tab === 'about' && <AboutContainer container={container} />}
     </>
@@ -129,14 +131,14 @@ function AboutContainer({ container }: { readonly container: Container }) {
 }
 
 function ContainerEvents({ id }: { readonly id: string }) {
-  const reading = useEvents({ container: id, limit: 200 });
+  const result = useEvents({ container: id, limit: 200 });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(events) => (
         <Panel title={t('nav.events')} isFlush>
-          <EventList events={events} nothing={t('event.none')} />
+          <EventList events={events} emptyText={t('event.none')} />
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }

@@ -11,56 +11,56 @@ import { detailText, t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
 import { PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
-import { withRefusal } from './check.ts';
 import type { Request } from './draft.ts';
-import { dropDraft, keepDraft, placeOfOperation } from './drafts.ts';
+import { discardDraft, operationDraftKey, saveDraft } from './drafts.ts';
 import { PlanPanel } from './plan-panel.tsx';
 import { SpecFields } from './spec-fields.tsx';
+import { useDraft } from './use-draft.ts';
 import { usePlan } from './use-plan.ts';
-import { useTyped } from './use-typed.ts';
+import { withApiErrors } from './validate.ts';
 
 interface DeployFormProps {
   readonly title: string;
   readonly group: string;
   readonly app: string;
   /** The key under which the draft is saved until it is deployed. */
-  readonly place: string;
-  readonly onAnew: () => void;
+  readonly draftKey: string;
+  readonly onReset: () => void;
   readonly request: Request;
   /** The version that the spec came from. If the spec is unchanged, this version is deployed instead of a new one. */
   readonly version?: number;
 }
 
 /** Edits a deployment as a form or as YAML. It validates while the user types, and previews the plan. */
-export function DeployForm({ title, place, onAnew, request: given, version, ...names }: DeployFormProps) {
-  const isAgain = version !== undefined || names.app !== '';
-  const { typed, request, unread, broken, faults, isValid, view, ...more } = useTyped({
-    place,
+export function DeployForm({ title, draftKey, onReset, request: given, version, ...names }: DeployFormProps) {
+  const isRedeploy = version !== undefined || names.app !== '';
+  const { typed, request, unparsed, yamlError, errors, isValid, view, ...editor } = useDraft({
+    draftKey,
     ...names,
     request: given,
   });
   const { group, app, form, hasOwnReplicas } = typed;
   const [isBusy, setBusy] = useState(false);
-  const [wasTried, setTried] = useState(false);
+  const [wasSubmitted, setSubmitted] = useState(false);
   const [problem, setProblem] = useState<Problem>();
   /** Counts submissions that failed validation. Each one moves the focus to the first invalid field. */
-  const [refusals, setRefusals] = useState(0);
+  const [failedSubmits, setFailedSubmits] = useState(0);
   const element = useRef<HTMLFormElement>(null);
   useEffect(() => {
-    if (refusals > 0) element.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
-  }, [refusals]);
+    if (failedSubmits > 0) element.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
+  }, [failedSubmits]);
   const { value: apps = [] } = useApps();
   const { value: groups } = useGroups();
   const isNewGroup = groups !== undefined && !groups.some(({ name }) => name === group);
   const body = bodyOf(request, given, version, hasOwnReplicas);
   const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup);
-  const shownFaults = useMemo(() => withRefusal(faults, planned.problem, detailText), [faults, planned.problem]);
+  const shownErrors = useMemo(() => withApiErrors(errors, planned.problem, detailText), [errors, planned.problem]);
 
   /** Runs the action if the form is valid, then navigates to the link that it returns. */
   const act = async (work: () => Promise<string>): Promise<void> => {
-    setTried(true);
+    setSubmitted(true);
     if (!isValid) {
-      setRefusals((before) => before + 1);
+      setFailedSubmits((before) => before + 1);
       return;
     }
     setBusy(true);
@@ -79,8 +79,8 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
       if (isNewGroup) await call('putGroup', { params: { group } });
       try {
         const { id } = await call('deploy', { params: { group, app }, body });
-        dropDraft(place);
-        keepDraft(placeOfOperation(id), typed);
+        discardDraft(draftKey);
+        saveDraft(operationDraftKey(id), typed);
         return linkTo(['operations', id]);
       } catch (error) {
         // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
@@ -94,12 +94,12 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
   const keep = (spec: VersionSpec): void =>
     void act(async () => {
       const { number } = await call('createVersion', { params: { group, app }, body: { spec } });
-      dropDraft(place);
+      discardDraft(draftKey);
       return linkTo(['apps', group, app], { tab: 'versions', version: String(number) });
     });
-  const nameFault = (pointer: string, value: string): string | undefined =>
-    (wasTried || value !== '') && faults.has(pointer) ? t('deploy.nameFault') : undefined;
-  const exists = !isAgain && apps.some((known) => known.group === group && known.name === app);
+  const nameError = (pointer: string, value: string): string | undefined =>
+    (wasSubmitted || value !== '') && errors.has(pointer) ? t('deploy.nameError') : undefined;
+  const exists = !isRedeploy && apps.some((known) => known.group === group && known.name === app);
 
   return (
     <form ref={element} onSubmit={submit} noValidate>
@@ -113,9 +113,9 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
                 key={one}
                 type="button"
                 aria-pressed={view === one}
-                disabled={one === 'form' && !more.canShowForm}
-                title={one === 'form' && !more.canShowForm ? t('deploy.formLater') : undefined}
-                onClick={() => view !== one && more.show(one)}
+                disabled={one === 'form' && !editor.canShowForm}
+                title={one === 'form' && !editor.canShowForm ? t('deploy.fixYaml') : undefined}
+                onClick={() => view !== one && editor.show(one)}
               >
                 {t(`deploy.${one}`)}
               </button>
@@ -123,48 +123,48 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
           </div>
         }
       />
-      {more.wasKept && (
+      {editor.wasRestored && (
         <p class="note">
           {t('deploy.restored')}{' '}
           <button
             type="button"
             class="link"
             onClick={() => {
-              dropDraft(place);
-              onAnew();
+              discardDraft(draftKey);
+              onReset();
             }}
           >
-            {t('deploy.beginAnew')}
+            {t('deploy.startOver')}
           </button>
         </p>
       )}
       <div class="deploy">
         <div class="stack">
-          <Panel title={t('deploy.what')}>
+          <Panel title={t('deploy.names')}>
             <div class="form-grid">
               <Field
                 label={t('deploy.group')}
                 hint={t(isNewGroup && group !== '' ? 'deploy.newGroup' : 'deploy.groupHint')}
-                fault={nameFault('/group', group)}
+                error={nameError('/group', group)}
               >
-                {(ties) => (
+                {(inputProps) => (
                   <input
-                    {...ties}
+                    {...inputProps}
                     name="group"
                     value={group}
-                    readOnly={isAgain}
-                    onInput={({ currentTarget }) => more.change({ group: currentTarget.value })}
+                    readOnly={isRedeploy}
+                    onInput={({ currentTarget }) => editor.change({ group: currentTarget.value })}
                   />
                 )}
               </Field>
-              <Field label={t('app.one')} hint={t('deploy.appHint')} fault={nameFault('/app', app)}>
-                {(ties) => (
+              <Field label={t('app.one')} hint={t('deploy.appHint')} error={nameError('/app', app)}>
+                {(inputProps) => (
                   <input
-                    {...ties}
+                    {...inputProps}
                     name="app"
                     value={app}
-                    readOnly={isAgain}
-                    onInput={({ currentTarget }) => more.change({ app: currentTarget.value })}
+                    readOnly={isRedeploy}
+                    onInput={({ currentTarget }) => editor.change({ app: currentTarget.value })}
                   />
                 )}
               </Field>
@@ -179,11 +179,11 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
             <SpecFields
               app={{ group, app }}
               form={form}
-              faults={shownFaults}
-              unread={unread}
-              wasTried={wasTried}
+              errors={shownErrors}
+              unparsed={unparsed}
+              wasSubmitted={wasSubmitted}
               onChange={(change) =>
-                more.change({
+                editor.change({
                   form: { ...form, ...change },
                   hasOwnReplicas: hasOwnReplicas || change.replicas !== undefined,
                 })
@@ -198,8 +198,8 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
                 aria-invalid={!isValid}
                 spellcheck={false}
                 rows={24}
-                value={more.yaml}
-                onInput={({ currentTarget }) => more.setYaml(currentTarget.value)}
+                value={editor.yaml}
+                onInput={({ currentTarget }) => editor.setYaml(currentTarget.value)}
               />
             </Panel>
           )}
@@ -207,16 +207,16 @@ export function DeployForm({ title, place, onAnew, request: given, version, ...n
         <aside class="stack">
           <PlanPanel
             planned={planned}
-            faults={faults}
-            broken={broken}
-            unread={unread}
-            wasTried={wasTried || view === 'yaml'}
+            errors={errors}
+            yamlError={yamlError}
+            unparsed={unparsed}
+            wasSubmitted={wasSubmitted || view === 'yaml'}
           />
           {problem !== undefined && <ProblemBox problem={problem} />}
           <button type="submit" class="primary" disabled={isBusy}>
             {isBusy ? t('state.working') : t('deploy.action')}
           </button>
-          {(isAgain || exists) && body.spec !== undefined && (
+          {(isRedeploy || exists) && body.spec !== undefined && (
             <button type="button" disabled={isBusy} onClick={() => body.spec !== undefined && keep(body.spec)}>
               {t('deploy.keep')}
             </button>

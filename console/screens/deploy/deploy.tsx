@@ -4,9 +4,9 @@ import { useApp } from '../../store/lists.ts';
 import { useOnce } from '../../store/resource.ts';
 import { route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { DeployForm } from './deploy-form.tsx';
-import { dropDraft, isOfOperation, placeOfOperation } from './drafts.ts';
+import { discardDraft, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 
 /**
  * Deploys a new app, or a new version of an app with `#/deploy?group=…&app=…&version=…`. With `after=OPERATION`, the form starts
@@ -14,14 +14,14 @@ import { dropDraft, isOfOperation, placeOfOperation } from './drafts.ts';
  */
 export function DeployScreen() {
   const { query } = route.value;
-  const [times, beginAnew] = useReducer<number, void>((before) => before + 1, 0);
+  const [resetCount, reset] = useReducer<number, void>((before) => before + 1, 0);
   const [group, app] = [query.get('group') ?? '', query.get('app') ?? ''];
   const [cluster, version, after] = [query.get('cluster'), query.get('version'), query.get('after')];
-  const place = after === null ? [group, app, cluster].join(' ') : placeOfOperation(after);
-  const props = { group, app, place, onAnew: () => beginAnew() };
-  const key = `${place} ${version} ${times}`;
+  const draftKey = after === null ? [group, app, cluster].join(' ') : operationDraftKey(after);
+  const props = { group, app, draftKey, onReset: () => reset() };
+  const key = `${draftKey} ${version} ${resetCount}`;
   if (group === '' || app === '') return <DeployForm key={key} title={t('deploy.title')} {...props} request={blank} />;
-  return <Again key={key} {...props} cluster={cluster} version={version} />;
+  return <Redeploy key={key} {...props} cluster={cluster} version={version} />;
 }
 
 const blank = { spec: { image: '', memoryBytes: 128 * 1024 ** 2 } };
@@ -30,49 +30,49 @@ interface AppProps {
   readonly group: string;
   readonly app: string;
   /** The key under which the draft is saved. */
-  readonly place: string;
+  readonly draftKey: string;
   /** Reloads the form from the API after the draft was discarded. */
-  readonly onAnew: () => void;
+  readonly onReset: () => void;
 }
 
-interface AgainProps extends AppProps {
+interface RedeployProps extends AppProps {
   /** Null selects a cluster that the app is deployed in. */
   readonly cluster: string | null;
   /** The version to start from. Null selects the deployed version, or else the latest one. */
   readonly version: string | null;
 }
 
-function Again({ cluster, version, ...props }: AgainProps) {
-  const reading = useOnce('getApp', { params: props });
+function Redeploy({ cluster, version, ...props }: RedeployProps) {
+  const result = useOnce('getApp', { params: props });
   const { value: now } = useApp(props);
   // The app was removed when its first deployment failed.
-  if (reading.problem?.code === 'not-found') return <DeployForm title={t('deploy.title')} {...props} request={blank} />;
+  if (result.problem?.code === 'not-found') return <DeployForm title={t('deploy.title')} {...props} request={blank} />;
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {({ deployments }) => {
         const running =
           cluster === null ? (runsIn(deployments, 'default') ?? deployments[0]) : runsIn(deployments, cluster);
         const into = cluster ?? running?.cluster ?? 'default';
         const number = version === null ? running?.version : Number(version);
         // Drafts are saved per version, because another user may deploy a different version in the meantime.
-        const place = isOfOperation(props.place) ? props.place : `${props.place} ${number}`;
-        const wanted = { ...props, place, cluster: into, replicas: running?.replicas ?? 1 };
+        const draftKey = isOperationDraftKey(props.draftKey) ? props.draftKey : `${props.draftKey} ${number}`;
+        const wanted = { ...props, draftKey, cluster: into, replicas: running?.replicas ?? 1 };
         const other = now && runsIn(now.deployments, into);
         const isOther = other?.version !== running?.version || other?.replicas !== running?.replicas;
         return (
           <div class="stack">
             {other !== undefined && isOther && (
               <p class="note" role="status">
-                {t('deploy.meanwhile', { version: other.version, replicas: other.replicas })}{' '}
+                {t('deploy.changedByOthers', { version: other.version, replicas: other.replicas })}{' '}
                 <button
                   type="button"
                   class="link"
                   onClick={() => {
-                    dropDraft(place);
-                    props.onAnew();
+                    discardDraft(draftKey);
+                    props.onReset();
                   }}
                 >
-                  {t('deploy.beginAnew')}
+                  {t('deploy.startOver')}
                 </button>
               </p>
             )}
@@ -80,7 +80,7 @@ function Again({ cluster, version, ...props }: AgainProps) {
           </div>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -94,9 +94,9 @@ interface FromLatestProps extends AppProps {
 
 /** Starts from the latest version. There may be none, because a failed deployment deletes the version that it created. */
 function FromLatest(props: FromLatestProps) {
-  const reading = useOnce('listVersions', { params: props, query: { limit: 1 } });
+  const result = useOnce('listVersions', { params: props, query: { limit: 1 } });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {({ items: [latest] }) =>
         latest === undefined ? (
           <DeployForm title={t('app.deployVersion')} {...props} request={blank} />
@@ -104,7 +104,7 @@ function FromLatest(props: FromLatestProps) {
           <FromVersion {...props} number={latest.number} />
         )
       }
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -113,9 +113,9 @@ interface FromVersionProps extends FromLatestProps {
 }
 
 function FromVersion({ cluster, number, replicas, ...props }: FromVersionProps) {
-  const reading = useOnce('getVersion', { params: { ...props, number } });
+  const result = useOnce('getVersion', { params: { ...props, number } });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {({ spec }) => (
         <DeployForm
           title={t('deploy.from', { version: number })}
@@ -124,6 +124,6 @@ function FromVersion({ cluster, number, replicas, ...props }: FromVersionProps) 
           version={number}
         />
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }

@@ -12,13 +12,13 @@ import {
 import {
   eachLine,
   lines,
-  readAffinity,
-  readConstraint,
-  readEnv,
-  readPort,
-  readSpread,
-  readVolume,
-  readWhole,
+  parseAffinity,
+  parseConstraint,
+  parseEnv,
+  parseInteger,
+  parsePort,
+  parseSpread,
+  parseVolume,
   writeAffinity,
   writeConstraint,
   writePort,
@@ -72,7 +72,7 @@ export interface Form {
 export type Field = Exclude<keyof Form, 'files'>;
 
 /** The fields whose text cannot be parsed. The request keeps their previous values. */
-export type Unread = ReadonlySet<Field>;
+export type UnparsedFields = ReadonlySet<Field>;
 
 const text = (value: number | undefined): string => (value === undefined ? '' : String(value));
 const time = (ms: number | undefined): string => (ms === undefined ? '' : writeDuration(ms));
@@ -131,39 +131,42 @@ const unlessSplit =
     values.some((value) => value.includes('\n')) ? undefined : parse(text);
 
 /** Converts the form to a request, and also returns the fields that cannot be parsed. */
-export function requestOf(form: Form, before: Request): { readonly request: Request; readonly unread: Unread } {
-  const unread = new Set<Field>();
+export function requestOf(
+  form: Form,
+  before: Request,
+): { readonly request: Request; readonly unparsed: UnparsedFields } {
+  const unparsed = new Set<Field>();
   const untouched = formOf(before);
   const read: Read = (field, parse, kept) => {
     if (kept !== undefined && form[field] === untouched[field]) return kept;
     if (form[field].trim() === '') return undefined;
     const value = parse(form[field]);
-    if (value === undefined) unread.add(field);
+    if (value === undefined) unparsed.add(field);
     return value ?? kept;
   };
   const { canary, rollout: _r, replicas: _n, cluster: _c, hold: _h, spec = {}, ...rest } = before;
-  const count = read('canary', readWhole);
+  const count = read('canary', parseInteger);
   const policy = policyOf(form, read);
   const request = {
     ...rest,
     ...(form.cluster === 'default' ? {} : { cluster: form.cluster }),
-    ...defined('replicas', read('replicas', readWhole)),
+    ...defined('replicas', read('replicas', parseInteger)),
     ...(canary?.replicas === undefined ? defined('canary', count === undefined ? undefined : { count }) : { canary }),
     ...(form.hold === '' || form.strategy !== 'blue-green' ? {} : { hold: true }),
     ...(Object.keys(policy).length === 0 ? {} : { rollout: policy }),
     spec: specOf(form, spec as VersionSpec, read),
   };
-  return { request, unread };
+  return { request, unparsed };
 }
 
 const policyOf = (form: Form, read: Read): Policy => ({
   ...defined('strategy', form.strategy || undefined),
   ...defined(
     'batch',
-    read('batch', (typed) => readWhole(typed) || undefined),
+    read('batch', (typed) => parseInteger(typed) || undefined),
   ),
-  ...defined('maxUnavailable', read('maxUnavailable', readWhole)),
-  ...defined('maxSurge', read('maxSurge', readWhole)),
+  ...defined('maxUnavailable', read('maxUnavailable', parseInteger)),
+  ...defined('maxSurge', read('maxSurge', parseInteger)),
   ...defined('minHealthyMs', read('minHealthy', parseDurationOrSeconds)),
   ...defined('healthyDeadlineMs', read('healthyDeadline', parseDurationOrSeconds)),
   ...defined('progressDeadlineMs', read('progressDeadline', parseDurationOrSeconds)),
@@ -184,19 +187,19 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('cpuMilli', read('cpu', parseCores, before.cpuMilli)),
     ...defined(
       'ports',
-      read('ports', (ports) => eachLine(readPort)(ports.replaceAll(/[\s,]+/g, '\n')), before.ports),
+      read('ports', (ports) => eachLine(parsePort)(ports.replaceAll(/[\s,]+/g, '\n')), before.ports),
     ),
-    ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), readEnv), before.env)),
+    ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), parseEnv), before.env)),
     ...defined('command', read('command', unlessSplit(before.command, lines), before.command)),
-    ...defined('volumes', read('volumes', eachLine(readVolume), before.volumes)),
+    ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),
     ...defined('restart', form.restart || undefined),
     ...defined('description', form.description.trim() || undefined),
     ...(files.length === 0 ? {} : { files }),
     ...healthOf(form, before.health, read),
-    ...defined('constraints', read('constraints', eachLine(readConstraint), before.constraints)),
-    ...defined('affinity', read('affinity', eachLine(readAffinity), before.affinity)),
-    ...defined('spread', read('spread', eachLine(readSpread), before.spread)),
-    ...defined('maxPerHost', read('maxPerHost', readWhole)),
+    ...defined('constraints', read('constraints', eachLine(parseConstraint), before.constraints)),
+    ...defined('affinity', read('affinity', eachLine(parseAffinity), before.affinity)),
+    ...defined('spread', read('spread', eachLine(parseSpread), before.spread)),
+    ...defined('maxPerHost', read('maxPerHost', parseInteger)),
   };
   const others = Object.entries(before).filter(([key]) => !writtenKeys.some((one) => one === key));
   return { ...written, ...Object.fromEntries(others) };
@@ -208,14 +211,14 @@ function healthOf(form: Form, before: VersionSpec['health'], read: Read): Pick<V
   const timing = {
     ...defined('intervalMs', read('healthInterval', parseDurationOrSeconds)),
     ...defined('timeoutMs', read('healthTimeout', parseDurationOrSeconds)),
-    ...defined('retries', read('healthRetries', readWhole)),
+    ...defined('retries', read('healthRetries', parseInteger)),
     ...defined('startPeriodMs', read('healthStart', parseDurationOrSeconds)),
   };
   if (form.health === 'command') {
     const typed = read('healthCommand', unlessSplit(before?.command, lines), before?.command);
     return { health: { ...timing, command: typed ?? [] } };
   }
-  const port = read('healthPort', readWhole) ?? 0;
+  const port = read('healthPort', parseInteger) ?? 0;
   if (form.health === 'tcp') return { health: { ...timing, tcp: { port } } };
   const path = form.healthPath.trim();
   const { path: _p, port: _o, ...more } = before?.http ?? { port };

@@ -23,20 +23,20 @@ token.subscribe((own) => {
   if (own === undefined) drafts.clear();
 });
 
-export const draftAt = (place: string): Draft | undefined => drafts.get(place);
+export const findDraft = (key: string): Draft | undefined => drafts.get(key);
 
-export function keepDraft(place: string, draft: Draft): void {
-  drafts.delete(place);
-  drafts.set(place, draft);
+export function saveDraft(key: string, draft: Draft): void {
+  drafts.delete(key);
+  drafts.set(key, draft);
   const [oldest] = drafts.size > DRAFTS_MAX ? drafts.keys() : [];
   if (oldest !== undefined) drafts.delete(oldest);
 }
 
-export function dropDraft(place: string): void {
-  drafts.delete(place);
+export function discardDraft(key: string): void {
+  drafts.delete(key);
 }
 
 /** Returns the key for an operation's input. A failed first deployment deletes its version, so the draft is the only copy. */
-export const placeOfOperation = (operationId: string): string => `${AFTER}${operationId}`;
+export const operationDraftKey = (operationId: string): string => `${AFTER}${operationId}`;
 
-export const isOfOperation = (place: string): boolean => place.startsWith(AFTER);
+export const isOperationDraftKey = (key: string): boolean => key.startsWith(AFTER);

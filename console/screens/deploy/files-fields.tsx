@@ -4,25 +4,25 @@ import { formatBytes } from '../../../protocol/units.ts';
 import { fileText } from '../../api/files.ts';
 import { problemOf } from '../../api/problem.ts';
 import { t } from '../../text/text.ts';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import { Field } from '../../ui/field.tsx';
-import { Fold } from '../../ui/fold.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { type FileDraft, newFile } from './file-draft.ts';
-import { type FieldsProps, faultAt } from './form-fields.tsx';
+import { errorAt, type FieldsProps } from './form-fields.tsx';
 
 interface FilesFieldsProps extends FieldsProps {
   readonly app: { readonly group: string; readonly app: string };
 }
 
 /** Edits the configuration files that are mounted into the container. */
-export function FilesFields({ app, form: { files }, faults, wasTried, onChange }: FilesFieldsProps) {
+export function FilesFields({ app, form: { files }, errors, wasSubmitted, onChange }: FilesFieldsProps) {
   const change = (key: string, to: Partial<FileDraft>): void =>
     onChange({ files: files.map((file) => (file.key === key ? { ...file, ...to } : file)) });
   return (
-    <Fold
+    <Collapsible
       title={t('deploy.files')}
       summary={files.map(({ path }) => path).join(' · ') || t('deploy.filesNone')}
-      isFaulty={wasTried && faultAt(faults, '/spec/files') !== undefined}
+      hasError={wasSubmitted && errorAt(errors, '/spec/files') !== undefined}
     >
       <div class="stack">
         {files.map((file, index) => (
@@ -30,9 +30,9 @@ export function FilesFields({ app, form: { files }, faults, wasTried, onChange }
             key={file.key}
             app={app}
             file={file}
-            fault={(part) => {
-              const isEmpty = part === 'path' && file.path === '' && !wasTried;
-              return isEmpty ? undefined : faultAt(faults, `/spec/files/${index}/${part}`);
+            error={(part) => {
+              const isEmpty = part === 'path' && file.path === '' && !wasSubmitted;
+              return isEmpty ? undefined : errorAt(errors, `/spec/files/${index}/${part}`);
             }}
             onChange={(to) => change(file.key, to)}
             onRemove={() => onChange({ files: files.filter(({ key }) => key !== file.key) })}
@@ -44,27 +44,27 @@ export function FilesFields({ app, form: { files }, faults, wasTried, onChange }
           </button>
         </div>
       </div>
-    </Fold>
+    </Collapsible>
   );
 }
 
 interface OneFileProps {
   readonly app: { readonly group: string; readonly app: string };
   readonly file: FileDraft;
-  readonly fault: (part: 'path' | 'mode' | 'content') => string | undefined;
+  readonly error: (part: 'path' | 'mode' | 'content') => string | undefined;
   readonly onChange: (to: Partial<FileDraft>) => void;
   readonly onRemove: () => void;
 }
 
-function OneFile({ app, file: { path, mode, content, before }, fault, onChange, onRemove }: OneFileProps) {
+function OneFile({ app, file: { path, mode, content, before }, error, onChange, onRemove }: OneFileProps) {
   return (
     <fieldset class="file">
       <legend class="visually-hidden">{path || t('deploy.file')}</legend>
       <div class="form-grid">
-        <Field label={t('deploy.filePath')} hint={t('deploy.filePathHint')} fault={fault('path')}>
-          {(ties) => (
+        <Field label={t('deploy.filePath')} hint={t('deploy.filePathHint')} error={error('path')}>
+          {(inputProps) => (
             <input
-              {...ties}
+              {...inputProps}
               value={path}
               placeholder="/etc/app/app.conf"
               spellcheck={false}
@@ -72,10 +72,10 @@ function OneFile({ app, file: { path, mode, content, before }, fault, onChange, 
             />
           )}
         </Field>
-        <Field label={t('deploy.fileMode')} hint={t('deploy.fileModeHint')} fault={fault('mode')}>
-          {(ties) => (
+        <Field label={t('deploy.fileMode')} hint={t('deploy.fileModeHint')} error={error('mode')}>
+          {(inputProps) => (
             <input
-              {...ties}
+              {...inputProps}
               value={mode}
               placeholder="0444"
               onInput={({ currentTarget }) => onChange({ mode: currentTarget.value })}
@@ -90,10 +90,10 @@ function OneFile({ app, file: { path, mode, content, before }, fault, onChange, 
             onText={(text) => onChange({ content: text })}
           />
         ) : (
-          <Field label={t('deploy.fileContent')} fault={fault('content')} isWide>
-            {(ties) => (
+          <Field label={t('deploy.fileContent')} error={error('content')} isWide>
+            {(inputProps) => (
               <textarea
-                {...ties}
+                {...inputProps}
                 rows={6}
                 value={content}
                 spellcheck={false}

@@ -1,15 +1,15 @@
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
-import type { Faults } from './check.ts';
-import type { Field as FieldName, Form, Unread } from './draft.ts';
+import type { Field as FieldName, Form, UnparsedFields } from './draft.ts';
+import type { FieldErrors } from './validate.ts';
 
 export interface FieldsProps {
   readonly form: Form;
-  readonly faults: Faults;
-  readonly unread: Unread;
+  readonly errors: FieldErrors;
+  readonly unparsed: UnparsedFields;
   /** Set after the first submit. From then on, empty fields show their errors too. */
-  readonly wasTried: boolean;
+  readonly wasSubmitted: boolean;
   readonly onChange: (change: Partial<Form>) => void;
 }
 
@@ -49,25 +49,25 @@ const pointers: Partial<Record<FieldName, string>> = {
 export const pointerOf = (field: FieldName): string => pointers[field] ?? `/${field}`;
 
 /** Returns the first error at or below one of the pointers. */
-export function faultAt(faults: Faults, ...places: readonly string[]): string | undefined {
-  return [...faults].find(([at]) => places.some((place) => at === place || at.startsWith(`${place}/`)))?.[1];
+export function errorAt(errors: FieldErrors, ...candidates: readonly string[]): string | undefined {
+  return [...errors].find(([at]) => candidates.some((pointer) => at === pointer || at.startsWith(`${pointer}/`)))?.[1];
 }
 
 /** Returns functions that render the form's inputs, each with its label, hint and error. */
-export function fieldsOf({ form, faults, unread, wasTried, onChange }: FieldsProps) {
-  const faultOf = (field: FieldName): string | undefined => {
-    if (unread.has(field)) return t('form.unreadable');
+export function fieldsOf({ form, errors, unparsed, wasSubmitted, onChange }: FieldsProps) {
+  const errorOf = (field: FieldName): string | undefined => {
+    if (unparsed.has(field)) return t('form.invalid');
     const pointer = pointers[field];
-    return pointer === undefined || (form[field] === '' && !wasTried) ? undefined : faultAt(faults, pointer);
+    return pointer === undefined || (form[field] === '' && !wasSubmitted) ? undefined : errorAt(errors, pointer);
   };
   return {
     /** Returns whether any of the fields has an error. */
-    isFaulty: (...fields: readonly FieldName[]): boolean => fields.some((field) => faultOf(field) !== undefined),
+    hasError: (...fields: readonly FieldName[]): boolean => fields.some((field) => errorOf(field) !== undefined),
     input: (field: FieldName, label: MessageKey, hint: MessageKey, placeholder = '') => (
-      <Field label={t(label)} hint={t(hint)} fault={faultOf(field)}>
-        {(ties) => (
+      <Field label={t(label)} hint={t(hint)} error={errorOf(field)}>
+        {(inputProps) => (
           <input
-            {...ties}
+            {...inputProps}
             name={field}
             value={form[field]}
             placeholder={placeholder}
@@ -79,10 +79,10 @@ export function fieldsOf({ form, faults, unread, wasTried, onChange }: FieldsPro
       </Field>
     ),
     area: (field: FieldName, label: MessageKey, hint: MessageKey, rows: number) => (
-      <Field label={t(label)} hint={t(hint)} fault={faultOf(field)} isWide>
-        {(ties) => (
+      <Field label={t(label)} hint={t(hint)} error={errorOf(field)} isWide>
+        {(inputProps) => (
           <textarea
-            {...ties}
+            {...inputProps}
             name={field}
             rows={rows}
             value={form[field]}
@@ -96,19 +96,19 @@ export function fieldsOf({ form, faults, unread, wasTried, onChange }: FieldsPro
       field: FieldName,
       label: MessageKey,
       hint: MessageKey,
-      choices: readonly { readonly value: string; readonly word: string }[],
+      choices: readonly { readonly value: string; readonly label: string }[],
     ) => (
-      <Field label={t(label)} hint={t(hint)} fault={faultOf(field)}>
-        {(ties) => (
+      <Field label={t(label)} hint={t(hint)} error={errorOf(field)}>
+        {(inputProps) => (
           <select
-            {...ties}
+            {...inputProps}
             name={field}
             value={form[field]}
             onChange={({ currentTarget }) => onChange({ [field]: currentTarget.value })}
           >
-            {choices.map(({ value, word }) => (
+            {choices.map(({ value, label }) => (
               <option key={value} value={value}>
-                {word}
+                {label}
               </option>
             ))}
           </select>

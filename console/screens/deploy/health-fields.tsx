@@ -1,5 +1,5 @@
 import { t } from '../../text/text.ts';
-import { Fold } from '../../ui/fold.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
@@ -8,13 +8,13 @@ const kinds = ['image', 'http', 'tcp', 'command', 'none'] as const;
 /** Edits the health check. */
 export function HealthFields(props: FieldsProps) {
   const { form } = props;
-  const { input, area, choice, isFaulty } = fieldsOf(props);
+  const { input, area, choice, hasError } = fieldsOf(props);
   const hasTiming = form.health === 'http' || form.health === 'tcp' || form.health === 'command';
   return (
-    <Fold
+    <Collapsible
       title={t('deploy.health')}
-      summary={wordsOf(form)}
-      isFaulty={isFaulty(
+      summary={describe(form)}
+      hasError={hasError(
         ...(['healthPort', 'healthPath', 'healthCommand', 'healthInterval', 'healthTimeout'] as const),
         ...(['healthRetries', 'healthStart'] as const),
       )}
@@ -24,12 +24,12 @@ export function HealthFields(props: FieldsProps) {
           'health',
           'deploy.health',
           'deploy.healthHint',
-          kinds.map((kind) => ({ value: kind, word: t(`deploy.health.${kind}`) })),
+          kinds.map((kind) => ({ value: kind, label: t(`deploy.health.${kind}`) })),
         )}
         {(form.health === 'http' || form.health === 'tcp') &&
           input('healthPort', 'deploy.healthPort', 'deploy.healthPortHint', '80')}
         {form.health === 'http' && input('healthPath', 'deploy.healthPath', 'deploy.healthPathHint', '/healthz')}
-        {form.health === 'command' && area('healthCommand', 'deploy.healthCommand', 'deploy.wordsHint', 3)}
+        {form.health === 'command' && area('healthCommand', 'deploy.healthCommand', 'deploy.argumentsHint', 3)}
         {hasTiming && (
           <>
             {input('healthInterval', 'deploy.healthInterval', 'deploy.healthIntervalHint', '2s')}
@@ -39,11 +39,11 @@ export function HealthFields(props: FieldsProps) {
           </>
         )}
       </div>
-    </Fold>
+    </Collapsible>
   );
 }
 
-function wordsOf({ health, healthPort, healthPath }: Form): string {
+function describe({ health, healthPort, healthPath }: Form): string {
   const kind = t(`deploy.health.${health}`);
   if (health === 'http') return `${kind} :${healthPort}${healthPath || '/'}`;
   return health === 'tcp' ? `${kind} :${healthPort}` : kind;

@@ -1,16 +1,16 @@
 import { t } from '../../text/text.ts';
-import { Fold } from '../../ui/fold.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
 /** Edits the placement rules: constraints, affinity, spread and the limit per host. */
 export function PlacementFields(props: FieldsProps) {
-  const { input, area, isFaulty } = fieldsOf(props);
+  const { input, area, hasError } = fieldsOf(props);
   return (
-    <Fold
+    <Collapsible
       title={t('deploy.placement')}
-      summary={wordsOf(props.form)}
-      isFaulty={isFaulty('constraints', 'affinity', 'spread', 'maxPerHost')}
+      summary={describe(props.form)}
+      hasError={hasError('constraints', 'affinity', 'spread', 'maxPerHost')}
     >
       <div class="form-grid">
         {area('constraints', 'deploy.constraints', 'deploy.constraintsHint', 3)}
@@ -18,15 +18,15 @@ export function PlacementFields(props: FieldsProps) {
         {area('spread', 'deploy.spread', 'deploy.spreadHint', 2)}
         {input('maxPerHost', 'deploy.maxPerHost', 'deploy.maxPerHostHint')}
       </div>
-    </Fold>
+    </Collapsible>
   );
 }
 
-function wordsOf({ constraints, affinity, spread, maxPerHost }: Form): string {
-  const words = [
+function describe({ constraints, affinity, spread, maxPerHost }: Form): string {
+  const parts = [
     ...`${constraints}\n${affinity}`.split('\n'),
     spread.trim() === '' ? '' : t('deploy.spreadOver', { labels: spread.trim().replaceAll('\n', ', ') }),
     maxPerHost.trim() === '' ? '' : t('deploy.atMostPerHost', { count: maxPerHost.trim() }),
-  ].filter((word) => word.trim() !== '');
-  return words.join(' · ') || t('deploy.placement.usual');
+  ].filter((part) => part.trim() !== '');
+  return parts.join(' · ') || t('deploy.placement.default');
 }

@@ -1,44 +1,44 @@
 import { t } from '../../text/text.ts';
 import { Panel } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
-import type { Faults } from './check.ts';
-import type { Unread } from './draft.ts';
+import type { UnparsedFields } from './draft.ts';
 import { pointerOf } from './form-fields.tsx';
 import { PlanView } from './plan-view.tsx';
-import type { Planned } from './use-plan.ts';
+import type { PlanResult } from './use-plan.ts';
+import type { FieldErrors } from './validate.ts';
 
 interface PlanPanelProps {
-  readonly planned: Planned;
-  readonly faults: Faults;
+  readonly planned: PlanResult;
+  readonly errors: FieldErrors;
   /** The YAML syntax error, if there is one. */
-  readonly broken: string | undefined;
-  readonly unread: Unread;
-  readonly wasTried: boolean;
+  readonly yamlError: string | undefined;
+  readonly unparsed: UnparsedFields;
+  readonly wasSubmitted: boolean;
 }
 
 /** Shows the request's validation errors, or its deployment plan if it is valid. */
-export function PlanPanel({ planned, faults, broken, unread, wasTried }: PlanPanelProps) {
-  const isFaulty = broken !== undefined || unread.size > 0 || faults.size > 0;
-  const unreadable = [...unread].map((field) => [pointerOf(field), t('form.unreadable')] as const);
-  const shown = wasTried ? new Map([...faults, ...unreadable]) : new Map(unreadable);
+export function PlanPanel({ planned, errors, yamlError, unparsed, wasSubmitted }: PlanPanelProps) {
+  const hasError = yamlError !== undefined || unparsed.size > 0 || errors.size > 0;
+  const unreadable = [...unparsed].map((field) => [pointerOf(field), t('form.invalid')] as const);
+  const shown = wasSubmitted ? new Map([...errors, ...unreadable]) : new Map(unreadable);
   return (
     <Panel title={t('plan.title')}>
       <div class="stack-tight wrap" aria-live="polite">
-        {broken !== undefined && <Status tone="bad">{broken}</Status>}
-        {shown.size > 0 && broken === undefined && (
+        {yamlError !== undefined && <Status tone="bad">{yamlError}</Status>}
+        {shown.size > 0 && yamlError === undefined && (
           <ul class="stack-tight">
-            {[...shown].map(([pointer, words]) => (
+            {[...shown].map(([pointer, text]) => (
               <li key={pointer} class="wrap">
                 <Status tone="bad">
                   <code>{pointer === '' ? '/' : pointer}</code>
                 </Status>{' '}
-                {words}
+                {text}
               </li>
             ))}
           </ul>
         )}
-        {isFaulty && !wasTried && shown.size === 0 && <p class="muted">{t('plan.fill')}</p>}
-        {!isFaulty && <PlanView planned={planned} />}
+        {hasError && !wasSubmitted && shown.size === 0 && <p class="muted">{t('plan.fill')}</p>}
+        {!hasError && <PlanView planned={planned} />}
       </div>
     </Panel>
   );

@@ -3,21 +3,21 @@ import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../pr
 import { apiText, t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
-import type { Planned } from './use-plan.ts';
+import type { PlanResult } from './use-plan.ts';
 
 const HOSTS_MAX = 30;
 
 /** Shows a deployment plan: where replicas would run and why other hosts refuse them, or the error for the whole request. */
-export function PlanView({ planned: { plan, isOld, problem } }: { readonly planned: Planned }) {
+export function PlanView({ planned: { plan, isStale, problem } }: { readonly planned: PlanResult }) {
   if (problem !== undefined) return <ProblemBox problem={problem} />;
   if (plan === undefined) return <p class="muted">{t('state.loading')}</p>;
   return (
-    <div class="stack-tight" aria-busy={isOld}>
+    <div class="stack-tight" aria-busy={isStale}>
       <Verdict plan={plan} />
       {plan.rollout !== undefined && <RolloutOrder rollout={plan.rollout} to={plan.version} />}
       {plan.removals.length > 0 && <p>{t('plan.removes', { count: plan.removals.length })}</p>}
       {plan.auctions.map((auction) => (
-        <Places key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />
+        <Placements key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />
       ))}
     </div>
   );
@@ -52,9 +52,9 @@ function RolloutOrder({
     <>
       <p>{t('plan.rollsOut', { from: from.version, to, order: batches.map((one) => one.join(', ')).join(' → ') })}</p>
       <ul class="muted small">
-        {why.map((words, index) => (
-          <li key={words} class="wrap">
-            {apiText(words, codedWhy?.[index])}
+        {why.map((text, index) => (
+          <li key={text} class="wrap">
+            {apiText(text, codedWhy?.[index])}
           </li>
         ))}
       </ul>
@@ -63,7 +63,7 @@ function RolloutOrder({
 }
 
 /** Lists the hosts that get replicas, followed by the refusals. */
-function Places({ auction: { placed, offers, refusals } }: { readonly auction: PlannedAuction }) {
+function Placements({ auction: { placed, offers, refusals } }: { readonly auction: PlannedAuction }) {
   const isPlaced = placed.length > 0;
   const shown = offers
     .filter(({ awarded }) => awarded > 0 || !isPlaced)
@@ -71,7 +71,7 @@ function Places({ auction: { placed, offers, refusals } }: { readonly auction: P
   return (
     <ul class="plan">
       {shown.slice(0, HOSTS_MAX).map((offer) => (
-        <Place key={offer.hostId} offer={offer} />
+        <Placement key={offer.hostId} offer={offer} />
       ))}
       {refusals.slice(0, HOSTS_MAX).map((refusal) => (
         <Refused key={`${refusal.hostId} ${refusal.rule}`} refusal={refusal} />
@@ -80,11 +80,11 @@ function Places({ auction: { placed, offers, refusals } }: { readonly auction: P
   );
 }
 
-const Place = ({ offer: { hostName, zone, awarded, slots } }: { readonly offer: OfferView }) => (
+const Placement = ({ offer: { hostName, zone, awarded, slots } }: { readonly offer: OfferView }) => (
   <li>
     <strong>{hostName}</strong>
     <span>
-      {awarded > 0 ? t('plan.gets', { count: awarded }) : t('plan.room', { replicas: slots })}
+      {awarded > 0 ? t('plan.gets', { count: awarded }) : t('plan.capacity', { replicas: slots })}
       {zone !== '' && <span class="muted"> · {zone}</span>}
     </span>
   </li>

@@ -1,5 +1,5 @@
 import { t } from '../../text/text.ts';
-import { Fold } from '../../ui/fold.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 import { PolicyFields } from './policy-fields.tsx';
@@ -7,35 +7,38 @@ import { PolicyFields } from './policy-fields.tsx';
 /** Edits how this version replaces the running replicas. */
 export function RolloutFields(props: FieldsProps) {
   const { form } = props;
-  const { input, choice, isFaulty } = fieldsOf(props);
+  const { input, choice, hasError } = fieldsOf(props);
   return (
-    <Fold
+    <Collapsible
       title={t('deploy.rollout')}
-      summary={wordsOf(form)}
-      isFaulty={isFaulty(
+      summary={describe(form)}
+      hasError={hasError(
         ...(['canary', 'batch', 'maxUnavailable', 'maxSurge', 'minHealthy'] as const),
         ...(['healthyDeadline', 'progressDeadline'] as const),
       )}
     >
       <div class="form-grid">
-        <PolicyFields {...props} usual={{ strategy: t('deploy.ofApp'), onFailure: t('deploy.ofApp') }} />
+        <PolicyFields
+          {...props}
+          defaultLabels={{ strategy: t('deploy.appDefault'), onFailure: t('deploy.appDefault') }}
+        />
         {form.strategy === 'blue-green' &&
           choice('hold', 'deploy.hold', 'deploy.holdHint', [
-            { value: '', word: t('deploy.hold.no') },
-            { value: 'hold', word: t('deploy.hold.yes') },
+            { value: '', label: t('deploy.hold.no') },
+            { value: 'hold', label: t('deploy.hold.yes') },
           ])}
         {input('canary', 'deploy.canary', 'deploy.canaryHint')}
       </div>
-    </Fold>
+    </Collapsible>
   );
 }
 
-function wordsOf({ strategy, canary, batch, onFailure }: Form): string {
-  const words = [
+function describe({ strategy, canary, batch, onFailure }: Form): string {
+  const parts = [
     strategy,
     canary.trim() === '' ? '' : t('deploy.canaryFirst', { count: canary.trim() }),
     batch.trim() === '' ? '' : t('deploy.batchOf', { count: batch.trim() }),
     onFailure === '' ? '' : t(`deploy.onFailure.${onFailure}`),
-  ].filter((word) => word !== '');
-  return words.join(' · ') || t('deploy.ofApp');
+  ].filter((part) => part !== '');
+  return parts.join(' · ') || t('deploy.appDefault');
 }

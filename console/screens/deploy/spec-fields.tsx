@@ -1,6 +1,6 @@
 import { useClusters } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
-import { Fold } from '../../ui/fold.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import type { Form } from './draft.ts';
 import { FilesFields } from './files-fields.tsx';
@@ -17,11 +17,11 @@ interface SpecFieldsProps extends FieldsProps {
 export function SpecFields({ app, ...props }: SpecFieldsProps) {
   const { value: clusters = [] } = useClusters();
   const { form } = props;
-  const { input, area, choice, isFaulty } = fieldsOf(props);
+  const { input, area, choice, hasError } = fieldsOf(props);
   const names = [...new Set(['default', form.cluster, ...clusters.map(({ name }) => name)])];
   return (
     <>
-      <Panel title={t('deploy.runs')}>
+      <Panel title={t('deploy.container')}>
         <div class="form-grid">
           <div class="whole">{input('image', 'column.image', 'deploy.imageHint', '127.0.0.1:5000/shop/web:1')}</div>
           {input('replicas', 'column.replicas', 'deploy.replicasHint')}
@@ -29,7 +29,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
             'cluster',
             'cluster.one',
             'deploy.clusterHint',
-            names.map((name) => ({ value: name, word: name })),
+            names.map((name) => ({ value: name, label: name })),
           )}
           {input('memory', 'capacity.memory', 'deploy.memoryHint', '256m')}
           {input('cpu', 'capacity.cpu', 'deploy.cpuHint', '0.5')}
@@ -37,24 +37,24 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
         </div>
       </Panel>
       <HealthFields {...props} />
-      <Fold
-        title={t('deploy.inside')}
-        summary={insideOf(form)}
-        isFaulty={isFaulty('env', 'command', 'volumes', 'description')}
+      <Collapsible
+        title={t('deploy.environment')}
+        summary={describeEnvironment(form)}
+        hasError={hasError('env', 'command', 'volumes', 'description')}
       >
         <div class="form-grid">
           {area('env', 'deploy.env', 'deploy.envHint', 4)}
-          {area('command', 'deploy.command', 'deploy.wordsHint', 3)}
+          {area('command', 'deploy.command', 'deploy.argumentsHint', 3)}
           {area('volumes', 'deploy.volumes', 'deploy.volumesHint', 2)}
           {choice('restart', 'deploy.restart', 'deploy.restartHint', [
-            { value: '', word: t('deploy.restart.usual') },
-            { value: 'always', word: t('deploy.restart.always') },
-            { value: 'on-failure', word: t('deploy.restart.onFailure') },
-            { value: 'never', word: t('deploy.restart.never') },
+            { value: '', label: t('deploy.restart.default') },
+            { value: 'always', label: t('deploy.restart.always') },
+            { value: 'on-failure', label: t('deploy.restart.onFailure') },
+            { value: 'never', label: t('deploy.restart.never') },
           ])}
           {input('description', 'column.description', 'deploy.descriptionHint')}
         </div>
-      </Fold>
+      </Collapsible>
       <FilesFields {...props} app={app} />
       <PlacementFields {...props} />
       <RolloutFields {...props} />
@@ -62,12 +62,12 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
   );
 }
 
-function insideOf({ env, command, volumes }: Form): string {
+function describeEnvironment({ env, command, volumes }: Form): string {
   const count = (text: string): number => text.split('\n').filter((line) => line.trim() !== '').length;
-  const words = [
+  const parts = [
     env.trim() === '' ? '' : t('deploy.variables', { count: count(env) }),
     command.trim() === '' ? '' : t('deploy.ownCommand'),
     volumes.trim() === '' ? '' : t('deploy.volumesCount', { count: count(volumes) }),
-  ].filter((word) => word !== '');
-  return words.join(' · ') || t('deploy.asImage');
+  ].filter((label) => label !== '');
+  return parts.join(' · ') || t('deploy.imageDefaults');
 }

@@ -9,16 +9,16 @@ import { problemOf } from '../../api/problem.ts';
 const PAUSE_MS = 300;
 
 /** The result of a deployment's dry run. */
-export interface Planned {
+export interface PlanResult {
   /** The latest plan. While `isStale` is set, it belongs to an earlier request. */
   readonly plan: DeploymentPlan | undefined;
-  readonly isOld: boolean;
+  readonly isStale: boolean;
   /** The reason why the API would reject the current request. */
   readonly problem: Problem | undefined;
 }
 
-interface Answer {
-  readonly question: string;
+interface PlanResponse {
+  readonly requestKey: string;
   readonly plan?: DeploymentPlan | undefined;
   readonly problem?: Problem;
 }
@@ -28,22 +28,27 @@ export function usePlan(
   app: { readonly group: string; readonly app: string },
   body: ApiBody<'planDeployment'> | undefined,
   withGroup = false,
-): Planned {
-  const [answer, setAnswer] = useState<Answer>();
-  const question = body === undefined ? undefined : JSON.stringify({ app, body, withGroup });
+): PlanResult {
+  const [response, setResponse] = useState<PlanResponse>();
+  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, withGroup });
   useEffect(() => {
-    if (question === undefined) return;
-    const over = new AbortController();
+    if (requestKey === undefined) return;
+    const controller = new AbortController();
     const timer = setTimeout(() => {
-      call('planDeployment', { params: app, query: { withGroup: withGroup || undefined }, body, signal: over.signal })
-        .then((plan) => over.signal.aborted || setAnswer({ question, plan }))
-        .catch((error: unknown) => over.signal.aborted || setAnswer({ question, problem: problemOf(error) }));
+      call('planDeployment', {
+        params: app,
+        query: { withGroup: withGroup || undefined },
+        body,
+        signal: controller.signal,
+      })
+        .then((plan) => controller.signal.aborted || setResponse({ requestKey, plan }))
+        .catch((error: unknown) => controller.signal.aborted || setResponse({ requestKey, problem: problemOf(error) }));
     }, PAUSE_MS);
     return () => {
       clearTimeout(timer);
-      over.abort();
+      controller.abort();
     };
-  }, [question]);
-  const isOld = answer?.question !== question;
-  return { plan: answer?.plan, isOld, problem: isOld ? undefined : answer?.problem };
+  }, [requestKey]);
+  const isStale = response?.requestKey !== requestKey;
+  return { plan: response?.plan, isStale, problem: isStale ? undefined : response?.problem };
 }

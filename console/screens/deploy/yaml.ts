@@ -6,7 +6,7 @@ import { parseBytes, parseCores, parseDurationOrSeconds } from '../../../protoco
 export type Parsed = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly detail: string };
 
 /** A YAML syntax error and its position. */
-type YamlFault = { readonly why: string; readonly line: number; readonly column: number };
+type YamlSyntaxError = { readonly why: string; readonly line: number; readonly column: number };
 
 /** Aliases are disabled, because they can expand a short text into a huge document. */
 const ALIASES_MAX = 0;
@@ -20,12 +20,12 @@ const readers = {
 };
 
 /** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas` and `cluster`. */
-export function parseYaml(text: string, wordsOf: (fault: YamlFault) => string = ({ why }) => why): Parsed {
+export function parseYaml(text: string, describe: (error: YamlSyntaxError) => string = ({ why }) => why): Parsed {
   let document: unknown;
   try {
     document = parse(text, { maxAliasCount: ALIASES_MAX, prettyErrors: true }) ?? {};
   } catch (error) {
-    return { ok: false, detail: error instanceof YAMLError ? wordsOf(faultOf(error)) : String(error) };
+    return { ok: false, detail: error instanceof YAMLError ? describe(errorOf(error)) : String(error) };
   }
   if (!isMapping(document)) return { ok: true, value: document };
   const { replicas, cluster, ...fields } = document;
@@ -35,7 +35,7 @@ export function parseYaml(text: string, wordsOf: (fault: YamlFault) => string = 
   return read.ok ? { ok: true, value: { ...request, spec: read.spec } } : read;
 }
 
-function faultOf({ message, linePos }: YAMLError): YamlFault {
+function errorOf({ message, linePos }: YAMLError): YamlSyntaxError {
   const [why = message] = message.split(/ at line \d+, column \d+:/, 1);
   const [{ line, col: column }] = linePos ?? [{ line: 1, col: 1 }];
   return { why, line, column };

@@ -4,7 +4,7 @@ import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
 import { PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchChoice, SearchField } from '../../ui/search-field.tsx';
 
 /** Prefixes of event kinds. Shells and images have several top-level names, so their patterns have no dot. */
@@ -25,7 +25,7 @@ export function EventsScreen() {
   const [group = '', name = ''] = app.split('/');
   const asked = { kind, text, host, group, app: name, before, actor, since: spans.includes(since) ? since : '' };
   const filter = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
-  const reading = useEvents({ limit: SHOWN, ...filter });
+  const result = useEvents({ limit: SHOWN, ...filter });
   return (
     <>
       <PageHead
@@ -69,7 +69,7 @@ export function EventsScreen() {
           </>
         }
       />
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {(events) => (
           <Panel
             title={t('event.many')}
@@ -85,11 +85,11 @@ export function EventsScreen() {
           >
             <EventList
               events={events}
-              nothing={t(Object.keys(filter).length === 0 ? 'event.none' : 'filter.nothing')}
+              emptyText={t(Object.keys(filter).length === 0 ? 'event.none' : 'filter.noResults')}
             />
           </Panel>
         )}
-      </ReadingView>
+      </ResourceView>
     </>
   );
 }

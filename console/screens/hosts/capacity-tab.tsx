@@ -9,7 +9,7 @@ import { route, setQuery } from '../../store/router.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
@@ -27,19 +27,19 @@ export function CapacityTab() {
   const cpuMilli = cpu.trim() === '' ? 0 : parseCores(cpu);
   const names = [...new Set(['default', cluster, ...clusters.map(({ name }) => name)])];
   const size = app === '' ? { memoryBytes, cpuMilli: cpuMilli || undefined } : { app };
-  const isRead = app !== '' || (memoryBytes !== undefined && cpuMilli !== undefined);
+  const isValid = app !== '' || (memoryBytes !== undefined && cpuMilli !== undefined);
   return (
     <div class="stack">
-      <Panel title={t('room.question')}>
+      <Panel title={t('estimate.title')}>
         <div class="form-grid">
           <ChoiceField
-            label={t('room.of')}
+            label={t('estimate.subject')}
             value={app}
             choices={[
-              { value: '', word: t('room.size') },
+              { value: '', label: t('estimate.customSize') },
               ...apps
                 .filter(({ latestVersion }) => latestVersion > 0)
-                .map(({ group, name }) => ({ value: `${group}/${name}`, word: `${group}/${name}` })),
+                .map(({ group, name }) => ({ value: `${group}/${name}`, label: `${group}/${name}` })),
             ]}
             onChoice={(value) => setQuery({ app: value })}
           />
@@ -47,14 +47,14 @@ export function CapacityTab() {
             <>
               <TextField
                 label={t('capacity.memory')}
-                fault={memoryBytes === undefined ? t('form.unreadable') : undefined}
+                error={memoryBytes === undefined ? t('form.invalid') : undefined}
                 value={memory}
                 onText={setMemory}
               />
               <TextField
                 label={t('capacity.cpu')}
                 hint={t('deploy.cpuHint')}
-                fault={cpuMilli === undefined ? t('form.unreadable') : undefined}
+                error={cpuMilli === undefined ? t('form.invalid') : undefined}
                 value={cpu}
                 onText={setCpu}
               />
@@ -63,35 +63,35 @@ export function CapacityTab() {
           <ChoiceField
             label={t('cluster.one')}
             value={cluster}
-            choices={names.map((name) => ({ value: name, word: name }))}
+            choices={names.map((name) => ({ value: name, label: name }))}
             onChoice={(value) => setQuery({ cluster: value })}
           />
         </div>
       </Panel>
-      {isRead && <Answer query={{ ...size, cluster }} />}
+      {isValid && <CapacityTable query={{ ...size, cluster }} />}
     </div>
   );
 }
 
-function Answer({ query }: { readonly query: ApiQuery<'getCapacity'> }) {
-  const reading = useItem('getCapacity', { query, topics: ['hosts', 'containers', 'apps'] });
+function CapacityTable({ query }: { readonly query: ApiQuery<'getCapacity'> }) {
+  const result = useItem('getCapacity', { query, topics: ['hosts', 'containers', 'apps'] });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {({ total, hosts }) => (
         <Panel
-          title={t('room.answer', { total })}
+          title={t('estimate.result', { total })}
           isFlush
-          actions={<span class="muted small">{t('room.notReserved')}</span>}
+          actions={<span class="muted small">{t('estimate.notReserved')}</span>}
         >
           <Table
-            caption={t('room.answer', { total })}
+            caption={t('estimate.result', { total })}
             columns={columns()}
             items={hosts.toSorted((a, b) => b.replicas - a.replicas || (a.hostName < b.hostName ? -1 : 1))}
             keyOf={({ hostId }) => hostId}
           />
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -101,12 +101,12 @@ const columns = (): readonly Column<HostCapacity>[] => [
   { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
   { label: t('column.zone'), cell: ({ zone }) => zone || '–' },
   {
-    label: t('room.fits'),
+    label: t('estimate.additional'),
     isNumber: true,
     cell: ({ replicas }) => <Status tone={replicas > 0 ? 'ok' : 'warn'}>{replicas}</Status>,
   },
   {
-    label: t('room.limit'),
+    label: t('estimate.limit'),
     cell: ({ rule, ...row }) => (
       <span class="wrap">
         <code>{rule}</code> <span class="muted small">{detailText(row)}</span>
@@ -121,7 +121,7 @@ const columns = (): readonly Column<HostCapacity>[] => [
         used={promisedBytes}
         held={heldBytes}
         total={allocatableBytes}
-        words={t('capacity.of', { used: formatBytes(promisedBytes), total: formatBytes(allocatableBytes) })}
+        text={t('capacity.of', { used: formatBytes(promisedBytes), total: formatBytes(allocatableBytes) })}
       />
     ),
   },

@@ -3,7 +3,7 @@ import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import { call } from '../../api/client.ts';
 import { edit } from '../../api/edit.ts';
 import { isName } from '../../format/name.ts';
-import { eachLine, readConstraint, writeConstraint } from '../../format/rules.ts';
+import { eachLine, parseConstraint, writeConstraint } from '../../format/rules.ts';
 import { linkTo } from '../../store/link.ts';
 import { useClusters } from '../../store/lists.ts';
 import { refresh } from '../../store/resource.ts';
@@ -11,37 +11,37 @@ import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
 /** Lists the clusters, which are named sets of hosts selected by labels. */
 export function ClustersTab() {
-  const reading = useClusters();
+  const result = useClusters();
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(clusters) => (
         <Panel
           title={t('cluster.many')}
           isFlush
           actions={
-            <IfMay does="cluster.put">
+            <IfAllowed permission="cluster.put">
               <button type="button" onClick={() => openDialog(() => <EditCluster />)}>
                 {t('cluster.create')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           {clusters.length === 0 ? (
-            <Empty title={t('cluster.none')}>{t('cluster.noneWhat')}</Empty>
+            <Empty title={t('cluster.none')}>{t('cluster.noneDescription')}</Empty>
           ) : (
             <Table caption={t('cluster.many')} columns={columns()} items={clusters} keyOf={({ name }) => name} />
           )}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -64,7 +64,7 @@ const columns = (): readonly Column<Cluster>[] => [
       ),
   },
   { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description ?? ''}</span> },
-  { label: t('column.made'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+  { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {
     label: t('column.actions'),
     isActions: true,
@@ -74,7 +74,7 @@ const columns = (): readonly Column<Cluster>[] => [
         deletes="cluster.delete"
         edit={() => <EditCluster cluster={cluster} />}
         title={t('cluster.deleteTitle', { name: cluster.name })}
-        what={t('cluster.deleteWhat')}
+        description={t('cluster.deleteDescription')}
         onDelete={async () => {
           await call('deleteCluster', { params: { cluster: cluster.name } });
           refresh('listClusters');
@@ -88,13 +88,13 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
   const [name, setName] = useState(cluster?.name ?? '');
   const [rules, setRules] = useState((cluster?.selector ?? []).map(writeConstraint).join('\n'));
   const [description, setDescription] = useState(cluster?.description ?? '');
-  const selector = eachLine(readConstraint)(rules);
+  const selector = eachLine(parseConstraint)(rules);
   return (
     <ActionDialog
       title={cluster === undefined ? t('cluster.create') : t('cluster.editTitle', { name })}
       action={t('action.save')}
-      canAct={isName(name) && selector !== undefined}
-      onAct={async () => {
+      canSubmit={isName(name) && selector !== undefined}
+      onSubmit={async () => {
         const typed = { selector: selector ?? [], description: description.trim() };
         if (cluster === undefined) await call('putCluster', { params: { cluster: name }, body: typed });
         else
@@ -109,7 +109,7 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
     >
       <TextField
         label={t('form.name')}
-        fault={name === '' || isName(name) ? undefined : t('deploy.nameFault')}
+        error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
         value={name}
         isReadOnly={cluster !== undefined}
         onText={setName}
@@ -117,7 +117,7 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
       <TextField
         label={t('cluster.rules')}
         hint={t('cluster.rulesHint')}
-        fault={selector === undefined ? t('form.unreadable') : undefined}
+        error={selector === undefined ? t('form.invalid') : undefined}
         rows={3}
         placeholder="zone==a"
         value={rules}

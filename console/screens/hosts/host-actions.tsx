@@ -6,7 +6,7 @@ import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/field.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 
 const MINUTE_MS = 60_000;
 
@@ -15,47 +15,47 @@ export function HostActions({ host }: { readonly host: Host }) {
   const { id, name, cordoned, drainedBy, drainedAt } = host;
   if (drainedBy !== undefined) {
     return (
-      <IfMay does="drain.cancel">
+      <IfAllowed permission="drain.cancel">
         <button type="button" onClick={() => openDialog(() => <CancelDrain host={host} />)}>
           {t('drain.cancel')}
         </button>
-      </IfMay>
+      </IfAllowed>
     );
   }
-  const word = cordoned ? 'host.uncordon' : 'host.cordon';
+  const label = cordoned ? 'host.uncordon' : 'host.cordon';
   return (
     <>
-      <IfMay does="host.set">
+      <IfAllowed permission="host.set">
         <button
           type="button"
           onClick={() =>
             openDialog(() => (
               <ActionDialog
-                title={t(`${word}Title`, { name })}
-                action={t(word)}
-                onAct={() => call('changeHost', { params: { host: id }, body: { cordoned: !cordoned } })}
+                title={t(`${label}Title`, { name })}
+                action={t(label)}
+                onSubmit={() => call('changeHost', { params: { host: id }, body: { cordoned: !cordoned } })}
               >
-                <p>{t(`${word}What`)}</p>
+                <p>{t(`${label}Description`)}</p>
               </ActionDialog>
             ))
           }
         >
-          {t(word)}
+          {t(label)}
         </button>
-      </IfMay>
+      </IfAllowed>
       {host.status === 'alive' && (
-        <IfMay does="host.drain">
+        <IfAllowed permission="host.drain">
           <button type="button" onClick={() => openDialog(() => <Drain host={host} />)}>
             {t('drain.action')}
           </button>
-        </IfMay>
+        </IfAllowed>
       )}
       {(drainedAt !== undefined || host.status === 'dead') && (
-        <IfMay does="host.remove">
+        <IfAllowed permission="host.remove">
           <button type="button" class="danger" onClick={() => openDialog(() => <Remove host={host} />)}>
             {t('host.remove')}
           </button>
-        </IfMay>
+        </IfAllowed>
       )}
     </>
   );
@@ -68,18 +68,18 @@ function Drain({ host: { id, name, containers } }: { readonly host: Host }) {
     <ActionDialog
       title={t('drain.actionTitle', { name })}
       action={t('drain.action')}
-      canAct={isValid}
-      onAct={() => call('drainHost', { params: { host: id }, body: { deadlineMs: Number(minutes) * MINUTE_MS } })}
+      canSubmit={isValid}
+      onSubmit={() => call('drainHost', { params: { host: id }, body: { deadlineMs: Number(minutes) * MINUTE_MS } })}
     >
-      <p>{t('drain.what', { containers })}</p>
+      <p>{t('drain.description', { containers })}</p>
       <Field
         label={t('drain.deadline')}
         hint={t('drain.deadlineHint')}
-        fault={isValid ? undefined : t('form.wholeNumber', { most: 10_080 })}
+        error={isValid ? undefined : t('form.wholeNumber', { max: 10_080 })}
       >
-        {(ties) => (
+        {(inputProps) => (
           <input
-            {...ties}
+            {...inputProps}
             inputMode="numeric"
             value={minutes}
             onInput={({ currentTarget }) => setMinutes(currentTarget.value)}
@@ -94,16 +94,16 @@ const CancelDrain = ({ host: { id, name } }: { readonly host: Host }) => (
   <ActionDialog
     title={t('drain.cancelTitle', { name })}
     action={t('drain.cancel')}
-    onAct={() => call('cancelDrain', { params: { host: id } })}
+    onSubmit={() => call('cancelDrain', { params: { host: id } })}
   >
-    <p>{t('drain.cancelWhat')}</p>
+    <p>{t('drain.cancelDescription')}</p>
   </ActionDialog>
 );
 
 /** Removal is permanent and can lose containers, so the user must type the host's name. */
 function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
   const [typed, setTyped] = useState('');
-  const onAct = async (): Promise<void> => {
+  const onSubmit = async (): Promise<void> => {
     await call('removeHost', { params: { host: id }, query: drainedAt === undefined ? { force: true } : {} });
     goTo(linkTo(['hosts']));
   };
@@ -112,14 +112,14 @@ function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
       title={t('host.removeTitle', { name })}
       action={t('host.remove')}
       isDanger
-      canAct={typed === name}
-      onAct={onAct}
+      canSubmit={typed === name}
+      onSubmit={onSubmit}
     >
-      <p>{t(drainedAt === undefined ? 'host.removeForced' : 'host.removeWhat')}</p>
+      <p>{t(drainedAt === undefined ? 'host.removeForced' : 'host.removeDescription')}</p>
       <Field label={t('form.typeName', { name })}>
-        {(ties) => (
+        {(inputProps) => (
           <input
-            {...ties}
+            {...inputProps}
             autocomplete="off"
             value={typed}
             onInput={({ currentTarget }) => setTyped(currentTarget.value)}

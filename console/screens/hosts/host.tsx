@@ -6,15 +6,15 @@ import { useContainersOf, useEvents, useImageUsage, useOperation } from '../../s
 import { useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import { EventList } from '../../ui/event-list.tsx';
-import { Fold } from '../../ui/fold.tsx';
 import { Progress } from '../../ui/meter.tsx';
 import { Empty, Facts, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ContainerTable } from '../apps/container-table.tsx';
-import { HostMetricsLater } from '../metrics/metrics-later.tsx';
+import { LazyHostMetrics } from '../metrics/lazy-metrics.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { HostActions } from './host-actions.tsx';
 import { CpuMeter, MemoryMeter } from './hosts.tsx';
@@ -23,12 +23,12 @@ import { LabelsPanel } from './labels-panel.tsx';
 
 /** Shows one host: its capacity, details, labels, containers, metrics and events. */
 export function HostScreen({ id }: { readonly id: string }) {
-  const reading = useItem('getHost', { params: { host: id }, topics: ['hosts', 'containers', 'members'] });
-  return <ReadingView of={reading}>{(host) => <HostView host={host} />}</ReadingView>;
+  const result = useItem('getHost', { params: { host: id }, topics: ['hosts', 'containers', 'members'] });
+  return <ResourceView of={result}>{(host) => <HostView host={host} />}</ResourceView>;
 }
 
 function HostView({ host }: { readonly host: Host }) {
-  const { tone, word } = hostState(host);
+  const { tone, label } = hostState(host);
   const containers = useContainersOf({ host: host.id });
   const { value: events = [] } = useEvents({ host: host.id, limit: 20 });
   return (
@@ -37,7 +37,7 @@ function HostView({ host }: { readonly host: Host }) {
         crumbs={<a href={linkTo(['hosts'])}>{t('nav.hosts')}</a>}
         title={
           <span class="row">
-            {host.name} <Badge tone={tone}>{t(word)}</Badge>
+            {host.name} <Badge tone={tone}>{t(label)}</Badge>
             {host.isSelf && <Badge tone="idle">{t('host.self')}</Badge>}
           </span>
         }
@@ -46,23 +46,23 @@ function HostView({ host }: { readonly host: Host }) {
       <div class="stack">
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
         <div class="grid">
-          <CapacityOfHost host={host} />
-          <AboutHost host={host} />
+          <HostCapacity host={host} />
+          <HostDetails host={host} />
           <LabelsPanel host={host} />
           {host.inventory !== undefined && <InventoryPanel inventory={host.inventory} />}
         </div>
         <Panel title={t('container.many')} isFlush>
-          <ReadingView of={containers}>
+          <ResourceView of={containers}>
             {(all) =>
               all.length === 0 ? <Empty title={t('host.noContainers')} /> : <ContainerTable containers={all} isOnHost />
             }
-          </ReadingView>
+          </ResourceView>
         </Panel>
-        <HostMetricsLater hostId={host.id} />
+        <LazyHostMetrics hostId={host.id} />
         {host.unmanaged.length > 0 && <UnmanagedPanel containers={host.unmanaged} />}
         <ImagesPanel images={host.images ?? []} />
         <Panel title={t('nav.events')} isFlush>
-          <EventList events={events} nothing={t('event.none')} />
+          <EventList events={events} emptyText={t('event.none')} />
         </Panel>
       </div>
     </>
@@ -71,7 +71,7 @@ function HostView({ host }: { readonly host: Host }) {
 
 function ImagesPanel({ images }: { readonly images: readonly string[] }) {
   return (
-    <Fold title={t('host.images')} summary={String(images.length)}>
+    <Collapsible title={t('host.images')} summary={String(images.length)}>
       <ul class="stack-tight">
         {images.map((image) => (
           <li key={image} class="mono small wrap">
@@ -79,7 +79,7 @@ function ImagesPanel({ images }: { readonly images: readonly string[] }) {
           </li>
         ))}
       </ul>
-    </Fold>
+    </Collapsible>
   );
 }
 
@@ -106,7 +106,7 @@ function UnmanagedPanel({ containers }: { readonly containers: Host['unmanaged']
   );
 }
 
-function CapacityOfHost({ host }: { readonly host: Host }) {
+function HostCapacity({ host }: { readonly host: Host }) {
   const { capacity } = host;
   return (
     <Panel title={t('capacity.title')}>
@@ -132,7 +132,7 @@ function CapacityOfHost({ host }: { readonly host: Host }) {
   );
 }
 
-function AboutHost({ host }: { readonly host: Host }) {
+function HostDetails({ host }: { readonly host: Host }) {
   const { value: usages = [] } = useImageUsage();
   const usage = usages.find(({ hostId }) => hostId === host.id);
   return (

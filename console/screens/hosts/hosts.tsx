@@ -3,15 +3,15 @@ import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { hostState, stateSince } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts } from '../../store/lists.ts';
+import type { RecentUsage } from '../../store/recent-usage.ts';
 import { route, setQuery } from '../../store/router.ts';
-import type { Trail } from '../../store/trails.ts';
-import { usePasts, useUsageTrails } from '../../store/usage-trail.ts';
+import { useBackfill, useRecentUsage } from '../../store/usage.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
-import { later } from '../../ui/later.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import { Meter } from '../../ui/meter.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -19,9 +19,9 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 
 const tabs = ['hosts', 'clusters', 'capacity', 'rebalance'] as const;
-const ClustersTab = later(() => import('./clusters-tab.tsx').then((part) => part.ClustersTab));
-const CapacityTab = later(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
-const RebalanceTab = later(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
+const ClustersTab = lazy(() => import('./clusters-tab.tsx').then((part) => part.ClustersTab));
+const CapacityTab = lazy(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
+const RebalanceTab = lazy(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
 
 /** Lists the hosts, with tabs for clusters, free capacity and rebalancing. */
 export function HostsScreen() {
@@ -56,31 +56,31 @@ export function HostsScreen() {
 }
 
 function HostList({ search }: { readonly search: string }) {
-  const trails = useUsageTrails();
-  const fits = ({ name, zone, labels }: Host): boolean =>
-    [name, zone, ...Object.entries(labels).map((pair) => pair.join('='))].some((word) =>
-      word.toLowerCase().includes(search),
+  const recentUsage = useRecentUsage();
+  const matches = ({ name, zone, labels }: Host): boolean =>
+    [name, zone, ...Object.entries(labels).map((pair) => pair.join('='))].some((label) =>
+      label.toLowerCase().includes(search),
     );
-  const reading = useHosts();
-  const found = (reading.value ?? [])
-    .filter(fits)
+  const result = useHosts();
+  const found = (result.value ?? [])
+    .filter(matches)
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  usePasts(
+  useBackfill(
     'hosts',
     found.map(({ id }) => id),
   );
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(hosts) => {
         const hasClasses = hosts.some(({ labels }) => labels.class !== undefined);
         return (
           <Panel title={t('map.hosts', { hosts: found.length })} isFlush>
             {found.length === 0 ? (
-              <Empty title={t('filter.nothing')} />
+              <Empty title={t('filter.noResults')} />
             ) : (
               <Table
                 caption={t('nav.hosts')}
-                columns={columns(trails, hasClasses)}
+                columns={columns(recentUsage, hasClasses)}
                 items={found}
                 keyOf={({ id }) => id}
               />
@@ -88,11 +88,11 @@ function HostList({ search }: { readonly search: string }) {
           </Panel>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
-const columns = (trails: ReadonlyMap<string, Trail>, hasClasses: boolean): readonly Column<Host>[] => [
+const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: boolean): readonly Column<Host>[] => [
   {
     label: t('host.one'),
     cell: ({ id, name, isSelf }) => (
@@ -105,8 +105,8 @@ const columns = (trails: ReadonlyMap<string, Trail>, hasClasses: boolean): reado
   {
     label: t('column.state'),
     cell: (host) => {
-      const { tone, word } = hostState(host);
-      return <Status tone={tone}>{t(word)}</Status>;
+      const { tone, label } = hostState(host);
+      return <Status tone={tone}>{t(label)}</Status>;
     },
   },
   { label: t('column.since'), cell: (host) => <Age at={stateSince(host)} /> },
@@ -117,11 +117,11 @@ const columns = (trails: ReadonlyMap<string, Trail>, hasClasses: boolean): reado
   { label: t('capacity.cpu'), cell: (host) => <CpuMeter host={host} /> },
   {
     label: t('metrics.cpuUsed'),
-    cell: ({ id, capacity }) => <CpuUsed trail={trails.get(id)} most={capacity.cpuMilli} />,
+    cell: ({ id, capacity }) => <CpuUsed samples={recentUsage.get(id)} max={capacity.cpuMilli} />,
   },
   {
     label: t('metrics.memoryUsed'),
-    cell: ({ id, capacity }) => <MemoryUsed trail={trails.get(id)} most={capacity.memoryBytes} />,
+    cell: ({ id, capacity }) => <MemoryUsed samples={recentUsage.get(id)} max={capacity.memoryBytes} />,
   },
   { label: t('host.agent'), cell: ({ agentVersion }) => <span class="muted">{agentVersion}</span> },
 ];
@@ -134,7 +134,7 @@ export function MemoryMeter({ host: { capacity } }: { readonly host: Host }) {
       used={promisedBytes}
       held={heldBytes}
       total={allocatableBytes}
-      words={t('capacity.of', { used: formatBytes(promisedBytes), total: formatBytes(allocatableBytes) })}
+      text={t('capacity.of', { used: formatBytes(promisedBytes), total: formatBytes(allocatableBytes) })}
     />
   );
 }
@@ -146,7 +146,7 @@ export function CpuMeter({ host: { capacity } }: { readonly host: Host }) {
       label={t('capacity.cpu')}
       used={promisedCpuMilli}
       total={cpuMilli}
-      words={t('capacity.of', { used: formatCores(promisedCpuMilli), total: formatCores(cpuMilli) })}
+      text={t('capacity.of', { used: formatCores(promisedCpuMilli), total: formatCores(cpuMilli) })}
     />
   );
 }

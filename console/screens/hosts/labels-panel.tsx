@@ -4,7 +4,7 @@ import { call } from '../../api/client.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/field.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { labelChanges } from './label-changes.ts';
 
@@ -14,11 +14,11 @@ export function LabelsPanel({ host }: { readonly host: Host }) {
     <Panel
       title={t('host.labels')}
       actions={
-        <IfMay does="host.set">
+        <IfAllowed permission="host.set">
           <button type="button" class="quiet" onClick={() => openDialog(() => <EditLabels host={host} />)}>
             {t('action.edit')}
           </button>
-        </IfMay>
+        </IfAllowed>
       }
     >
       <ul class="labels">
@@ -46,7 +46,7 @@ function EditLabels({ host, kept = [] }: EditLabelsProps) {
       .join('\n'),
   );
   const changes = labelChanges(host.labels, text);
-  const onAct = async (): Promise<void> => {
+  const onSubmit = async (): Promise<void> => {
     const labels = changes.ok ? changes.labels : {};
     const changed = await call('changeHost', { params: { host: host.id }, body: { labels } });
     const still = Object.keys(labels).filter((key) => labels[key] === null && Object.hasOwn(changed.labels, key));
@@ -56,8 +56,8 @@ function EditLabels({ host, kept = [] }: EditLabelsProps) {
     <ActionDialog
       title={t('host.labelsTitle', { name: host.name })}
       action={t('action.save')}
-      canAct={changes.ok && Object.keys(changes.labels).length > 0}
-      onAct={onAct}
+      canSubmit={changes.ok && Object.keys(changes.labels).length > 0}
+      onSubmit={onSubmit}
     >
       {kept.length > 0 && (
         <p class="note" role="alert">
@@ -67,11 +67,11 @@ function EditLabels({ host, kept = [] }: EditLabelsProps) {
       <Field
         label={t('host.labels')}
         hint={t('host.labelsHint')}
-        fault={changes.ok ? undefined : t('host.labelsFault', { line: changes.line })}
+        error={changes.ok ? undefined : t('host.labelsError', { line: changes.line })}
       >
-        {(ties) => (
+        {(inputProps) => (
           <textarea
-            {...ties}
+            {...inputProps}
             rows={12}
             spellcheck={false}
             value={text}

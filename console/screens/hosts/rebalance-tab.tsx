@@ -8,10 +8,10 @@ import { useHosts, useOperations } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Progress } from '../../ui/meter.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
@@ -55,10 +55,10 @@ export function RebalanceTab() {
 }
 
 function Plan() {
-  const [most, setMost] = useState(MOVES);
-  const isValid = isCount(most, MOVES_MAX);
+  const [max, setMax] = useState(MOVES);
+  const isValid = isCount(max, MOVES_MAX);
   const plan = useItem('planRebalance', {
-    query: { maxMoves: Number(isValid ? most : MOVES) },
+    query: { maxMoves: Number(isValid ? max : MOVES) },
     topics: ['containers', 'hosts', 'apps'],
   });
   const { value: hosts = [] } = useHosts();
@@ -68,32 +68,32 @@ function Plan() {
         <div class="form-grid">
           <TextField
             label={t('rebalance.most')}
-            fault={isValid ? undefined : t('form.wholeNumber', { most: MOVES_MAX })}
-            value={most}
-            onText={setMost}
+            error={isValid ? undefined : t('form.wholeNumber', { max: MOVES_MAX })}
+            value={max}
+            onText={setMax}
           />
         </div>
       </Panel>
-      <ReadingView of={plan}>
+      <ResourceView of={plan}>
         {({ moves }) => (
           <Panel
             title={t('rebalance.plan', { moves: moves.length })}
             isFlush
             actions={
-              <IfMay does="rebalance.start">
+              <IfAllowed permission="rebalance.start">
                 <button
                   type="button"
                   class="primary"
                   disabled={moves.length === 0 || !isValid}
-                  onClick={() => openDialog(() => <Ask moves={moves.length} most={Number(most)} />)}
+                  onClick={() => openDialog(() => <ConfirmRebalance moves={moves.length} max={Number(max)} />)}
                 >
                   {t('kind.rebalance')}
                 </button>
-              </IfMay>
+              </IfAllowed>
             }
           >
             {moves.length === 0 ? (
-              <Empty title={t('rebalance.even')}>{t('rebalance.evenWhat')}</Empty>
+              <Empty title={t('rebalance.even')}>{t('rebalance.evenDescription')}</Empty>
             ) : (
               <Table
                 caption={t('rebalance.plan', { moves: moves.length })}
@@ -104,7 +104,7 @@ function Plan() {
             )}
           </Panel>
         )}
-      </ReadingView>
+      </ResourceView>
     </>
   );
 }
@@ -121,15 +121,15 @@ const columns = (hosts: readonly Host[]): readonly Column<Move>[] => [
       <a href={linkTo(['hosts', hostId])}>{hosts.find(({ id }) => id === hostId)?.name ?? hostId}</a>
     ),
   },
-  { label: t('rebalance.why'), cell: ({ why }) => <span class="muted wrap">{why ?? ''}</span> },
+  { label: t('rebalance.reason'), cell: ({ why }) => <span class="muted wrap">{why ?? ''}</span> },
 ];
 
-const Ask = ({ moves, most }: { readonly moves: number; readonly most: number }) => (
+const ConfirmRebalance = ({ moves, max }: { readonly moves: number; readonly max: number }) => (
   <ActionDialog
     title={t('rebalance.title', { moves })}
     action={t('kind.rebalance')}
-    onAct={() => call('rebalance', { body: { maxMoves: most } })}
+    onSubmit={() => call('rebalance', { body: { maxMoves: max } })}
   >
-    <p>{t('rebalance.what')}</p>
+    <p>{t('rebalance.description')}</p>
   </ActionDialog>
 );

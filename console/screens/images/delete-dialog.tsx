@@ -5,7 +5,7 @@ import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 interface Props {
   readonly title: string;
   readonly action: string;
-  readonly what: string;
+  readonly description: string;
   /** A name that the user must type to confirm. */
   readonly name?: string;
   readonly onDelete: (isForced: boolean) => Promise<unknown>;
@@ -15,7 +15,7 @@ interface Props {
 export function DeleteDialog({ onDelete, ...asked }: Props) {
   const [isForced, setForced] = useState(false);
   return (
-    <ConfirmDialog {...asked} onAct={() => onDelete(isForced)}>
+    <ConfirmDialog {...asked} onSubmit={() => onDelete(isForced)}>
       <label class="row check">
         <input type="checkbox" checked={isForced} onChange={({ currentTarget }) => setForced(currentTarget.checked)} />
         {t('images.force')}

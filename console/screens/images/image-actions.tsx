@@ -5,7 +5,7 @@ import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 
 interface ImageActionsProps {
@@ -18,7 +18,7 @@ interface ImageActionsProps {
 export function ImageActions({ image, tag }: ImageActionsProps) {
   return (
     <>
-      <IfMay does="image.delete">
+      <IfAllowed permission="image.delete">
         <button
           type="button"
           class="danger"
@@ -30,12 +30,12 @@ export function ImageActions({ image, tag }: ImageActionsProps) {
         >
           {t(tag === undefined ? 'images.delete' : 'images.untag')}
         </button>
-      </IfMay>
-      <IfMay does="image.preheat">
+      </IfAllowed>
+      <IfAllowed permission="image.preheat">
         <button type="button" onClick={() => openDialog(() => <Preheat image={image} />)}>
           {t('images.preheat')}
         </button>
-      </IfMay>
+      </IfAllowed>
     </>
   );
 }
@@ -49,7 +49,7 @@ const DeleteImage = ({ image: { repository, digest, tags } }: { readonly image: 
   <DeleteDialog
     title={t('images.delete')}
     action={t('images.delete')}
-    what={t('images.deleteWhat', { tags: tags.join(', ') || '–' })}
+    description={t('images.deleteDescription', { tags: tags.join(', ') || '–' })}
     onDelete={(isForced) => remove(repository, digest, isForced)}
   />
 );
@@ -58,8 +58,8 @@ const RemoveTag = ({ image: { repository }, tag }: { readonly image: ImageDetail
   <ConfirmDialog
     title={t('images.untagTitle', { tag })}
     action={t('images.untag')}
-    what={t('images.untagWhat')}
-    onAct={() => remove(repository, tag, false)}
+    description={t('images.untagDescription')}
+    onSubmit={() => remove(repository, tag, false)}
   />
 );
 
@@ -67,11 +67,11 @@ const Preheat = ({ image: { repository, digest } }: { readonly image: ImageDetai
   <ActionDialog
     title={t('images.preheat')}
     action={t('images.preheat')}
-    onAct={async () => {
+    onSubmit={async () => {
       const operation = await call('preheatImage', { body: { image: `${repository}@${digest}` } });
       goTo(linkTo(['operations', operation.id]));
     }}
   >
-    <p>{t('images.preheatWhat')}</p>
+    <p>{t('images.preheatDescription')}</p>
   </ActionDialog>
 );

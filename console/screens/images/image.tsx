@@ -6,7 +6,7 @@ import { useItem, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ImageActions } from './image-actions.tsx';
@@ -37,14 +37,14 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
         actions={image.value !== undefined && <ImageActions image={image.value} tag={tag} />}
       />
       <div class="columns">
-        <ReadingView of={blobs}>
+        <ResourceView of={blobs}>
           {(all) => (
             <Panel title={t('images.where')} isFlush>
               <Table caption={t('images.where')} columns={columns()} items={all} keyOf={({ digest }) => digest} />
             </Panel>
           )}
-        </ReadingView>
-        <ReadingView of={image}>
+        </ResourceView>
+        <ResourceView of={image}>
           {({ tags, digest, sizeBytes, platforms, revision, pushedAt, pushedBy, mediaType }) => (
             <Panel title={t('images.about')}>
               <Facts
@@ -71,7 +71,7 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
               />
             </Panel>
           )}
-        </ReadingView>
+        </ResourceView>
         {image.value !== undefined && image.value.history.length > 0 && (
           <Panel title={t('images.history')} isFlush>
             <Table

@@ -5,18 +5,18 @@ import { useList } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
-import { later } from '../../ui/later.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { TransfersPanel } from './transfers-panel.tsx';
 
 const tabs = ['repositories', 'namespaces', 'registries', 'upkeep'] as const;
-const NamespacesTab = later(() => import('./namespaces-tab.tsx').then((part) => part.NamespacesTab));
-const RegistriesTab = later(() => import('./registries-tab.tsx').then((part) => part.RegistriesTab));
-const UpkeepTab = later(() => import('./upkeep-tab.tsx').then((part) => part.UpkeepTab));
+const NamespacesTab = lazy(() => import('./namespaces-tab.tsx').then((part) => part.NamespacesTab));
+const RegistriesTab = lazy(() => import('./registries-tab.tsx').then((part) => part.RegistriesTab));
+const StorageTab = lazy(() => import('./storage-tab.tsx').then((part) => part.StorageTab));
 
 /** Shows the repositories and current transfers, with tabs for namespaces, upstream registries and storage. */
 export function ImagesScreen() {
@@ -50,15 +50,15 @@ export function ImagesScreen() {
       )}
       {tab === 'namespaces' && <NamespacesTab />}
       {tab === 'registries' && <RegistriesTab />}
-      {tab === 'upkeep' && <UpkeepTab />}
+      {tab === 'upkeep' && <StorageTab />}
     </>
   );
 }
 
 function RepositoryList({ search }: { readonly search: string }) {
-  const reading = useList('listRepositories', { topics: ['images'], keyOf: ({ name }) => name });
+  const result = useList('listRepositories', { topics: ['images'], keyOf: ({ name }) => name });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(repositories) => {
         const found = repositories.filter(({ name }) => name.toLowerCase().includes(search));
         return (
@@ -67,10 +67,10 @@ function RepositoryList({ search }: { readonly search: string }) {
               <Table caption={t('images.repositories')} columns={columns()} items={found} keyOf={({ name }) => name} />
             )}
             {found.length === 0 && (
-              <Empty title={t(repositories.length === 0 ? 'images.none' : 'filter.nothing')}>
+              <Empty title={t(repositories.length === 0 ? 'images.none' : 'filter.noResults')}>
                 {repositories.length === 0 && (
                   <>
-                    {t('images.noneWhat')} <code>docker push 127.0.0.1:5000/team/app:1</code>
+                    {t('images.noneDescription')} <code>docker push 127.0.0.1:5000/team/app:1</code>
                   </>
                 )}
               </Empty>
@@ -78,7 +78,7 @@ function RepositoryList({ search }: { readonly search: string }) {
           </Panel>
         );
       }}
-    </ReadingView>
+    </ResourceView>
   );
 }
 

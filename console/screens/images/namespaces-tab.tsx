@@ -6,10 +6,10 @@ import { linkTo } from '../../store/link.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Meter } from '../../ui/meter.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
@@ -17,29 +17,29 @@ const NAMESPACE = /^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$/;
 
 /** Lists the namespaces of the mesh's registry and their quotas. */
 export function NamespacesTab() {
-  const reading = useList('listNamespaces', { topics: ['images'], keyOf: ({ name }) => name });
+  const result = useList('listNamespaces', { topics: ['images'], keyOf: ({ name }) => name });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(namespaces) => (
         <Panel
           title={t('namespace.many')}
           isFlush
           actions={
-            <IfMay does="namespace.put">
+            <IfAllowed permission="namespace.put">
               <button type="button" onClick={() => openDialog(() => <Quota />)}>
                 {t('namespace.setQuota')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           {namespaces.length === 0 ? (
-            <Empty title={t('namespace.none')}>{t('namespace.noneWhat')}</Empty>
+            <Empty title={t('namespace.none')}>{t('namespace.noneDescription')}</Empty>
           ) : (
             <Table caption={t('namespace.many')} columns={columns()} items={namespaces} keyOf={({ name }) => name} />
           )}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -58,7 +58,7 @@ const columns = (): readonly Column<Namespace>[] => [
           label={t('namespace.used')}
           used={usedBytes}
           total={quotaBytes}
-          words={t('capacity.of', { used: formatBytes(usedBytes), total: formatBytes(quotaBytes) })}
+          text={t('capacity.of', { used: formatBytes(usedBytes), total: formatBytes(quotaBytes) })}
         />
       ),
   },
@@ -66,11 +66,11 @@ const columns = (): readonly Column<Namespace>[] => [
     label: t('column.actions'),
     isActions: true,
     cell: (namespace) => (
-      <IfMay does="namespace.put">
+      <IfAllowed permission="namespace.put">
         <button type="button" onClick={() => openDialog(() => <Quota namespace={namespace} />)}>
           {t('namespace.setQuota')}
         </button>
-      </IfMay>
+      </IfAllowed>
     ),
   },
 ];
@@ -83,8 +83,8 @@ function Quota({ namespace }: { readonly namespace?: Namespace }) {
     <ActionDialog
       title={t('namespace.setQuota')}
       action={t('action.save')}
-      canAct={NAMESPACE.test(name) && bytes !== undefined}
-      onAct={async () => {
+      canSubmit={NAMESPACE.test(name) && bytes !== undefined}
+      onSubmit={async () => {
         await call('putNamespace', { params: { namespace: name }, body: { quotaBytes: bytes ?? null } });
         refresh('listNamespaces');
       }}
@@ -93,7 +93,7 @@ function Quota({ namespace }: { readonly namespace?: Namespace }) {
       <TextField
         label={t('namespace.quota')}
         hint={t('namespace.quotaHint')}
-        fault={bytes === undefined ? t('form.unreadable') : undefined}
+        error={bytes === undefined ? t('form.invalid') : undefined}
         placeholder="20g"
         value={quota}
         onText={setQuota}

@@ -7,9 +7,9 @@ import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
@@ -18,29 +18,29 @@ const URL = /^https?:\/\/[^/?#@]+$/;
 
 /** Lists the upstream registries that have a custom URL or credentials. Passwords are write-only. */
 export function RegistriesTab() {
-  const reading = useList('listUpstreams', { topics: ['images'], keyOf: ({ host }) => host });
+  const result = useList('listUpstreams', { topics: ['images'], keyOf: ({ host }) => host });
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(upstreams) => (
         <Panel
           title={t('upstream.many')}
           isFlush
           actions={
-            <IfMay does="upstream.put">
+            <IfAllowed permission="upstream.put">
               <button type="button" onClick={() => openDialog(() => <EditUpstream />)}>
                 {t('upstream.add')}
               </button>
-            </IfMay>
+            </IfAllowed>
           }
         >
           {upstreams.length === 0 ? (
-            <Empty title={t('upstream.none')}>{t('upstream.noneWhat')}</Empty>
+            <Empty title={t('upstream.none')}>{t('upstream.noneDescription')}</Empty>
           ) : (
             <Table caption={t('upstream.many')} columns={columns()} items={upstreams} keyOf={({ host }) => host} />
           )}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -62,7 +62,7 @@ const columns = (): readonly Column<Upstream>[] => [
         deletes="upstream.delete"
         edit={() => <EditUpstream upstream={upstream} />}
         title={t('upstream.deleteTitle', { host: upstream.host })}
-        what={t('upstream.deleteWhat')}
+        description={t('upstream.deleteDescription')}
         onDelete={async () => {
           await call('deleteUpstream', { params: { host: upstream.host } });
           refresh('listUpstreams');
@@ -83,8 +83,8 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
     <ActionDialog
       title={upstream === undefined ? t('upstream.add') : host}
       action={t('action.save')}
-      canAct={isHost && isUrl}
-      onAct={async () => {
+      canSubmit={isHost && isUrl}
+      onSubmit={async () => {
         const typed = { url: url.trim() || null, username: username.trim() || null };
         const body = {
           ...changesOf({ url: upstream?.url ?? null, username: upstream?.username ?? null }, typed),
@@ -98,7 +98,7 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
       <TextField
         label={t('upstream.one')}
         hint={t('upstream.hostHint')}
-        fault={host === '' || isHost ? undefined : t('form.unreadable')}
+        error={host === '' || isHost ? undefined : t('form.invalid')}
         placeholder="registry.example.com"
         value={host}
         isReadOnly={upstream !== undefined}
@@ -107,7 +107,7 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
       <TextField
         label={t('upstream.url')}
         hint={t('upstream.urlHint')}
-        fault={isUrl ? undefined : t('form.unreadable')}
+        error={isUrl ? undefined : t('form.invalid')}
         placeholder="http://10.0.0.5:5000"
         value={url}
         onText={setUrl}

@@ -8,7 +8,7 @@ import { refresh } from '../../store/resource.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 
@@ -19,12 +19,12 @@ export function RepositoryActions({ repository }: { readonly repository: Reposit
   const { name } = repository;
   return (
     <>
-      <IfMay does="repository.put">
+      <IfAllowed permission="repository.put">
         <button type="button" onClick={() => openDialog(() => <Settings repository={repository} />)}>
           {t('repository.settings')}
         </button>
-      </IfMay>
-      <IfMay does="repository.delete">
+      </IfAllowed>
+      <IfAllowed permission="repository.delete">
         <button
           type="button"
           class="danger"
@@ -33,7 +33,7 @@ export function RepositoryActions({ repository }: { readonly repository: Reposit
               <DeleteDialog
                 title={t('repository.deleteTitle', { name })}
                 action={t('repository.delete')}
-                what={t('repository.deleteWhat')}
+                description={t('repository.deleteDescription')}
                 name={name}
                 onDelete={async (isForced) => {
                   await call('deleteRepository', {
@@ -48,20 +48,20 @@ export function RepositoryActions({ repository }: { readonly repository: Reposit
         >
           {t('repository.delete')}
         </button>
-      </IfMay>
+      </IfAllowed>
     </>
   );
 }
 
 /** Summarizes a repository's retention policy. */
-export function retentionWords({ retention }: Repository): string {
+export function describeRetention({ retention }: Repository): string {
   if (retention === undefined) return t('repository.keepsAll');
   const { keepLast, keepTags = [] } = retention;
   return [
     keepLast === undefined ? '' : t('repository.keepsLast', { count: keepLast }),
     keepTags.length === 0 ? '' : t('repository.keepsTags', { tags: keepTags.join(', ') }),
   ]
-    .filter((word) => word !== '')
+    .filter((part) => part !== '')
     .join(' · ');
 }
 
@@ -76,8 +76,8 @@ function Settings({ repository: { name, description: before, retention } }: { re
     <ActionDialog
       title={t('repository.settings')}
       action={t('action.save')}
-      canAct={isLast && areTags}
-      onAct={async () => {
+      canSubmit={isLast && areTags}
+      onSubmit={async () => {
         const rules = {
           ...(last.trim() === '' ? {} : { keepLast: Number(last) }),
           ...(globs.length === 0 ? {} : { keepTags: globs }),
@@ -92,14 +92,14 @@ function Settings({ repository: { name, description: before, retention } }: { re
       <TextField
         label={t('repository.keepLast')}
         hint={t('repository.keepLastHint')}
-        fault={isLast ? undefined : t('form.wholeNumber', { most: KEEP_MAX })}
+        error={isLast ? undefined : t('form.wholeNumber', { max: KEEP_MAX })}
         value={last}
         onText={setLast}
       />
       <TextField
         label={t('repository.keepTags')}
         hint={t('repository.keepTagsHint')}
-        fault={areTags ? undefined : t('form.unreadable')}
+        error={areTags ? undefined : t('form.invalid')}
         placeholder="v* latest"
         value={tags}
         onText={setTags}

@@ -5,9 +5,9 @@ import { useItem, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { RepositoryActions, retentionWords } from './repository-actions.tsx';
+import { describeRetention, RepositoryActions } from './repository-actions.tsx';
 import { Tags } from './tags.tsx';
 
 /** Lists the tagged and untagged images of one repository. */
@@ -23,16 +23,16 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
         actions={repository.value !== undefined && <RepositoryActions repository={repository.value} />}
       />
       <div class="stack">
-        <ReadingView of={repository}>
+        <ResourceView of={repository}>
           {(found) => (
             <p class="muted">
-              {[formatBytes(found.sizeBytes), retentionWords(found), found.description ?? '']
-                .filter((word) => word !== '')
+              {[formatBytes(found.sizeBytes), describeRetention(found), found.description ?? '']
+                .filter((part) => part !== '')
                 .join(' · ')}
             </p>
           )}
-        </ReadingView>
-        <ReadingView of={images}>
+        </ResourceView>
+        <ResourceView of={images}>
           {(all) => (
             <Panel title={t('images.tagged')} isFlush>
               {all.length === 0 ? (
@@ -42,7 +42,7 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
               )}
             </Panel>
           )}
-        </ReadingView>
+        </ResourceView>
       </div>
     </>
   );

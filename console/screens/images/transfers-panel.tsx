@@ -5,14 +5,14 @@ import { useTransfers } from '../../store/transfers.ts';
 import { t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
 /** Lists the layer transfers in progress, with their destination, sources and speed. */
 export function TransfersPanel() {
-  const reading = useTransfers();
+  const result = useTransfers();
   return (
-    <ReadingView of={reading}>
+    <ResourceView of={result}>
       {(transfers) => (
         <Panel title={t('images.transfers')} isFlush>
           {transfers.length === 0 ? (
@@ -27,7 +27,7 @@ export function TransfersPanel() {
           )}
         </Panel>
       )}
-    </ReadingView>
+    </ResourceView>
   );
 }
 
@@ -41,7 +41,7 @@ const columns = (): readonly Column<Transfer>[] => [
         label={t('column.progress')}
         used={doneBytes}
         total={sizeBytes}
-        words={t('capacity.of', { used: formatBytes(doneBytes), total: formatBytes(sizeBytes) })}
+        text={t('capacity.of', { used: formatBytes(doneBytes), total: formatBytes(sizeBytes) })}
       />
     ),
   },

@@ -7,7 +7,7 @@ export interface Segment {
   readonly classes: string;
 }
 
-interface Look {
+interface Style {
   fg: number | undefined;
   bg: number | undefined;
   readonly flags: Set<string>;
@@ -19,10 +19,10 @@ const GRAY = 8;
 /** Splits a line into styled segments. Only SGR sequences are applied, and control characters are shown as symbols. */
 export function segmentsOf(line: string): readonly Segment[] {
   const segments: Segment[] = [];
-  const look: Look = { fg: undefined, bg: undefined, flags: new Set() };
+  const style: Style = { fg: undefined, bg: undefined, flags: new Set() };
   for (const part of partsOf(line)) {
-    if ('sgr' in part) applySgr(part.sgr, look);
-    else segments.push({ text: visible(part.text), classes: classesOf(look) });
+    if ('sgr' in part) applySgr(part.sgr, style);
+    else segments.push({ text: visible(part.text), classes: classesOf(style) });
   }
   return segments;
 }
@@ -44,33 +44,33 @@ const off: Readonly<Record<number, readonly number[]>> = {
   29: [9],
 };
 
-function applySgr(parameters: string, look: Look): void {
+function applySgr(parameters: string, style: Style): void {
   const codes = parameters.split(/[;:]/).map(Number);
   for (let at = 0; at < codes.length; at++) {
     const code = codes[at] ?? 0;
     const flag = on[code];
     if (code === 0) {
-      look.fg = undefined;
-      look.bg = undefined;
-      look.flags.clear();
-    } else if (flag !== undefined) look.flags.add(flag);
-    else if (off[code] !== undefined) for (const old of off[code]) look.flags.delete(on[old] ?? '');
+      style.fg = undefined;
+      style.bg = undefined;
+      style.flags.clear();
+    } else if (flag !== undefined) style.flags.add(flag);
+    else if (off[code] !== undefined) for (const old of off[code]) style.flags.delete(on[old] ?? '');
     else if (code === 38 || code === 48) {
-      const colour = extended(codes.slice(at + 1));
-      if (code === 38) look.fg = colour.index;
-      else look.bg = colour.index;
+      const colour = extendedColour(codes.slice(at + 1));
+      if (code === 38) style.fg = colour.index;
+      else style.bg = colour.index;
       at += colour.used;
-    } else if (code === 39) look.fg = undefined;
-    else if (code === 49) look.bg = undefined;
-    else if (code >= 30 && code <= 37) look.fg = code - 30;
-    else if (code >= 40 && code <= 47) look.bg = code - 40;
-    else if (code >= 90 && code <= 97) look.fg = code === 90 ? GRAY : code - 90;
-    else if (code >= 100 && code <= 107) look.bg = code === 100 ? GRAY : code - 100;
+    } else if (code === 39) style.fg = undefined;
+    else if (code === 49) style.bg = undefined;
+    else if (code >= 30 && code <= 37) style.fg = code - 30;
+    else if (code >= 40 && code <= 47) style.bg = code - 40;
+    else if (code >= 90 && code <= 97) style.fg = code === 90 ? GRAY : code - 90;
+    else if (code >= 100 && code <= 107) style.bg = code === 100 ? GRAY : code - 100;
   }
 }
 
 /** Maps a 256-colour (`5;N`) or true-colour (`2;R;G;B`) value to the nearest palette colour. */
-function extended([kind, a = 0, b = 0, c = 0]: readonly number[]): { index: number | undefined; used: number } {
+function extendedColour([kind, a = 0, b = 0, c = 0]: readonly number[]): { index: number | undefined; used: number } {
   if (kind === 2) return { index: nearest(a, b, c), used: 4 };
   if (kind !== 5) return { index: undefined, used: kind === undefined ? 0 : 1 };
   if (a < 16) return { index: a === 8 ? GRAY : a % 8, used: 2 };
@@ -82,14 +82,14 @@ function extended([kind, a = 0, b = 0, c = 0]: readonly number[]): { index: numb
 
 /** The eight ANSI colours are the corners of the RGB cube, so each strong channel sets one bit of the index. */
 function nearest(red: number, green: number, blue: number): number {
-  const most = Math.max(red, green, blue);
-  const least = Math.min(red, green, blue);
-  if (most - least < 32) return most < 64 ? 0 : most < 200 ? GRAY : 7;
-  const middle = (most + least) / 2;
+  const max = Math.max(red, green, blue);
+  const min = Math.min(red, green, blue);
+  if (max - min < 32) return max < 64 ? 0 : max < 200 ? GRAY : 7;
+  const middle = (max + min) / 2;
   return (red > middle ? 1 : 0) + (green > middle ? 2 : 0) + (blue > middle ? 4 : 0);
 }
 
-function classesOf({ fg, bg, flags }: Look): string {
+function classesOf({ fg, bg, flags }: Style): string {
   const colours = [fg === undefined ? '' : `ansi-fg-${fg}`, bg === undefined ? '' : `ansi-bg-${bg}`];
   return [...colours, ...flags].filter((name) => name !== '').join(' ');
 }

@@ -20,38 +20,38 @@ interface LogListProps {
 /** A virtualized log list. It follows the end until the user scrolls up, and then counts the new lines. */
 export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: LogListProps) {
   void stream.version.value;
-  const { rows, gone, total } = stream.buffer;
+  const { rows, evicted, total } = stream.buffer;
   const ref = useRef<HTMLDivElement>(null);
   const [view, setView] = useState({ scrollPx: 0, heightPx: 600 });
   const opened = useOpened();
-  useRoomAbove(ref);
-  const seen = useRef({ total: 0, gone: 0, scrollPx: 0 });
+  useTopOffset(ref);
+  const seen = useRef({ total: 0, evicted: 0, scrollPx: 0 });
 
   const tall: TallRow[] = [...opened.px]
-    .map(([seq, extraPx]) => ({ index: seq - gone, extraPx }))
+    .map(([seq, extraPx]) => ({ index: seq - evicted, extraPx }))
     .filter(({ index }) => index >= 0)
     .sort((a, b) => a.index - b.index);
   const { start, end, topPx, totalPx } = windowOf({ rows: rows.length, rowPx: ROW_PX, tall, ...view });
 
   // Before painting, scroll to the end, or keep the visible rows in place while old rows are evicted.
   useLayoutEffect(() => {
-    const place = ref.current;
-    if (place === null) return;
+    const element = ref.current;
+    if (element === null) return;
     if (isFollowed) {
-      place.scrollTop = place.scrollHeight;
-      seen.current = { total, gone, scrollPx: place.scrollTop };
+      element.scrollTop = element.scrollHeight;
+      seen.current = { total, evicted, scrollPx: element.scrollTop };
     } else {
-      const dropped = gone - seen.current.gone;
-      if (dropped > 0) place.scrollTop -= dropped * ROW_PX;
-      seen.current = { ...seen.current, gone, scrollPx: place.scrollTop };
+      const dropped = evicted - seen.current.evicted;
+      if (dropped > 0) element.scrollTop -= dropped * ROW_PX;
+      seen.current = { ...seen.current, evicted, scrollPx: element.scrollTop };
     }
-  }, [total, gone, totalPx, isFollowed, view.heightPx]);
+  }, [total, evicted, totalPx, isFollowed, view.heightPx]);
 
   useEffect(() => {
-    const place = ref.current;
-    if (place === null) return;
-    const look = (): void => {
-      const { scrollTop, clientHeight, scrollHeight } = place;
+    const element = ref.current;
+    if (element === null) return;
+    const onScroll = (): void => {
+      const { scrollTop, clientHeight, scrollHeight } = element;
       const isAtEnd = scrollTop + clientHeight >= scrollHeight - END_PX;
       // Appending rows never scrolls up, so scrolling up must be the user.
       if (scrollTop < seen.current.scrollPx - 1 && !isAtEnd) onFollow(false);
@@ -64,14 +64,14 @@ export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: Lo
       const seq = target.closest<HTMLElement>('[data-seq]')?.dataset.seq;
       if (seq !== undefined) opened.toggle(Number(seq));
     };
-    const observer = new ResizeObserver(look);
-    observer.observe(place);
-    place.addEventListener('scroll', look, { passive: true });
-    place.addEventListener('click', click);
+    const observer = new ResizeObserver(onScroll);
+    observer.observe(element);
+    element.addEventListener('scroll', onScroll, { passive: true });
+    element.addEventListener('click', click);
     return () => {
       observer.disconnect();
-      place.removeEventListener('scroll', look);
-      place.removeEventListener('click', click);
+      element.removeEventListener('scroll', onScroll);
+      element.removeEventListener('click', click);
     };
   }, [stream]);
 
@@ -106,7 +106,7 @@ export function LogList({ stream, hasTimes, hasNames, isFollowed, onFollow }: Lo
 }
 
 /** Sets `--above` to the element's offset from the top of the page, which changes as banners appear and titles wrap. */
-function useRoomAbove(ref: { readonly current: HTMLElement | null }): void {
+function useTopOffset(ref: { readonly current: HTMLElement | null }): void {
   useLayoutEffect(() => {
     const measure = (): void => {
       const above = (ref.current?.getBoundingClientRect().top ?? 0) + window.scrollY;

@@ -1,10 +1,10 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { LogLine, LogMissing } from '../../../protocol/schemas/logs.ts';
-import { formatMoment } from '../../format/time.ts';
+import { formatDateTime } from '../../format/time.ts';
 import type { LogRow } from '../../store/log-buffer.ts';
 import { language, t } from '../../text/text.ts';
 import { segmentsOf } from './ansi.ts';
-import { asJson, clockTime, looksLikeJson, rowPart, whoColour } from './row-text.ts';
+import { asJson, clockTime, looksLikeJson, replicaColour, rowPart } from './row-text.ts';
 
 interface LogRowProps {
   readonly row: LogRow;
@@ -19,9 +19,9 @@ interface LogRowProps {
 
 export function LogRowView(props: LogRowProps) {
   const { row } = props;
-  if ('leftOut' in row) {
+  if ('skipped' in row) {
     return (
-      <div class="log-row note-row">⋯ {t('logs.leftOut', { lines: row.leftOut.toLocaleString(language.value) })}</div>
+      <div class="log-row note-row">⋯ {t('logs.skipped', { lines: row.skipped.toLocaleString(language.value) })}</div>
     );
   }
   if (row.entry.type === 'missing') return <MissingRow missing={row.entry} />;
@@ -55,7 +55,7 @@ function LineRow({ seq, line, hasTimes, hasNames, isOpen, onToggle, onMeasure }:
         </button>
         {hasTimes && <time dateTime={at}>{clockTime(at)}</time>}
         {hasNames && (
-          <span class={`who who-${whoColour(line)}`}>
+          <span class={`source source-${replicaColour(line)}`}>
             #{replica} {hostName}
           </span>
         )}
@@ -96,17 +96,17 @@ function Coloured({ text }: { readonly text: string }) {
 function Details({ line, onMeasure }: { readonly line: LogLine; readonly onMeasure: (px: number) => void }) {
   const ref = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    const place = ref.current;
-    if (place === null) return;
-    const observer = new ResizeObserver(() => onMeasure(place.offsetHeight));
-    observer.observe(place);
+    const element = ref.current;
+    if (element === null) return;
+    const observer = new ResizeObserver(() => onMeasure(element.offsetHeight));
+    observer.observe(element);
     return () => observer.disconnect();
   }, [line]);
   const json = asJson(line.text);
   return (
     <div ref={ref} class="log-details">
       <p class="small muted">
-        {formatMoment(line.at, language.value)} · {line.container} · {line.hostName} · {line.stream}
+        {formatDateTime(line.at, language.value)} · {line.container} · {line.hostName} · {line.stream}
         {line.isCut && ` · ${t('logs.cut')}`}
       </p>
       <pre>{json ?? <Coloured text={line.text} />}</pre>

@@ -9,9 +9,9 @@ import '../../style/logs.css';
 import { language, t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
-import { LogChoices } from './log-choices.tsx';
+import { LogFilterBar } from './log-filter-bar.tsx';
+import { filtersOf, logQueryOf } from './log-filters.ts';
 import { LogList } from './log-list.tsx';
-import { choiceOf, logQueryOf } from './query-of.ts';
 import { fileLine } from './row-text.ts';
 
 export interface LogsViewProps {
@@ -24,8 +24,8 @@ export interface LogsViewProps {
 
 /** Shows the log of one container, or the logs of all containers of an app merged by time. */
 export function LogsView({ source, name, replicas }: LogsViewProps) {
-  const choice = choiceOf(route.value.query);
-  const query = logQueryOf(choice);
+  const filters = filtersOf(route.value.query);
+  const query = logQueryOf(filters);
   const streamKey = JSON.stringify([source, query]);
   const hasTimes = route.value.query.get('times') !== 'no';
   const [stream, setStream] = useState<LogStream>();
@@ -41,7 +41,7 @@ export function LogsView({ source, name, replicas }: LogsViewProps) {
   const download = async (): Promise<void> => {
     setProblem(undefined);
     try {
-      const file = await downloadLog(source, logQueryOf(choice, true), fileLine);
+      const file = await downloadLog(source, logQueryOf(filters, true), fileLine);
       setTruncated(file.isTruncated);
       saveFile(file.blob, `${name}.log`);
     } catch (error) {
@@ -50,7 +50,7 @@ export function LogsView({ source, name, replicas }: LogsViewProps) {
   };
   return (
     <div class="stack-tight logs">
-      <LogChoices choice={choice} replicas={replicas} hasTimes={hasTimes} onDownload={download} />
+      <LogFilterBar filters={filters} replicas={replicas} hasTimes={hasTimes} onDownload={download} />
       {problem !== undefined && <ProblemBox problem={problem} />}
       {isTruncated && <p class="note">{t('logs.fileCut')}</p>}
       {stream?.problem.value !== undefined && <ProblemBox problem={stream.problem.value} />}
@@ -64,7 +64,7 @@ export function LogsView({ source, name, replicas }: LogsViewProps) {
             isFollowed={isFollowed}
             onFollow={setFollowed}
           />
-          <LogFoot stream={stream} isFollowed={isFollowed} hasFilter={choice.q !== ''} />
+          <LogFoot stream={stream} isFollowed={isFollowed} hasFilter={filters.q !== ''} />
         </>
       )}
     </div>
@@ -80,25 +80,25 @@ interface LogFootProps {
 /** Shows the stream's state, the line count, and any lines that are missing. */
 function LogFoot({ stream, isFollowed, hasFilter }: LogFootProps) {
   void stream.version.value;
-  const { rows, gone, leftOut } = stream.buffer;
+  const { rows, evicted, skipped } = stream.buffer;
   const state = stream.state.value;
   const tone = state === 'ended' ? 'idle' : state === 'reconnecting' ? 'busy' : isFollowed ? 'ok' : 'warn';
-  const word = state === 'reading' ? (isFollowed ? 'logs.following' : 'logs.held') : (`logs.${state}` as const);
+  const label = state === 'reading' ? (isFollowed ? 'logs.following' : 'logs.held') : (`logs.${state}` as const);
   return (
     <p class="row small muted wrap" role="status">
-      <Status tone={tone}>{t(word)}</Status>
+      <Status tone={tone}>{t(label)}</Status>
       {rows.length === 0 ? (
-        <span>{t(hasFilter ? 'logs.noneFits' : 'logs.none')}</span>
+        <span>{t(hasFilter ? 'logs.noMatches' : 'logs.none')}</span>
       ) : (
         <span>{t('logs.kept', { rows: rows.length })}</span>
       )}
       {stream.missingHosts.length > 0 && (
         <Status tone="bad">{t('logs.missingHosts', { hosts: stream.missingHosts.join(', ') })}</Status>
       )}
-      {leftOut > 0 && (
-        <Status tone="warn">{t('logs.leftOut', { lines: leftOut.toLocaleString(language.value) })}</Status>
+      {skipped > 0 && (
+        <Status tone="warn">{t('logs.skipped', { lines: skipped.toLocaleString(language.value) })}</Status>
       )}
-      {gone > 0 && <span>{t('logs.gone', { rows: gone })}</span>}
+      {evicted > 0 && <span>{t('logs.evicted', { rows: evicted })}</span>}
     </p>
   );
 }

@@ -5,7 +5,7 @@ import { plain } from './ansi.ts';
 const COLOURS = 6;
 
 /** Returns a stable colour for a replica. The first six replicas all get different colours. */
-export const whoColour = ({ replica }: Pick<LogLine, 'replica'>): number => (replica % COLOURS) + 1;
+export const replicaColour = ({ replica }: Pick<LogLine, 'replica'>): number => (replica % COLOURS) + 1;
 
 /** Formats a log entry for a downloaded file. */
 export const fileLine = (entry: LogEntry): string =>

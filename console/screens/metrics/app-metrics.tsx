@@ -7,12 +7,12 @@ import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { alignHistories, sumHistories } from './align-histories.ts';
 import { Chart } from './chart.tsx';
 import { chosenRange, POLL_MS, RANGE_MS, RangeChoice } from './range-choice.tsx';
 import { type Measure, type Summary, summaryOf } from './series-of.ts';
-import { sideBySide, summed } from './together.ts';
 
 /** With more replicas than this, the chart shows their sum instead of one line each. */
 const LINES_MAX = 6;
@@ -45,7 +45,7 @@ const order = (a: Container, b: Container): number => a.replica - b.replica || (
 export function AppMetricsView({ containers }: { readonly containers: readonly Container[] }) {
   const range = chosenRange();
   const shown = containers.toSorted(order).slice(0, REPLICAS_MAX);
-  const reading = useEach(
+  const result = useEach(
     'getContainerMetrics',
     shown.map(({ id }) => ({ params: { container: id }, query: { since: range } })),
     { pollMs: POLL_MS[range] * Math.max(1, Math.ceil(shown.length / READ_AT_ONCE)) },
@@ -54,20 +54,20 @@ export function AppMetricsView({ containers }: { readonly containers: readonly C
   return (
     <div class="stack">
       <RangeChoice range={range} />
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {(histories) => {
           const replicas = shown.flatMap((container, index): readonly Replica[] => {
             const history = histories[index];
             return history === undefined || history.atMs.length === 0 ? [] : [{ container, history }];
           });
-          if (replicas.length === 0) return <Empty title={t('metrics.none')}>{t('metrics.noneWhat')}</Empty>;
+          if (replicas.length === 0) return <Empty title={t('metrics.none')}>{t('metrics.noneDescription')}</Empty>;
           return (
             <>
               <p class="muted small">
                 {t('metrics.replicas')}
                 {shown.length < containers.length &&
                   ` ${t('metrics.firstOf', { shown: shown.length, all: containers.length })}`}
-                {replicas.length < shown.length && ` ${t('metrics.silent', { count: shown.length - replicas.length })}`}
+                {replicas.length < shown.length && ` ${t('metrics.noData', { count: shown.length - replicas.length })}`}
               </p>
               <div class="chart-grid">
                 {[cpu, memory].map((kind) => (
@@ -80,7 +80,7 @@ export function AppMetricsView({ containers }: { readonly containers: readonly C
             </>
           );
         }}
-      </ReadingView>
+      </ResourceView>
     </div>
   );
 }
@@ -96,16 +96,16 @@ function ReplicasChart({ kind: { measure, title, format }, replicas, spanMs }: R
   const hasLines = replicas.length <= LINES_MAX;
   const limits = replicas.map(({ container }) => container.memoryBytes);
   const limit = hasLines ? commonOf(limits) : limits.reduce((sum, bytes) => sum + bytes, 0);
-  const words = rowsOf(replicas)
+  const description = rowsOf(replicas)
     .filter((row) => hasLines === (row.container !== undefined))
-    .map((row) => wordsOf(row.name, row[measure === 'cpuMilli' ? 'cpu' : 'memory'], format));
+    .map((row) => describe(row.name, row[measure === 'cpuMilli' ? 'cpu' : 'memory'], format));
   return (
     <Chart
-      columns={hasLines ? sideBySide(histories, measure) : summed(histories, measure)}
+      columns={hasLines ? alignHistories(histories, measure) : sumHistories(histories, measure)}
       labels={hasLines ? replicas.map(({ container }) => container.name) : [t('metrics.all')]}
       format={format}
       isBytes={measure === 'memoryBytes'}
-      words={`${t(title)}: ${words.join('; ')}`}
+      description={`${t(title)}: ${description.join('; ')}`}
       spanMs={spanMs}
       {...(measure === 'memoryBytes' && limit > 0 ? { limit: { value: limit, label: t('metrics.limit') } } : {})}
     />
@@ -116,8 +116,8 @@ function ReplicasChart({ kind: { measure, title, format }, replicas, spanMs }: R
 const commonOf = ([first = 0, ...others]: readonly number[]): number =>
   others.every((one) => one === first) ? first : 0;
 
-const wordsOf = (label: string, { now, mean, most }: Summary, format: Kind['format']): string =>
-  t('metrics.words', { label, now: format(now), mean: format(mean), most: format(most) });
+const describe = (label: string, { now, mean, max }: Summary, format: Kind['format']): string =>
+  t('metrics.description', { label, now: format(now), mean: format(mean), max: format(max) });
 
 interface Row {
   readonly name: string;
@@ -127,13 +127,13 @@ interface Row {
   readonly memory: Summary;
 }
 
-const nothing: Summary = { now: 0, mean: 0, most: 0 };
+const nothing: Summary = { now: 0, mean: 0, max: 0 };
 
 /** Returns one row per replica, preceded by the total if there are several. */
 function rowsOf(replicas: readonly Replica[]): readonly Row[] {
   const histories = replicas.map(({ history }) => history);
   const sumOf = (measure: Measure): Summary =>
-    summaryOf((summed(histories, measure)[1] ?? []).filter((value) => value !== null)) ?? nothing;
+    summaryOf((sumHistories(histories, measure)[1] ?? []).filter((value) => value !== null)) ?? nothing;
   const all: Row = { name: t('metrics.all'), cpu: sumOf('cpuMilli'), memory: sumOf('memoryBytes') };
   const each = replicas.map(({ container, history }): Row => {
     const [cpuUsed = nothing, memoryUsed = nothing] = [summaryOf(history.cpuMilli), summaryOf(history.memoryBytes)];
@@ -167,10 +167,10 @@ function Numbers({ replicas }: { readonly replicas: readonly Replica[] }) {
     },
     column(cpu, 'cpu', 'metrics.now', 'now'),
     column(cpu, 'cpu', 'metrics.mean', 'mean'),
-    column(cpu, 'cpu', 'metrics.most', 'most'),
+    column(cpu, 'cpu', 'metrics.max', 'max'),
     column(memory, 'memory', 'metrics.now', 'now'),
     column(memory, 'memory', 'metrics.mean', 'mean'),
-    column(memory, 'memory', 'metrics.most', 'most'),
+    column(memory, 'memory', 'metrics.max', 'max'),
   ];
   return (
     <Panel title={t('metrics.numbers')} isFlush>

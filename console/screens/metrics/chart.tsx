@@ -3,7 +3,7 @@ import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { nowMs } from '../../store/clock.ts';
 import { language, t } from '../../text/text.ts';
-import { colourOf, onColours } from '../../ui/colour-of.ts';
+import { colourOf, onThemeChange } from '../../ui/colour-of.ts';
 import type { ChartColumns } from './series-of.ts';
 
 interface ChartProps {
@@ -13,7 +13,7 @@ interface ChartProps {
   /** Uses powers of two for the ticks of the y-axis. */
   readonly isBytes: boolean;
   /** A text alternative for screen readers. */
-  readonly words: string;
+  readonly description: string;
   readonly spanMs: number;
   /** A limit, drawn as a horizontal line. */
   readonly limit?: { readonly value: number; readonly label: string };
@@ -33,20 +33,20 @@ const LIMIT_DASH = [2, 4];
 
 /** A time series chart drawn by uPlot. The legend follows the pointer. Dragging zooms in, and a double click resets the zoom. */
 export function Chart(props: ChartProps) {
-  const { columns, words, labels, limit } = props;
-  const place = useRef<HTMLDivElement>(null);
+  const { columns, description, labels, limit } = props;
+  const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
   const latest = useRef(props);
   latest.current = props;
   const shape = `${labels.join()} ${limit?.label} ${language.value}`;
   useEffect(() => {
-    const { current } = place;
+    const { current } = element;
     if (current === null) return;
     const made = new uPlot(optionsOf(latest, current.clientWidth), dataOf(latest.current), current);
     plot.current = made;
     const observer = new ResizeObserver(() => made.setSize({ width: current.clientWidth, height: HEIGHT_PX }));
     observer.observe(current);
-    const end = onColours(() => made.redraw());
+    const end = onThemeChange(() => made.redraw());
     return () => {
       observer.disconnect();
       end();
@@ -58,8 +58,8 @@ export function Chart(props: ChartProps) {
   }, [columns]);
   return (
     <figure class="chart">
-      <figcaption class="visually-hidden">{words}</figcaption>
-      <div ref={place} aria-hidden="true" />
+      <figcaption class="visually-hidden">{description}</figcaption>
+      <div ref={element} aria-hidden="true" />
     </figure>
   );
 }
@@ -93,7 +93,7 @@ function optionsOf(latest: Latest, width: number): uPlot.Options {
     scales: {
       x: { range: () => rangeOf(latest.current.spanMs) },
       // The axis spans at least one millicore or one byte. A smaller range would show noise and unlabelled ticks.
-      y: { range: (_, __, most) => [0, Math.max(1, most * 1.1)] },
+      y: { range: (_, __, max) => [0, Math.max(1, max * 1.1)] },
     },
     axes: [
       { ...axis, size: 30, values: clockValues },

@@ -1,19 +1,19 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
-import { type Reading, useItem } from '../../store/resource.ts';
+import { type ResourceState, useItem } from '../../store/resource.ts';
 import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Chart } from './chart.tsx';
 import { chosenRange, POLL_MS, RANGE_MS, type Range, RangeChoice } from './range-choice.tsx';
 import { type Measure, type Summary, seriesOf, summaryOf } from './series-of.ts';
 
 interface MetricsViewProps {
-  readonly reading: Reading<UsageHistory>;
+  readonly result: ResourceState<UsageHistory>;
   readonly range: Range;
   /** Drawn as a line in the memory chart, unless it is omitted or 0. */
   readonly memoryLimitBytes?: number;
@@ -52,34 +52,34 @@ const kinds: readonly ChartKind[] = [
 /** Shows the usage of a host. */
 export function HostMetrics({ hostId }: { readonly hostId: string }) {
   const range = chosenRange();
-  const reading = useItem('getHostMetrics', {
+  const result = useItem('getHostMetrics', {
     params: { host: hostId },
     query: { since: range },
     pollMs: POLL_MS[range],
   });
-  return <MetricsView reading={reading} range={range} />;
+  return <MetricsView result={result} range={range} />;
 }
 
 /** Shows the usage of a container, with its memory limit. */
 export function ContainerMetrics({ container }: { readonly container: Container }) {
   const range = chosenRange();
-  const reading = useItem('getContainerMetrics', {
+  const result = useItem('getContainerMetrics', {
     params: { container: container.id },
     query: { since: range },
     pollMs: POLL_MS[range],
   });
-  return <MetricsView reading={reading} range={range} memoryLimitBytes={container.memoryBytes} />;
+  return <MetricsView result={result} range={range} memoryLimitBytes={container.memoryBytes} />;
 }
 
 /** Shows a usage history as charts and as a table. */
-function MetricsView({ reading, range, memoryLimitBytes = 0 }: MetricsViewProps) {
+function MetricsView({ result, range, memoryLimitBytes = 0 }: MetricsViewProps) {
   return (
     <div class="stack">
       <RangeChoice range={range} />
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {(history) =>
           history.atMs.length === 0 ? (
-            <Empty title={t('metrics.none')}>{t('metrics.noneWhat')}</Empty>
+            <Empty title={t('metrics.none')}>{t('metrics.noneDescription')}</Empty>
           ) : (
             <>
               <div class="chart-grid">
@@ -93,7 +93,7 @@ function MetricsView({ reading, range, memoryLimitBytes = 0 }: MetricsViewProps)
                       labels={kind.lines.map(({ label }) => t(label))}
                       format={kind.format}
                       isBytes={kind.title !== 'capacity.cpu'}
-                      words={wordsOf(kind, history)}
+                      description={describe(kind, history)}
                       spanMs={RANGE_MS[range]}
                       {...(kind.title === 'capacity.memory' && memoryLimitBytes > 0
                         ? { limit: { value: memoryLimitBytes, label: t('metrics.limit') } }
@@ -106,18 +106,18 @@ function MetricsView({ reading, range, memoryLimitBytes = 0 }: MetricsViewProps)
             </>
           )
         }
-      </ReadingView>
+      </ResourceView>
     </div>
   );
 }
 
 /** Describes a chart for screen readers. */
-function wordsOf({ title, lines, format }: ChartKind, history: UsageHistory): string {
+function describe({ title, lines, format }: ChartKind, history: UsageHistory): string {
   const parts = lines.map(({ measure, label }) => {
     const summary = summaryOf(history[measure]);
     if (summary === undefined) return t(label);
-    const { now, mean, most } = summary;
-    return t('metrics.words', { label: t(label), now: format(now), mean: format(mean), most: format(most) });
+    const { now, mean, max } = summary;
+    return t('metrics.description', { label: t(label), now: format(now), mean: format(mean), max: format(max) });
   });
   return `${t(title)}: ${parts.join('; ')}`;
 }
@@ -145,7 +145,7 @@ function Numbers({ history }: { readonly history: UsageHistory }) {
     { label: t('metrics.measure'), cell: ({ name }) => name },
     column('metrics.now', 'now'),
     column('metrics.mean', 'mean'),
-    column('metrics.most', 'most'),
+    column('metrics.max', 'max'),
   ];
   return (
     <Panel title={t('metrics.numbers')} isFlush>

@@ -28,7 +28,7 @@ export function seriesOf(history: UsageHistory, measures: readonly Measure[]): C
 export interface Summary {
   readonly now: number;
   readonly mean: number;
-  readonly most: number;
+  readonly max: number;
 }
 
 /** Returns the latest, mean and maximum value, or undefined if there are no values. */
@@ -36,10 +36,10 @@ export function summaryOf(values: readonly number[]): Summary | undefined {
   const now = values.at(-1);
   if (now === undefined) return undefined;
   let sum = 0;
-  let most = 0;
+  let max = 0;
   for (const value of values) {
     sum += value;
-    most = Math.max(most, value);
+    max = Math.max(max, value);
   }
-  return { now, mean: sum / values.length, most };
+  return { now, mean: sum / values.length, max };
 }

@@ -3,7 +3,7 @@ import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
-import { Fold } from '../../ui/fold.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -15,13 +15,13 @@ export function Decisions({ operation }: { readonly operation: Pick<AppOperation
     <>
       {last !== undefined && <DecisionPanel decision={last} />}
       {earlier.length > 0 && (
-        <Fold title={t('why.earlier')} summary={String(earlier.length)}>
+        <Collapsible title={t('decision.earlier')} summary={String(earlier.length)}>
           <div class="stack">
             {earlier.map((decision) => (
               <DecisionPanel key={decision.at} decision={decision} />
             ))}
           </div>
-        </Fold>
+        </Collapsible>
       )}
     </>
   );
@@ -32,7 +32,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
   const isFull = placed.length >= wanted;
   return (
     <Panel
-      title={t('why.title')}
+      title={t('decision.title')}
       isFlush
       actions={
         <>
@@ -40,7 +40,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
             {version !== undefined && `v${version} `}
             {placed.map(({ replica }) => `#${replica}`).join(' ')}
           </span>
-          <Badge tone={isFull ? 'ok' : 'bad'}>{t('why.placed', { placed: placed.length, wanted })}</Badge>
+          <Badge tone={isFull ? 'ok' : 'bad'}>{t('decision.placed', { placed: placed.length, wanted })}</Badge>
           <span class="muted small">
             <Age at={at} />
           </span>
@@ -49,7 +49,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
     >
       {offers.length > 0 && (
         <Table
-          caption={t('why.offers')}
+          caption={t('decision.offers')}
           columns={offerColumns(offers)}
           items={sortedOffers(offers)}
           keyOf={({ hostId }) => hostId}
@@ -57,7 +57,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
       )}
       {refusals.length > 0 && (
         <Table
-          caption={t('why.refusals')}
+          caption={t('decision.refusals')}
           columns={refusalColumns()}
           items={refusals}
           keyOf={({ hostId, rule }) => `${hostId} ${rule}`}
@@ -71,35 +71,42 @@ const sortedOffers = (offers: readonly OfferView[]): readonly OfferView[] =>
   offers.toSorted((a, b) => b.awarded - a.awarded);
 
 const offerColumns = (offers: readonly OfferView[]): readonly Column<OfferView>[] => [
-  { label: t('why.offers'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
+  { label: t('decision.offers'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
   {
-    label: t('why.awarded'),
+    label: t('decision.awarded'),
     cell: ({ awarded }) =>
       awarded > 0 ? (
-        <Status tone="ok">{t('why.got', { awarded })}</Status>
+        <Status tone="ok">{t('decision.got', { awarded })}</Status>
       ) : (
-        <Status tone="idle">{t('why.gotNone')}</Status>
+        <Status tone="idle">{t('decision.gotNone')}</Status>
       ),
   },
   { label: t('column.zone'), cell: ({ zone }) => zone || '–' },
-  { label: t('why.slots'), isNumber: true, cell: ({ slots }) => slots },
-  { label: t('why.siblings'), isNumber: true, cell: ({ appReplicas }) => appReplicas },
+  { label: t('decision.slots'), isNumber: true, cell: ({ slots }) => slots },
+  { label: t('decision.siblings'), isNumber: true, cell: ({ appReplicas }) => appReplicas },
   ...(['companions', 'rivals'] as const)
-    .filter((company) => offers.some((offer) => offer[company]))
-    .map((company) => ({ label: t(`why.${company}`), isNumber: true, cell: (offer: OfferView) => offer[company] })),
+    .filter((field) => offers.some((offer) => offer[field]))
+    .map((field) => ({
+      label: t(`decision.${field}`),
+      isNumber: true,
+      cell: (offer: OfferView) => offer[field],
+    })),
   {
-    label: t('why.memoryFree'),
+    label: t('decision.memoryFree'),
     isNumber: true,
     cell: ({ memoryFreeBytes, memoryAllocatableBytes }) =>
       `${formatBytes(memoryFreeBytes)} / ${formatBytes(memoryAllocatableBytes)}`,
   },
-  { label: t('why.image'), cell: ({ imagePresent }) => t(imagePresent ? 'why.imageThere' : 'why.imageAway') },
+  {
+    label: t('decision.image'),
+    cell: ({ imagePresent }) => t(imagePresent ? 'decision.imageThere' : 'decision.imageAway'),
+  },
   { label: t('container.many'), isNumber: true, cell: ({ containers }) => containers },
-  { label: t('why.failures'), isNumber: true, cell: ({ recentFailures }) => recentFailures },
+  { label: t('decision.failures'), isNumber: true, cell: ({ recentFailures }) => recentFailures },
 ];
 
 const refusalColumns = (): readonly Column<Refusal>[] => [
-  { label: t('why.refusals'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
-  { label: t('why.rule'), cell: ({ rule }) => <Status tone="warn">{rule}</Status> },
+  { label: t('decision.refusals'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
+  { label: t('decision.rule'), cell: ({ rule }) => <Status tone="warn">{rule}</Status> },
   { label: t('column.detail'), cell: (row) => <span class="wrap">{detailText(row)}</span> },
 ];

@@ -19,10 +19,10 @@ export function OperationTable({ operations }: { readonly operations: readonly O
     {
       label: t('column.state'),
       cell: (operation) => {
-        const { tone, word } = operationState(operation);
+        const { tone, label } = operationState(operation);
         return (
           <Status tone={tone} title={detailText(operation.problem)}>
-            {t(word)}
+            {t(label)}
           </Status>
         );
       },
@@ -31,7 +31,7 @@ export function OperationTable({ operations }: { readonly operations: readonly O
       label: t('column.progress'),
       cell: ({ done, total }) => <Progress done={done} total={total} label={t('column.progress')} />,
     },
-    { label: t('column.begun'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+    { label: t('column.started'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   ];
   return <Table caption={t('nav.operations')} columns={columns} items={operations} keyOf={({ id }) => id} />;
 }

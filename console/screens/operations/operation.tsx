@@ -8,21 +8,21 @@ import { useOperation } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Progress } from '../../ui/meter.tsx';
 import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { Decisions } from './decisions.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
 import { Steps } from './steps.tsx';
-import { isOfApp, Subject } from './subject.tsx';
+import { isAppOperation, Subject } from './subject.tsx';
 
 /** Shows one operation live: its steps, placement decisions and result. */
 export function OperationScreen({ id }: { readonly id: string }) {
-  const reading = useOperation(id);
-  return <ReadingView of={reading}>{(operation) => <OperationView operation={operation} />}</ReadingView>;
+  const result = useOperation(id);
+  return <ResourceView of={result}>{(operation) => <OperationView operation={operation} />}</ResourceView>;
 }
 
 /** For these errors the failed containers are already removed, so the screen links to their last logs. */
@@ -30,7 +30,7 @@ const exits: readonly string[] = ['container-exited', 'container-unhealthy'];
 
 function OperationView({ operation }: { readonly operation: Operation }) {
   const { id, kind, state, done, total, createdAt, finishedAt, actor, cancelRequested, problem } = operation;
-  const { tone, word } = operationState(operation);
+  const { tone, label } = operationState(operation);
   const tookMs = (finishedAt === undefined ? nowMs.value : Date.parse(finishedAt)) - Date.parse(createdAt);
   return (
     <>
@@ -38,14 +38,14 @@ function OperationView({ operation }: { readonly operation: Operation }) {
         crumbs={<a href={linkTo(['operations'])}>{t('nav.operations')}</a>}
         title={
           <span class="row">
-            {t(`kind.${kind}`)} <Subject operation={operation} /> <Badge tone={tone}>{t(word)}</Badge>
+            {t(`kind.${kind}`)} <Subject operation={operation} /> <Badge tone={tone}>{t(label)}</Badge>
           </span>
         }
         actions={
           state !== 'running' ? (
             <TryAgain operation={operation} />
           ) : (
-            <IfMay does="operation.cancel">
+            <IfAllowed permission="operation.cancel">
               <button
                 type="button"
                 class="danger"
@@ -54,21 +54,21 @@ function OperationView({ operation }: { readonly operation: Operation }) {
               >
                 {cancelRequested ? t('operation.cancelling') : t('operation.cancel')}
               </button>
-            </IfMay>
+            </IfAllowed>
           )
         }
       />
       <div class="stack">
         {problem !== undefined && (
           <ProblemBox problem={problem}>
-            {isOfApp(operation) && exits.includes(problem.code) && (
+            {isAppOperation(operation) && exits.includes(problem.code) && (
               <a href={linkTo(['apps', operation.group, operation.app, 'logs'], { previous: 'true' })}>
                 {t('operation.lastOutput')}
               </a>
             )}
           </ProblemBox>
         )}
-        {isOfApp(operation) && operation.rollout !== undefined && (
+        {isAppOperation(operation) && operation.rollout !== undefined && (
           <RolloutPanel
             group={operation.group}
             app={operation.app}
@@ -88,7 +88,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
           <Panel title={t('operation.facts')}>
             <Facts
               facts={[
-                [t('column.begun'), <Age key="begun" at={createdAt} />],
+                [t('column.started'), <Age key="begun" at={createdAt} />],
                 [t('operation.took'), formatElapsed(tookMs)],
                 [t('operation.actor'), actor],
                 [t('operation.id'), <code key="id">{id}</code>],
@@ -96,7 +96,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
             />
           </Panel>
         </div>
-        {isOfApp(operation) && <Decisions operation={operation} />}
+        {isAppOperation(operation) && <Decisions operation={operation} />}
       </div>
     </>
   );
@@ -105,16 +105,16 @@ function OperationView({ operation }: { readonly operation: Operation }) {
 /** Links to the deploy form with the input of a failed or cancelled deployment. */
 function TryAgain({ operation }: { readonly operation: Operation }) {
   const { state, kind } = operation;
-  if (!isOfApp(operation) || state === 'succeeded' || (kind !== 'deploy' && kind !== 'upgrade')) return null;
+  if (!isAppOperation(operation) || state === 'succeeded' || (kind !== 'deploy' && kind !== 'upgrade')) return null;
   const { group, app, cluster, version, id } = operation;
   // A failed upgrade keeps its version, but a failed first deployment deletes it.
   const from = kind === 'upgrade' && version !== undefined ? { version: String(version) } : {};
   return (
-    <IfMay does="app.deploy">
+    <IfAllowed permission="app.deploy">
       <a class="button" href={linkTo(['deploy'], { group, app, cluster, ...from, after: id })}>
         {t('operation.again')}
       </a>
-    </IfMay>
+    </IfAllowed>
   );
 }
 
@@ -124,9 +124,9 @@ function Cancel({ id }: { readonly id: string }) {
       title={t('operation.cancelTitle')}
       action={t('operation.cancel')}
       isDanger
-      onAct={() => call('cancelOperation', { params: { operation: id } })}
+      onSubmit={() => call('cancelOperation', { params: { operation: id } })}
     >
-      <p>{t('operation.cancelWhat')}</p>
+      <p>{t('operation.cancelDescription')}</p>
     </ActionDialog>
   );
 }

@@ -3,7 +3,7 @@ import { useOperations } from '../../store/lists.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchChoice } from '../../ui/search-field.tsx';
 import { OperationTable } from './operation-table.tsx';
 
@@ -20,7 +20,7 @@ const SHOWN = 200;
 export function OperationsScreen() {
   const state = route.value.query.get('state') ?? '';
   const kind = route.value.query.get('kind') ?? '';
-  const reading = useOperations({
+  const result = useOperations({
     limit: SHOWN,
     state: states.find((one) => one === state),
     kind: kinds.find((one) => one === kind),
@@ -48,17 +48,17 @@ export function OperationsScreen() {
           </>
         }
       />
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {(operations) => (
           <Panel title={t('operation.many')} isFlush>
             {operations.length === 0 ? (
-              <Empty title={t('operation.none')}>{t('operation.noneWhat')}</Empty>
+              <Empty title={t('operation.none')}>{t('operation.noneDescription')}</Empty>
             ) : (
               <OperationTable operations={operations} />
             )}
           </Panel>
         )}
-      </ReadingView>
+      </ResourceView>
     </>
   );
 }

@@ -5,7 +5,7 @@ import { call } from '../../api/client.ts';
 import type { Tone } from '../../format/tone.ts';
 import { detailText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Badge } from '../../ui/status.tsx';
@@ -42,9 +42,9 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
         title={t(`rollout.${action}`)}
         action={t(`rollout.${action}`)}
         isDanger={action === 'abort'}
-        onAct={() => call('actOnRollout', { params: { group, app, action }, body: { cluster, operationId } })}
+        onSubmit={() => call('actOnRollout', { params: { group, app, action }, body: { cluster, operationId } })}
       >
-        <p>{t(`rollout.${action}What`, { from: from.version, to })}</p>
+        <p>{t(`rollout.${action}Description`, { from: from.version, to })}</p>
       </ActionDialog>
     ));
   };
@@ -55,11 +55,11 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
         <>
           <Badge tone={tones[phase]}>{t(`rollout.phase.${phase}`)}</Badge>
           {actions.map((action) => (
-            <IfMay key={action} does="app.rollout">
+            <IfAllowed key={action} permission="app.rollout">
               <button type="button" class={action === 'abort' ? 'danger' : undefined} onClick={() => ask(action)}>
                 {t(`rollout.${action}`)}
               </button>
-            </IfMay>
+            </IfAllowed>
           ))}
         </>
       }

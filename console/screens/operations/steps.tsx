@@ -6,7 +6,7 @@ import { detailText, t } from '../../text/text.ts';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { isImages, isMoves } from './subject.tsx';
+import { isImageOperation, isMoveOperation } from './subject.tsx';
 
 const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] | MoveStep['step'], Tone>> = {
   waiting: 'idle',
@@ -31,7 +31,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 
 /** Lists an operation's steps per replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
-  const leftBytes = (isMoves(operation) && operation.blobsLeftBytes) || 0;
+  const leftBytes = (isMoveOperation(operation) && operation.blobsLeftBytes) || 0;
   return (
     <>
       {leftBytes > 0 && <p class="panel-body">{t('drain.imagesLeft', { bytes: formatBytes(leftBytes) })}</p>}
@@ -44,7 +44,7 @@ export function Steps({ operation }: { readonly operation: Operation }) {
 }
 
 function StepTable({ operation }: { readonly operation: Operation }) {
-  if (isImages(operation))
+  if (isImageOperation(operation))
     return (
       <Table
         caption={t('operation.steps')}
@@ -53,7 +53,7 @@ function StepTable({ operation }: { readonly operation: Operation }) {
         keyOf={({ hostId }) => hostId}
       />
     );
-  if (isMoves(operation))
+  if (isMoveOperation(operation))
     return (
       <Table
         caption={t('operation.steps')}

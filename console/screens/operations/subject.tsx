@@ -6,16 +6,18 @@ import { t } from '../../text/text.ts';
 const imageKinds: ReadonlySet<string> = new Set<ImageOperation['kind']>(['preheat', 'verify', 'collect']);
 const moveKinds: ReadonlySet<string> = new Set<MoveOperation['kind']>(['drain', 'rebalance']);
 
-export const isImages = (operation: Operation): operation is ImageOperation => imageKinds.has(operation.kind);
-export const isMoves = (operation: Operation): operation is MoveOperation => moveKinds.has(operation.kind);
-export const isOfApp = (operation: Operation): operation is AppOperation => !isImages(operation) && !isMoves(operation);
+export const isImageOperation = (operation: Operation): operation is ImageOperation => imageKinds.has(operation.kind);
+export const isMoveOperation = (operation: Operation): operation is MoveOperation => moveKinds.has(operation.kind);
+export const isAppOperation = (operation: Operation): operation is AppOperation =>
+  !isImageOperation(operation) && !isMoveOperation(operation);
 
 /** Shows the app, image or host that an operation targets. */
 export function Subject({ operation }: { readonly operation: Operation }) {
-  if (isOfApp(operation)) {
+  if (isAppOperation(operation)) {
     return <AppSubject operation={operation} />;
   }
-  if (isImages(operation)) return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
+  if (isImageOperation(operation))
+    return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
   const { hostId, hostName } = operation;
   return hostId === undefined ? (
     <span>{t('operation.allHosts')}</span>

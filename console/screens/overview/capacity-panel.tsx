@@ -1,7 +1,7 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { HostUsage } from '../../../protocol/schemas/usage.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
-import { useUsage } from '../../store/usage-trail.ts';
+import { useUsage } from '../../store/usage.ts';
 import { t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
@@ -19,18 +19,18 @@ export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
   const usage = useUsage();
   const usedNow = (of: (host: HostUsage) => number, format: (amount: number) => string): string =>
     usage === undefined ? '–' : format(Math.round(usage.hosts.reduce((total, host) => total + of(host), 0)));
-  const memoryWords = t('capacity.of', { used: formatBytes(memory.used), total: formatBytes(memory.total) });
-  const cpuWords = t('capacity.of', { used: formatCores(cpu.used), total: formatCores(cpu.total) });
+  const memoryText = t('capacity.of', { used: formatBytes(memory.used), total: formatBytes(memory.total) });
+  const cpuText = t('capacity.of', { used: formatCores(cpu.used), total: formatCores(cpu.total) });
   return (
     <Panel title={t('capacity.title')}>
       <div class="stack">
         <div>
           <h3>{t('capacity.memory')}</h3>
-          <Meter label={t('capacity.memory')} {...memory} words={memoryWords} />
+          <Meter label={t('capacity.memory')} {...memory} text={memoryText} />
         </div>
         <div>
           <h3>{t('capacity.cpu')}</h3>
-          <Meter label={t('capacity.cpu')} {...cpu} words={cpuWords} />
+          <Meter label={t('capacity.cpu')} {...cpu} text={cpuText} />
         </div>
         <Facts
           facts={[

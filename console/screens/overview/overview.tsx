@@ -3,7 +3,7 @@ import { appState, hostState } from '../../format/state.ts';
 import { useApps, useContainers, useEvents, useHosts, useOperations } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
@@ -13,31 +13,31 @@ import { warningsOf } from './warnings.ts';
 
 /** The dashboard: health counts, warnings, running operations, capacity and recent events. */
 export function OverviewScreen() {
-  const { value: hosts, problem: ofHosts } = useHosts();
-  const { value: apps, problem: ofApps } = useApps();
-  const { value: containers, problem: ofContainers } = useContainers();
+  const { value: hosts, problem: hostsProblem } = useHosts();
+  const { value: apps, problem: appsProblem } = useApps();
+  const { value: containers, problem: containersProblem } = useContainers();
   const { value: running = [] } = useOperations({ state: 'running' });
   const { value: events = [] } = useEvents({ limit: 8 });
   const { value: failed = [] } = useOperations({ state: 'failed', limit: 5 });
-  const problem = ofHosts ?? ofApps ?? ofContainers;
+  const problem = hostsProblem ?? appsProblem ?? containersProblem;
   if (hosts === undefined || apps === undefined || containers === undefined)
     return problem === undefined ? <Empty title={t('state.loading')} /> : <ProblemBox problem={problem} />;
   const byApp = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
   const states = apps.map((app) => appState(app, byApp.get(`${app.group}/${app.name}`) ?? []));
   const warnings = warningsOf(hosts, apps, byApp);
   const alive = hosts.filter((host) => hostState(host).tone === 'ok').length;
-  const working = countReadyReplicas(containers);
+  const readyContainers = countReadyReplicas(containers);
   const wanted = states.reduce((sum, state) => sum + state.wanted, 0);
   return (
     <>
       <PageHead
         title={t('nav.overview')}
         actions={
-          <IfMay does="app.deploy">
+          <IfAllowed permission="app.deploy">
             <a class="button primary" href="#/deploy">
               {t('deploy.title')}
             </a>
-          </IfMay>
+          </IfAllowed>
         }
       />
       <div class="stack">
@@ -48,21 +48,21 @@ export function OverviewScreen() {
             name={t('nav.hosts')}
             part={alive}
             whole={hosts.length}
-            word={t('overview.hostsReady')}
+            label={t('overview.hostsReady')}
           />
           <Tile
             href="#/apps"
             name={t('nav.apps')}
             part={states.filter(({ ready, wanted }) => ready >= wanted).length}
             whole={apps.length}
-            word={t('overview.appsHealthy')}
+            label={t('overview.appsHealthy')}
           />
           <Tile
             href="#/topology"
             name={t('container.many')}
-            part={working}
+            part={readyContainers}
             whole={Math.max(containers.length, wanted)}
-            word={t('overview.containersWork')}
+            label={t('overview.containersReady')}
           />
           <a class="tile" href="#/operations">
             <span class="muted small">{t('nav.operations')}</span>
@@ -74,12 +74,12 @@ export function OverviewScreen() {
           <div class="stack">
             <Panel title={t('overview.attention')} isFlush>
               {warnings.length === 0 ? (
-                <Empty title={t('overview.allWell')}>{t('overview.allWellWhat')}</Empty>
+                <Empty title={t('overview.noIssues')}>{t('overview.noIssuesDescription')}</Empty>
               ) : (
                 <ul class="timeline">
                   {warnings.map(({ key, href, name, shown, detail }) => (
                     <li key={key}>
-                      <Status tone={shown.tone}>{t(shown.word)}</Status>
+                      <Status tone={shown.tone}>{t(shown.label)}</Status>
                       <span>
                         <a href={href}>{name}</a> <span class="muted">{detail}</span>
                       </span>
@@ -94,7 +94,7 @@ export function OverviewScreen() {
               </Panel>
             )}
             {failed.length > 0 && (
-              <Panel title={t('overview.failedLately')} isFlush>
+              <Panel title={t('overview.recentFailures')} isFlush>
                 <OperationTable operations={failed.slice(0, 5)} />
               </Panel>
             )}
@@ -102,7 +102,7 @@ export function OverviewScreen() {
           <div class="stack">
             <CapacityPanel hosts={hosts} />
             <Panel title={t('overview.recent')} isFlush actions={<a href="#/events">{t('action.all')}</a>}>
-              <EventList events={events} nothing={t('event.none')} />
+              <EventList events={events} emptyText={t('event.none')} />
             </Panel>
           </div>
         </div>
@@ -116,10 +116,10 @@ interface TileProps {
   readonly name: string;
   readonly part: number;
   readonly whole: number;
-  readonly word: string;
+  readonly label: string;
 }
 
-function Tile({ href, name, part, whole, word }: TileProps) {
+function Tile({ href, name, part, whole, label }: TileProps) {
   return (
     <a class="tile" href={href}>
       <span class="muted small">{name}</span>
@@ -128,7 +128,7 @@ function Tile({ href, name, part, whole, word }: TileProps) {
         <small>/{whole}</small>
       </span>
       <Status tone={whole === 0 ? 'idle' : part === whole ? 'ok' : 'warn'}>
-        {part === whole ? word : t('overview.others', { count: whole - part, word })}
+        {part === whole ? label : t('overview.others', { count: whole - part, label })}
       </Status>
     </a>
   );

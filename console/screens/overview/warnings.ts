@@ -1,6 +1,6 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import { appState, containerState, hostState, type Shown } from '../../format/state.ts';
+import { appState, containerState, hostState, type StatusDisplay } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 
 /** A host or app that needs attention. */
@@ -8,7 +8,7 @@ export interface Warning {
   readonly key: string;
   readonly name: string;
   readonly href: string;
-  readonly shown: Shown;
+  readonly shown: StatusDisplay;
   readonly detail: string;
 }
 
@@ -21,11 +21,11 @@ export function warningsOf(
   apps: readonly App[],
   containersOf: ReadonlyMap<string, readonly Container[]>,
 ): readonly Warning[] {
-  const ofHosts = hosts.map((host): Warning => {
+  const hostWarnings = hosts.map((host): Warning => {
     const detail = host.zone === '' ? '' : host.zone;
     return { key: host.id, name: host.name, href: linkTo(['hosts', host.id]), shown: hostState(host), detail };
   });
-  const ofApps = apps.map((app): Warning => {
+  const appWarnings = apps.map((app): Warning => {
     const name = `${app.group}/${app.name}`;
     const containers = containersOf.get(name) ?? [];
     const shown = appState(app, containers);
@@ -38,7 +38,7 @@ export function warningsOf(
       detail: `${shown.ready}/${shown.wanted}${why === '' ? '' : ` · ${why}`}`,
     };
   });
-  return [...ofHosts, ...ofApps]
+  return [...hostWarnings, ...appWarnings]
     .filter(({ shown }) => shown.tone === 'bad' || shown.tone === 'warn')
     .sort((a, b) => order[a.shown.tone] - order[b.shown.tone] || (a.name < b.name ? -1 : 1))
     .slice(0, WARNINGS_MAX);

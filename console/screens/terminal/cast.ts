@@ -47,8 +47,8 @@ export function parseSize(data: string): { readonly cols: number; readonly rows:
 export const eventsBetween = ({ events }: Cast, afterS: number, untilS: number): readonly CastEvent[] =>
   events.filter(({ atS }) => atS > afterS && atS <= untilS);
 
-const sizeOf = (value: unknown, otherwise: number): number =>
-  typeof value === 'number' && Number.isInteger(value) && value > 0 ? Math.min(value, SIZE_MAX) : otherwise;
+const sizeOf = (value: unknown, fallback: number): number =>
+  typeof value === 'number' && Number.isInteger(value) && value > 0 ? Math.min(value, SIZE_MAX) : fallback;
 
 function parsed(line: string): unknown {
   try {

@@ -10,11 +10,11 @@ import { Age } from '../../ui/age.tsx';
 import { Field } from '../../ui/field.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { RecordingsPanel } from './recordings-panel.tsx';
-import { wordsOf } from './words-of.ts';
+import { splitCommand } from './split-command.ts';
 
 interface ChooserProps {
   readonly container: Container;
@@ -33,17 +33,17 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
   const [user, setUser] = useState('');
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
-  const words = wordsOf(command);
+  const args = splitCommand(command);
   const isUser = USER.test(user);
   const open = async (event: Event): Promise<void> => {
     event.preventDefault();
-    if (words === undefined) return;
+    if (args === undefined) return;
     setBusy(true);
     setProblem(undefined);
     try {
       const body = {
         tty: true,
-        ...(words.length === 0 ? {} : { command: [...words] }),
+        ...(args.length === 0 ? {} : { command: [...args] }),
         ...(user === '' ? {} : { user }),
       };
       onOpened(await call('openShell', { params: { container: container.id }, body }));
@@ -64,11 +64,11 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
           <Field
             label={t('deploy.command')}
             hint={t('terminal.commandHint')}
-            fault={words === undefined ? t('terminal.quoteFault') : undefined}
+            error={args === undefined ? t('terminal.quoteError') : undefined}
           >
-            {(ties) => (
+            {(inputProps) => (
               <input
-                {...ties}
+                {...inputProps}
                 class="mono"
                 name="command"
                 spellcheck={false}
@@ -81,11 +81,11 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
           <Field
             label={t('terminal.user')}
             hint={t('terminal.userHint')}
-            fault={isUser ? undefined : t('terminal.userFault')}
+            error={isUser ? undefined : t('terminal.userError')}
           >
-            {(ties) => (
+            {(inputProps) => (
               <input
-                {...ties}
+                {...inputProps}
                 class="mono"
                 name="user"
                 spellcheck={false}
@@ -99,7 +99,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
           <button
             type="submit"
             class="primary"
-            disabled={isBusy || words === undefined || !isUser || container.phase !== 'running'}
+            disabled={isBusy || args === undefined || !isUser || container.phase !== 'running'}
           >
             {isBusy ? t('state.working') : t('terminal.openIt')}
           </button>
@@ -117,7 +117,7 @@ function SessionsPanel({
   readonly containerId: string;
   readonly onJoin: (id: string) => void;
 }) {
-  const reading = useList('listShells', {
+  const result = useList('listShells', {
     params: { container: containerId },
     pollMs: POLL_MS,
     topics: ['containers'],
@@ -125,15 +125,15 @@ function SessionsPanel({
   });
   return (
     <Panel title={t('terminal.sessions')} isFlush>
-      <ReadingView of={reading}>
+      <ResourceView of={result}>
         {(sessions) =>
           sessions.length === 0 ? (
-            <Empty title={t('terminal.none')}>{t('terminal.noneWhat')}</Empty>
+            <Empty title={t('terminal.none')}>{t('terminal.noneDescription')}</Empty>
           ) : (
             <Table caption={t('terminal.sessions')} columns={columns(onJoin)} items={sessions} keyOf={({ id }) => id} />
           )
         }
-      </ReadingView>
+      </ResourceView>
     </Panel>
   );
 }

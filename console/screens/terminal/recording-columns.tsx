@@ -7,7 +7,7 @@ import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import type { Column } from '../../ui/table.tsx';
 
@@ -15,8 +15,8 @@ import type { Column } from '../../ui/table.tsx';
 export const recordingColumns = (onPlay: (id: string) => void): readonly Column<Recording>[] => [
   { label: t('deploy.command'), cell: ({ command }) => <code class="wrap">{command.join(' ')}</code> },
   { label: t('column.by'), cell: ({ openedBy }) => openedBy },
-  { label: t('column.begun'), cell: ({ openedAt }) => <Age at={openedAt} /> },
-  { label: t('recording.lasted'), cell: (recording) => <Lasted recording={recording} /> },
+  { label: t('column.started'), cell: ({ openedAt }) => <Age at={openedAt} /> },
+  { label: t('recording.duration'), cell: (recording) => <Lasted recording={recording} /> },
   {
     label: t('column.size'),
     cell: ({ sizeBytes, isCut }) => (
@@ -35,11 +35,11 @@ export const recordingColumns = (onPlay: (id: string) => void): readonly Column<
           {t('replay.play')}
         </button>
         {state !== 'running' && (
-          <IfMay does="recording.delete">
+          <IfAllowed permission="recording.delete">
             <button type="button" class="danger" onClick={() => openDialog(() => <Remove id={id} />)}>
               {t('action.delete')}
             </button>
-          </IfMay>
+          </IfAllowed>
         )}
       </>
     ),
@@ -61,7 +61,7 @@ const Remove = ({ id }: { readonly id: string }) => (
   <ConfirmDialog
     title={t('recording.removeTitle')}
     action={t('action.delete')}
-    what={t('recording.removeWhat')}
-    onAct={() => remove(id)}
+    description={t('recording.removeDescription')}
+    onSubmit={() => remove(id)}
   />
 );

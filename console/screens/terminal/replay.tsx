@@ -16,35 +16,35 @@ const speeds = [1, 2, 5, 20] as const;
 interface ReplayViewProps {
   readonly recordingId: string;
   /** The label of the button that closes the player. */
-  readonly leave: string;
+  readonly closeLabel: string;
   readonly onLeave: () => void;
 }
 
 /** Plays back a shell recording. */
-export function ReplayView({ recordingId, leave, onLeave }: ReplayViewProps) {
-  const place = useRef<HTMLDivElement>(null);
+export function ReplayView({ recordingId, closeLabel, onLeave }: ReplayViewProps) {
+  const element = useRef<HTMLDivElement>(null);
   const [player, setPlayer] = useState<Player>();
   const [text, setText] = useState('');
   const [problem, setProblem] = useState<Problem>();
   useEffect(() => {
-    if (place.current === null) return;
-    const over = new AbortController();
-    const view = new TerminalView(place.current);
+    if (element.current === null) return;
+    const controller = new AbortController();
+    const view = new TerminalView(element.current);
     let made: Player | undefined;
-    open('readRecording', { params: { recording: recordingId }, signal: over.signal })
+    open('readRecording', { params: { recording: recordingId }, signal: controller.signal })
       .then((response) => response.text())
       .then((read) => {
-        if (over.signal.aborted) return;
+        if (controller.signal.aborted) return;
         made = new Player(parseCast(read), view);
         made.play();
         setPlayer(made);
         setText(read);
       })
       .catch((error: unknown) => {
-        if (!over.signal.aborted) setProblem(problemOf(error));
+        if (!controller.signal.aborted) setProblem(problemOf(error));
       });
     return () => {
-      over.abort();
+      controller.abort();
       made?.pause();
       view.dispose();
     };
@@ -61,11 +61,11 @@ export function ReplayView({ recordingId, leave, onLeave }: ReplayViewProps) {
           </>
         )}
         <button type="button" onClick={onLeave}>
-          {leave}
+          {closeLabel}
         </button>
       </div>
       {problem !== undefined && <ProblemBox problem={problem} />}
-      <div ref={place} class="terminal-place replay" />
+      <div ref={element} class="terminal-frame replay" />
     </div>
   );
 }
@@ -75,7 +75,7 @@ function Controls({ player }: { readonly player: Player }) {
   const atS = player.atS.value;
   const isPlaying = player.isPlaying.value;
   const { lengthS } = player.cast;
-  const words = `${formatElapsed(atS * 1_000)} / ${formatElapsed(lengthS * 1_000)}`;
+  const text = `${formatElapsed(atS * 1_000)} / ${formatElapsed(lengthS * 1_000)}`;
   return (
     <>
       <button type="button" class="primary" onClick={() => (isPlaying ? player.pause() : player.play())}>
@@ -89,10 +89,10 @@ function Controls({ player }: { readonly player: Player }) {
         step="any"
         value={atS}
         aria-label={t('replay.position')}
-        aria-valuetext={words}
+        aria-valuetext={text}
         onInput={({ currentTarget }) => player.seek(Number(currentTarget.value))}
       />
-      <span class="small nowrap">{words}</span>
+      <span class="small nowrap">{text}</span>
       <select
         aria-label={t('replay.speed')}
         value={speed}

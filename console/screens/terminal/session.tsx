@@ -14,23 +14,23 @@ import { TerminalView } from './terminal.ts';
 interface SessionViewProps {
   readonly containerId: string;
   /** The container is stopping or was removed, so the end of the shell is expected and is not shown as an error. */
-  readonly isGoing: boolean;
+  readonly isStopping: boolean;
   readonly sessionId: string;
   readonly first: ShellTicket | undefined;
   readonly onLeave: () => void;
 }
 
-const shown: Readonly<Record<ShellState['type'], { readonly tone: Tone; readonly word: MessageKey }>> = {
-  connecting: { tone: 'busy', word: 'terminal.connecting' },
-  open: { tone: 'ok', word: 'terminal.open' },
-  reconnecting: { tone: 'warn', word: 'terminal.reconnecting' },
-  ended: { tone: 'idle', word: 'terminal.ended' },
-  failed: { tone: 'bad', word: 'terminal.failed' },
+const shown: Readonly<Record<ShellState['type'], { readonly tone: Tone; readonly label: MessageKey }>> = {
+  connecting: { tone: 'busy', label: 'terminal.connecting' },
+  open: { tone: 'ok', label: 'terminal.open' },
+  reconnecting: { tone: 'warn', label: 'terminal.reconnecting' },
+  ended: { tone: 'idle', label: 'terminal.ended' },
+  failed: { tone: 'bad', label: 'terminal.failed' },
 };
 
 /** Shows one shell session. Detaching leaves it running, and ending it stops the process. */
-export function SessionView({ containerId, isGoing, sessionId, first, onLeave }: SessionViewProps) {
-  const place = useRef<HTMLDivElement>(null);
+export function SessionView({ containerId, isStopping, sessionId, first, onLeave }: SessionViewProps) {
+  const element = useRef<HTMLDivElement>(null);
   const exit = useRef<HTMLButtonElement>(null);
   const [attachment, setAttachment] = useState<ShellAttachment>();
   const [terminal, setTerminal] = useState<TerminalView>();
@@ -39,13 +39,13 @@ export function SessionView({ containerId, isGoing, sessionId, first, onLeave }:
   const [wasIgnored, setIgnored] = useState(false);
 
   useEffect(() => {
-    if (place.current === null) return;
+    if (element.current === null) return;
     let attached: ShellAttachment | undefined;
-    let room = { cols: 80, rows: 24 };
-    const view = new TerminalView(place.current, {
+    let size = { cols: 80, rows: 24 };
+    const view = new TerminalView(element.current, {
       input: (bytes) => setIgnored(attached?.input(bytes) === false),
       fit: (cols, rows) => {
-        room = { cols, rows };
+        size = { cols, rows };
         attached?.fit(cols, rows);
       },
       leave: () => exit.current?.focus(),
@@ -58,7 +58,7 @@ export function SessionView({ containerId, isGoing, sessionId, first, onLeave }:
         setLost(lostBytes);
       },
     });
-    attached.fit(room.cols, room.rows);
+    attached.fit(size.cols, size.rows);
     view.focus();
     setTerminal(view);
     setAttachment(attached);
@@ -70,11 +70,11 @@ export function SessionView({ containerId, isGoing, sessionId, first, onLeave }:
 
   const state = attachment?.state.value ?? { type: 'connecting' };
   const why = state.type === 'failed' || state.type === 'reconnecting' ? state.problem : undefined;
-  const isOver = state.type === 'ended' || state.type === 'failed';
-  const isOverWithIt = isOver && isGoing;
+  const hasEnded = state.type === 'ended' || state.type === 'failed';
+  const hasEndedWithContainer = hasEnded && isStopping;
   useEffect(() => {
-    if (isOver) terminal?.end();
-  }, [isOver, terminal]);
+    if (hasEnded) terminal?.end();
+  }, [hasEnded, terminal]);
   const end = async (): Promise<void> => {
     try {
       await call('closeShell', { params: { container: containerId, session: sessionId } });
@@ -86,37 +86,37 @@ export function SessionView({ containerId, isGoing, sessionId, first, onLeave }:
     <div class="stack-tight terminal-screen">
       <div class="row">
         <span role="status">
-          <Status tone={isOverWithIt ? 'idle' : shown[state.type].tone}>
-            {t(shown[state.type].word, { code: state.type === 'ended' ? state.code : '' })}
+          <Status tone={hasEndedWithContainer ? 'idle' : shown[state.type].tone}>
+            {t(shown[state.type].label, { code: state.type === 'ended' ? state.code : '' })}
           </Status>
         </span>
         {attachment?.isRecorded.value === true && <Status tone="warn">{t('terminal.recorded')}</Status>}
-        <span class="grow muted small">{!isOver && t('terminal.keys')}</span>
+        <span class="grow muted small">{!hasEnded && t('terminal.keys')}</span>
         <label class="row check">
           <input
             type="checkbox"
             onChange={({ currentTarget }) => {
-              if (terminal !== undefined) terminal.isReadOut = currentTarget.checked;
+              if (terminal !== undefined) terminal.isScreenReaderMode = currentTarget.checked;
             }}
           />
-          {t('terminal.readOut')}
+          {t('terminal.screenReader')}
         </label>
-        {!isOverWithIt && (
-          <button ref={exit} type="button" onClick={onLeave} title={t('terminal.leaveWhat')}>
-            {t(isOver ? 'terminal.another' : 'terminal.leave')}
+        {!hasEndedWithContainer && (
+          <button ref={exit} type="button" onClick={onLeave} title={t('terminal.leaveDescription')}>
+            {t(hasEnded ? 'terminal.another' : 'terminal.leave')}
           </button>
         )}
-        {!isOver && (
+        {!hasEnded && (
           <button type="button" class="danger" onClick={() => void end()}>
             {t('terminal.end')}
           </button>
         )}
       </div>
       {problem !== undefined && <ProblemBox problem={problem} />}
-      {why !== undefined && !isGoing && <ProblemBox problem={why} />}
+      {why !== undefined && !isStopping && <ProblemBox problem={why} />}
       {lost > 0 && <p class="note">{t('terminal.lost', { bytes: lost })}</p>}
       {wasIgnored && <p class="note">{t('terminal.ignored')}</p>}
-      <div ref={place} class="terminal-place" />
+      <div ref={element} class="terminal-frame" />
     </div>
   );
 }

@@ -18,7 +18,7 @@ export function ShellView({ container, isRemoved }: { readonly container: Contai
       <ReplayView
         key={recordingId}
         recordingId={recordingId}
-        leave={t('terminal.another')}
+        closeLabel={t('terminal.another')}
         onLeave={() => setQuery({ recording: '' })}
       />
     );
@@ -41,7 +41,7 @@ export function ShellView({ container, isRemoved }: { readonly container: Contai
     <SessionView
       key={sessionId}
       containerId={container.id}
-      isGoing={isRemoved || container.phase === 'stopping' || container.phase === 'removing'}
+      isStopping={isRemoved || container.phase === 'stopping' || container.phase === 'removing'}
       sessionId={sessionId}
       first={opened?.sessionId === sessionId ? opened : undefined}
       onLeave={() => {

@@ -2,7 +2,7 @@ import { FitAddon } from '@xterm/addon-fit';
 import { Terminal as XTerm } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
 import type { ShellDisplay } from '../../store/shell-attachment.ts';
-import { onColours } from '../../ui/colour-of.ts';
+import { onThemeChange } from '../../ui/colour-of.ts';
 import { terminalColours } from './colours.ts';
 import { StrictStyles } from './strict-styles.ts';
 
@@ -27,7 +27,7 @@ export class TerminalView implements ShellDisplay {
   #quiet: ReturnType<typeof setTimeout> | undefined;
 
   /** @param events handlers for user input; without them the terminal is read-only */
-  constructor(place: HTMLElement, events?: TerminalEvents) {
+  constructor(element: HTMLElement, events?: TerminalEvents) {
     this.#terminal = new XTerm({
       allowProposedApi: false,
       disableStdin: events === undefined,
@@ -41,16 +41,16 @@ export class TerminalView implements ShellDisplay {
       linkHandler: { activate: () => {} },
     });
     const terminal = this.#terminal;
-    this.#styles.whileOpening(() => terminal.open(place));
+    this.#styles.whileOpening(() => terminal.open(element));
     this.#releases.push(
-      onColours(() => {
+      onThemeChange(() => {
         terminal.options.theme = terminalColours();
       }),
     );
-    if (events !== undefined) this.#listen(place, events);
+    if (events !== undefined) this.#listen(element, events);
   }
 
-  #listen(place: HTMLElement, events: TerminalEvents): void {
+  #listen(element: HTMLElement, events: TerminalEvents): void {
     const terminal = this.#terminal;
     terminal.attachCustomKeyEventHandler((event) => {
       // After the shell has ended, Tab moves the focus as usual.
@@ -63,15 +63,15 @@ export class TerminalView implements ShellDisplay {
     const encoder = new TextEncoder();
     terminal.onData((text) => events.input(encoder.encode(text)));
     terminal.onBinary((text) => events.input(Uint8Array.from(text, (char) => char.charCodeAt(0))));
-    this.#ignoreOldQuestions();
+    this.#ignoreReplayedQueries();
     const fit = new FitAddon();
     terminal.loadAddon(fit);
     const observer = new ResizeObserver(() => {
-      const room = fit.proposeDimensions();
+      const size = fit.proposeDimensions();
       // A hidden element has no size.
-      if (room !== undefined && room.cols > 0 && room.rows > 0) events.fit(room.cols, room.rows);
+      if (size !== undefined && size.cols > 0 && size.rows > 0) events.fit(size.cols, size.rows);
     });
-    observer.observe(place);
+    observer.observe(element);
     this.#releases.push(() => observer.disconnect());
     fit.fit();
     events.fit(terminal.cols, terminal.rows);
@@ -119,8 +119,8 @@ export class TerminalView implements ShellDisplay {
   }
 
   /** Turns screen reader mode on or off. It is slow when there is a lot of output. */
-  set isReadOut(isReadOut: boolean) {
-    this.#terminal.options.screenReaderMode = isReadOut;
+  set isScreenReaderMode(isScreenReaderMode: boolean) {
+    this.#terminal.options.screenReaderMode = isScreenReaderMode;
   }
 
   dispose(): void {
@@ -139,17 +139,17 @@ export class TerminalView implements ShellDisplay {
   }
 
   /** Ignores terminal queries, such as for the cursor position, during a replay. A second reply would reach the shell as input. */
-  #ignoreOldQuestions(): void {
+  #ignoreReplayedQueries(): void {
     const { parser } = this.#terminal;
-    const isOld = (): boolean => this.#isReplay;
+    const isReplayed = (): boolean => this.#isReplay;
     for (const final of ['c', 'n', 't']) {
-      parser.registerCsiHandler({ final }, isOld);
-      parser.registerCsiHandler({ prefix: '?', final }, isOld);
-      parser.registerCsiHandler({ prefix: '>', final }, isOld);
+      parser.registerCsiHandler({ final }, isReplayed);
+      parser.registerCsiHandler({ prefix: '?', final }, isReplayed);
+      parser.registerCsiHandler({ prefix: '>', final }, isReplayed);
     }
-    parser.registerCsiHandler({ intermediates: '$', final: 'p' }, isOld);
-    parser.registerCsiHandler({ prefix: '?', intermediates: '$', final: 'p' }, isOld);
-    parser.registerDcsHandler({ intermediates: '$', final: 'q' }, isOld);
-    for (const id of [4, 10, 11, 12]) parser.registerOscHandler(id, isOld);
+    parser.registerCsiHandler({ intermediates: '$', final: 'p' }, isReplayed);
+    parser.registerCsiHandler({ prefix: '?', intermediates: '$', final: 'p' }, isReplayed);
+    parser.registerDcsHandler({ intermediates: '$', final: 'q' }, isReplayed);
+    for (const id of [4, 10, 11, 12]) parser.registerOscHandler(id, isReplayed);
   }
 }

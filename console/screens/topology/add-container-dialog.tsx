@@ -36,8 +36,8 @@ export function AddContainerDialog({ name, deployment }: Props) {
     <ActionDialog
       title={t('topology.addContainerTitle', { app: `${name.group}/${name.app}`, cluster })}
       action={t('topology.add')}
-      canAct={containers !== undefined}
-      onAct={async () => {
+      canSubmit={containers !== undefined}
+      onSubmit={async () => {
         const operation = isCanary
           ? await call('deploy', { params: name, body: request })
           : await call('scale', { params: { ...name, cluster }, body: { replicas: replicas + 1 } });
@@ -50,7 +50,7 @@ export function AddContainerDialog({ name, deployment }: Props) {
         value={String(chosen)}
         choices={[version, ...others].map((number) => ({
           value: String(number),
-          word: number === version ? t('topology.runsThere', { version: number }) : `v${number}`,
+          label: number === version ? t('topology.runsThere', { version: number }) : `v${number}`,
         }))}
         onChoice={(value) => setChosen(Number(value))}
       />

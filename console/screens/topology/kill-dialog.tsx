@@ -18,14 +18,14 @@ export function KillDialog({ container: { id, name } }: { readonly container: Co
       title={t('container.killTitle', { name })}
       action={t('container.kill')}
       isDanger
-      canAct={isSignal}
-      onAct={() => call('killContainer', { params: { container: id }, body: { signal: wanted } })}
+      canSubmit={isSignal}
+      onSubmit={() => call('killContainer', { params: { container: id }, body: { signal: wanted } })}
     >
-      <p>{t('container.killWhat')}</p>
+      <p>{t('container.killDescription')}</p>
       <TextField
         label={t('container.signal')}
         hint={t('container.signalHint')}
-        fault={isSignal ? undefined : t('form.unreadable')}
+        error={isSignal ? undefined : t('form.invalid')}
         value={signal}
         onText={setSignal}
       />

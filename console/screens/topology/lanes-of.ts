@@ -5,7 +5,7 @@ export interface HostLanes {
   readonly host: Host;
   readonly containers: readonly Container[];
   /** The lowercase text that the search box matches. */
-  readonly words: string;
+  readonly searchText: string;
 }
 
 /**
@@ -26,14 +26,14 @@ export function lanesOf(
       before?.host === host &&
       before.containers.length === own.length &&
       before.containers.every((container, index) => container === own[index]);
-    return isSame && before !== undefined ? before : { host, containers: own, words: wordsOf(host, own) };
+    return isSame && before !== undefined ? before : { host, containers: own, searchText: searchTextOf(host, own) };
   });
   known.clear();
   for (const one of lanes) known.set(one.host.id, one);
   return lanes.toSorted((a, b) => a.host.name.localeCompare(b.host.name, 'en', { numeric: true }));
 }
 
-const wordsOf = (host: Host, containers: readonly Container[]): string =>
+const searchTextOf = (host: Host, containers: readonly Container[]): string =>
   [host.name, host.zone, ...containers.map(({ group, app, name }) => `${group}/${app} ${name}`)]
     .join(' ')
     .toLowerCase();

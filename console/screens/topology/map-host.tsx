@@ -21,16 +21,16 @@ const share = (part: number, whole: number): string => `${whole <= 0 ? 0 : Math.
 const appOf = ({ group, app }: Container): string => `${group}/${app}`;
 
 export const MapHost = memo(({ lanes: { host, containers }, isDense, picked }: MapHostProps) => {
-  const { tone, word } = hostState(host);
+  const { tone, label } = hostState(host);
   const { capacity } = host;
   const whole = capacity.allocatableBytes + capacity.unmanagedBytes;
   const isGone = host.status === 'dead' || host.status === 'left';
   return (
     <div class={isGone ? 'map-host gone' : 'map-host'}>
-      <a href={linkTo(['hosts', host.id])} title={`${host.name} · ${t(word)}`}>
+      <a href={linkTo(['hosts', host.id])} title={`${host.name} · ${t(label)}`}>
         <span class={`status tone-${tone}`}>
           <Shape tone={tone} size={isDense ? 10 : 12} />
-          <span class="visually-hidden">{t(word)}</span>
+          <span class="visually-hidden">{t(label)}</span>
         </span>
         {host.name}
       </a>
@@ -91,8 +91,8 @@ const CpuBlock = ({ container, width, picked }: BlockProps) => (
 
 function Block({ container, width, picked }: BlockProps) {
   const app = appOf(container);
-  const { tone, word } = containerState(container);
-  const words = `${app} #${container.replica} v${container.version} · ${t(word)} · ${formatBytes(container.memoryBytes)}`;
+  const { tone, label } = containerState(container);
+  const text = `${app} #${container.replica} v${container.version} · ${t(label)} · ${formatBytes(container.memoryBytes)}`;
   const pick = (): void => {
     picked.value = app;
   };
@@ -101,8 +101,8 @@ function Block({ container, width, picked }: BlockProps) {
       type="button"
       class={`${blockClass(app, picked)}${tone === 'ok' ? '' : ' not-ready'}`}
       style={{ width }}
-      title={words}
-      aria-label={words}
+      title={text}
+      aria-label={text}
       aria-haspopup="menu"
       onMouseEnter={pick}
       onFocus={pick}

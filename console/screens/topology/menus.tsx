@@ -4,7 +4,7 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { may } from '../../store/rights.ts';
+import { can } from '../../store/permissions.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -14,11 +14,12 @@ import { AddContainerDialog } from './add-container-dialog.tsx';
 import { KillDialog } from './kill-dialog.tsx';
 
 interface GuardedItem extends MenuItem {
-  readonly does: AccessAction;
+  readonly permission: AccessAction;
 }
 
 /** Keeps the items that the signed-in user has permission for. */
-const allowed = (items: readonly GuardedItem[]): readonly MenuItem[] => items.filter(({ does }) => may(does));
+const allowed = (items: readonly GuardedItem[]): readonly MenuItem[] =>
+  items.filter(({ permission }) => can(permission));
 
 /** Returns the menu for an app's deployment in one cluster. */
 export function clusterMenu(app: App, cluster: string, deployment: Deployment | undefined): readonly MenuItem[] {
@@ -29,23 +30,23 @@ export function clusterMenu(app: App, cluster: string, deployment: Deployment | 
   return allowed([
     {
       label: t('topology.addContainer'),
-      does: 'app.scale',
+      permission: 'app.scale',
       isDisabled: deployment === undefined,
       onChoose: () => ask((running) => <AddContainerDialog name={name} deployment={running} />),
     },
     {
       label: t('topology.removeContainer'),
-      does: 'app.scale',
+      permission: 'app.scale',
       isDisabled: (deployment?.replicas ?? 0) < 1,
       onChoose: () =>
         ask((running) => <ScaleDialog name={name} deployment={running} replicas={running.replicas - 1} />),
     },
     {
       label: t('app.deployVersion'),
-      does: 'app.deploy',
+      permission: 'app.deploy',
       onChoose: () => goTo(linkTo(['deploy'], { group: app.group, app: app.name, cluster })),
     },
-    { label: t('app.open'), does: 'read', onChoose: () => goTo(linkTo(['apps', app.group, app.name])) },
+    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', app.group, app.name])) },
   ]);
 }
 
@@ -55,29 +56,29 @@ export function containerMenu(container: Container): readonly MenuItem[] {
   const isReachable = container.hostStatus === 'alive';
   const act = (action: 'start' | 'stop' | 'restart'): GuardedItem => ({
     label: t(`container.${action}`),
-    does: 'container.power',
+    permission: 'container.power',
     isDisabled: !isReachable,
     onChoose: () =>
       openDialog(() => (
         <ActionDialog
           title={t(`container.${action}Title`, { name })}
           action={t(`container.${action}`)}
-          onAct={() => call(`${action}Container`, { params: { container: id } })}
+          onSubmit={() => call(`${action}Container`, { params: { container: id } })}
         >
-          <p>{t(`container.${action}What`)}</p>
+          <p>{t(`container.${action}Description`)}</p>
         </ActionDialog>
       )),
   });
   const kill: GuardedItem = {
     label: t('container.kill'),
-    does: 'container.power',
+    permission: 'container.power',
     isDisabled: !isReachable,
     onChoose: () => openDialog(() => <KillDialog container={container} />),
   };
-  const open = (place: 'logs' | 'shell' | 'metrics' | 'events'): GuardedItem => ({
-    label: t(`container.${place}`),
-    does: place === 'shell' ? 'shell.open' : 'read',
-    onChoose: () => goTo(linkTo(['containers', id, place])),
+  const open = (section: 'logs' | 'shell' | 'metrics' | 'events'): GuardedItem => ({
+    label: t(`container.${section}`),
+    permission: section === 'shell' ? 'shell.open' : 'read',
+    onChoose: () => goTo(linkTo(['containers', id, section])),
   });
   return allowed([
     open('logs'),
@@ -87,7 +88,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
     ...(wanted === 'stopped' ? [act('start')] : [act('restart'), act('stop'), kill]),
     {
       label: t('container.remove'),
-      does: 'container.power',
+      permission: 'container.power',
       isDanger: true,
       isDisabled: !isReachable,
       onChoose: () =>
@@ -96,13 +97,13 @@ export function containerMenu(container: Container): readonly MenuItem[] {
             title={t('container.removeTitle', { name })}
             action={t('container.remove')}
             isDanger
-            onAct={() => call('removeContainer', { params: { container: id } })}
+            onSubmit={() => call('removeContainer', { params: { container: id } })}
           >
-            <p>{t('container.removeWhat')}</p>
+            <p>{t('container.removeDescription')}</p>
           </ActionDialog>
         )),
     },
-    { label: t('app.open'), does: 'read', onChoose: () => goTo(linkTo(['apps', group, app])) },
-    { label: t('host.open'), does: 'read', onChoose: () => goTo(linkTo(['hosts', hostId])) },
+    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', group, app])) },
+    { label: t('host.open'), permission: 'read', onChoose: () => goTo(linkTo(['hosts', hostId])) },
   ]);
 }

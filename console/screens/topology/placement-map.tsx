@@ -22,10 +22,12 @@ export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
   const known = useMemo(() => new Map<string, HostLanes>(), []);
   const zones = useMemo(() => {
     const wanted = search.trim().toLowerCase();
-    const rows = lanesOf(hosts, containers, known).filter(({ words }) => wanted === '' || words.includes(wanted));
+    const rows = lanesOf(hosts, containers, known).filter(
+      ({ searchText }) => wanted === '' || searchText.includes(wanted),
+    );
     return [...Map.groupBy(rows, ({ host }) => host.zone)].sort(([a], [b]) => (a < b ? -1 : 1));
   }, [hosts, containers, search, known]);
-  if (zones.length === 0) return <Empty title={t('filter.nothing')} />;
+  if (zones.length === 0) return <Empty title={t('filter.noResults')} />;
   const isDense = hosts.length > DENSE;
   return (
     <>

@@ -24,7 +24,7 @@ export function TopologyScreen() {
     [apps.value, containers.value, search],
   );
   const problem = apps.problem ?? containers.problem ?? hosts.problem;
-  const isRead = apps.value !== undefined && containers.value !== undefined && hosts.value !== undefined;
+  const isValid = apps.value !== undefined && containers.value !== undefined && hosts.value !== undefined;
   return (
     <>
       <PageHead
@@ -41,9 +41,9 @@ export function TopologyScreen() {
       />
       <div class="stack">
         {problem !== undefined && <ProblemBox problem={problem} />}
-        {!isRead && problem === undefined && <Empty title={t('state.loading')} />}
-        {isRead && view === 'apps' && <AppTree apps={tree} isFiltered={search !== ''} />}
-        {isRead && view === 'hosts' && (
+        {!isValid && problem === undefined && <Empty title={t('state.loading')} />}
+        {isValid && view === 'apps' && <AppTree apps={tree} isFiltered={search !== ''} />}
+        {isValid && view === 'hosts' && (
           <PlacementMap hosts={hosts.value ?? []} containers={containers.value ?? []} search={search} />
         )}
       </div>

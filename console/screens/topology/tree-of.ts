@@ -28,7 +28,7 @@ export function treeOf(apps: readonly App[], containers: readonly Container[], s
   const wanted = search.trim().toLowerCase();
   return apps
     .map((app) => nodeOf(app, byApp.get(nameOf(app)) ?? []))
-    .filter((node) => wanted === '' || wordsOf(node).some((word) => word.toLowerCase().includes(wanted)))
+    .filter((node) => wanted === '' || searchTermsOf(node).some((term) => term.toLowerCase().includes(wanted)))
     .sort((a, b) => (nameOf(a.app) < nameOf(b.app) ? -1 : 1));
 }
 
@@ -50,7 +50,7 @@ function nodeOf(app: App, containers: readonly Container[]): AppNode {
   return { app, containers, clusters };
 }
 
-const wordsOf = ({ app, clusters, containers }: AppNode): readonly string[] => [
+const searchTermsOf = ({ app, clusters, containers }: AppNode): readonly string[] => [
   nameOf(app),
   ...clusters.map(({ name }) => name),
   ...containers.flatMap(({ name, hostName }) => [name, hostName]),

@@ -3,10 +3,10 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState, containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
-import { may } from '../../store/rights.ts';
+import { can } from '../../store/permissions.ts';
 import { t } from '../../text/text.ts';
 import { Icon } from '../../ui/icon.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { openMenu } from '../../ui/menu.tsx';
 import { Empty } from '../../ui/panel.tsx';
 import { Badge, Shape } from '../../ui/status.tsx';
@@ -19,14 +19,14 @@ const CHIPS_MAX = 60;
 export function AppTree({ apps, isFiltered }: { readonly apps: readonly AppNode[]; readonly isFiltered: boolean }) {
   if (apps.length === 0) {
     return (
-      <Empty title={t(isFiltered ? 'filter.nothing' : 'app.none')}>
+      <Empty title={t(isFiltered ? 'filter.noResults' : 'app.none')}>
         {!isFiltered && (
           <div class="row">
-            <IfMay does="app.deploy">
+            <IfAllowed permission="app.deploy">
               <a class="button primary" href="#/deploy">
                 {t('deploy.title')}
               </a>
-            </IfMay>
+            </IfAllowed>
           </div>
         )}
       </Empty>
@@ -42,7 +42,7 @@ export function AppTree({ apps, isFiltered }: { readonly apps: readonly AppNode[
 }
 
 const AppCard = memo(({ app, containers, clusters }: AppNode) => {
-  const { tone, word, ready, wanted } = appState(app, containers);
+  const { tone, label, ready, wanted } = appState(app, containers);
   return (
     <section class="app" aria-label={`${app.group}/${app.name}`}>
       <header>
@@ -51,7 +51,7 @@ const AppCard = memo(({ app, containers, clusters }: AppNode) => {
           {app.name}
         </a>
         <Badge tone={tone}>
-          {t(word)} {ready}/{wanted}
+          {t(label)} {ready}/{wanted}
         </Badge>
       </header>
       <ul class="clusters">
@@ -84,7 +84,7 @@ function ClusterBranch({ app, cluster }: { readonly app: App; readonly cluster: 
           onClick={(event) => openMenu(event, title, clusterMenu(app, name, deployment))}
         >
           {name}
-          {may('app.scale') && <Icon name="plus" size={12} />}
+          {can('app.scale') && <Icon name="plus" size={12} />}
         </button>
         <span class="muted small">
           {deployment === undefined ? t('topology.leaving') : t('topology.wanted', { replicas: deployment.replicas })}
@@ -130,19 +130,19 @@ function VersionBranch({ app, version: { number, containers }, isWanted }: Versi
 }
 
 const Chip = memo(({ container }: { readonly container: Container }) => {
-  const { tone, word } = containerState(container);
+  const { tone, label } = containerState(container);
   const { name, replica, hostName } = container;
   return (
     <button
       type="button"
-      class={word === 'container.lost' ? 'chip lost' : 'chip'}
+      class={label === 'container.lost' ? 'chip lost' : 'chip'}
       aria-haspopup="menu"
-      title={`${name} · ${t(word)}`}
+      title={`${name} · ${t(label)}`}
       onClick={(event) => openMenu(event, name, containerMenu(container))}
     >
       <span class={`status tone-${tone}`}>
         <Shape tone={tone} size={12} />
-        <span class="visually-hidden">{t(word)}</span>
+        <span class="visually-hidden">{t(label)}</span>
       </span>
       #{replica} <span class="host">{hostName}</span>
     </button>

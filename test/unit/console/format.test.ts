@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatAge, formatElapsed, formatMoment } from '../../../console/format/time.ts';
+import { formatAge, formatDateTime, formatElapsed } from '../../../console/format/time.ts';
 import {
   formatBytes,
   formatCores,
@@ -21,7 +21,7 @@ describe('quantities', () => {
     [256 * KiB ** 2, '256 MiB'],
     [123.4 * KiB ** 3, '123 GiB'],
     [KiB ** 6, '1024 PiB'],
-  ])('%s bytes are %s', (bytes, words) => expect(formatBytes(bytes)).toBe(words));
+  ])('%s bytes are %s', (bytes, text) => expect(formatBytes(bytes)).toBe(text));
 
   it.each([
     ['512m', 512 * KiB ** 2],
@@ -64,11 +64,11 @@ describe('times', () => {
     [45 * 60_000, '45m'],
     [47 * 3_600_000, '47h'],
     [8 * 86_400_000, '8d'],
-  ])('%s ms are %s', (ms, words) => expect(formatElapsed(ms)).toBe(words));
+  ])('%s ms are %s', (ms, text) => expect(formatElapsed(ms)).toBe(text));
 
   it('an invalid timestamp has no age, and is shown unchanged', () => {
     expect(formatAge('soon', 0)).toBe('');
-    expect(formatMoment('soon', 'en')).toBe('soon');
+    expect(formatDateTime('soon', 'en')).toBe('soon');
   });
 });
 

@@ -3,8 +3,8 @@ import {
   changeOf,
   draftOf,
   type ForwardDraft,
-  faultsOf,
   forwardState,
+  validate,
 } from '../../../console/screens/apps/forward-draft.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
@@ -80,7 +80,7 @@ it.each<{ name: string; draft: Partial<ForwardDraft>; before?: LogForward; expec
   { name: 'invalid PEM', draft: { url: 'https://x', caPem: 'x' }, expected: ['caPem'] },
   { name: 'fields that syslog ignores', draft: { headerName: 'a b', caPem: 'x' }, expected: [] },
 ])('a draft: $name', ({ draft, before, expected }) =>
-  expect([...faultsOf({ ...fresh, ...draft }, before)]).toEqual(expected),
+  expect([...validate({ ...fresh, ...draft }, before)]).toEqual(expected),
 );
 
 /** Checks that healthy hosts do not hide a failing one. */
@@ -97,5 +97,5 @@ it.each<{ states: LogForward['hosts'][number]['state'][]; missing: number; expec
     ...{ sentLines: 0, droppedLines: 0, waitingBytes: 0, detail: '' },
   }));
   const lost = Array.from({ length: missing }, () => ({ hostId: 'x' as HostId, hostName: 'x', code: 'timeout' }));
-  expect(forwardState({ hosts, missing: lost }).word).toBe(expected);
+  expect(forwardState({ hosts, missing: lost }).label).toBe(expected);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain, segmentsOf } from '../../../console/screens/logs/ansi.ts';
-import { choiceOf, logQueryOf } from '../../../console/screens/logs/query-of.ts';
+import { filtersOf, logQueryOf } from '../../../console/screens/logs/log-filters.ts';
 import { asJson, fileLine, rowPart } from '../../../console/screens/logs/row-text.ts';
 import { windowOf } from '../../../console/screens/logs/window-of.ts';
 import { LOG_ROWS_MAX, LogBuffer, LogQueue } from '../../../console/store/log-buffer.ts';
@@ -108,7 +108,7 @@ describe('the log buffer', () => {
       Array.from({ length: LOG_ROWS_MAX + 500 }, (_, index) => line(String(index))),
       0,
     );
-    expect([buffer.rows.length, buffer.gone, buffer.total]).toEqual([LOG_ROWS_MAX, 500, LOG_ROWS_MAX + 500]);
+    expect([buffer.rows.length, buffer.evicted, buffer.total]).toEqual([LOG_ROWS_MAX, 500, LOG_ROWS_MAX + 500]);
     expect(buffer.rows[0]).toMatchObject({ seq: 500, entry: { text: '500' } });
   });
 
@@ -128,24 +128,24 @@ describe('the log buffer', () => {
     buffer.push([line('a')], 0);
     buffer.push([], 5);
     buffer.push([line('b')], 7);
-    expect(buffer.rows.map((row) => ('leftOut' in row ? row.leftOut : 'line'))).toEqual(['line', 12, 'line']);
+    expect(buffer.rows.map((row) => ('skipped' in row ? row.skipped : 'line'))).toEqual(['line', 12, 'line']);
   });
 
   it('drops and counts the oldest messages when the queue overflows', () => {
     const queue = new LogQueue();
     queue.push(Array.from({ length: LOG_ROWS_MAX }, (_, index) => String(index)));
     queue.push(['x', 'y']);
-    expect(queue.take(2)).toEqual({ messages: ['2', '3'], leftOut: 2 });
+    expect(queue.take(2)).toEqual({ messages: ['2', '3'], skipped: 2 });
     expect(queue.take(LOG_ROWS_MAX).messages.at(-1)).toBe('y');
-    expect([queue.isEmpty, queue.take(1)]).toEqual([true, { messages: [], leftOut: 0 }]);
+    expect([queue.isEmpty, queue.take(1)]).toEqual([true, { messages: [], skipped: 0 }]);
   });
 });
 
 it('converts the filters in the URL to the API query', () => {
-  const choice = choiceOf(new URLSearchParams('q=error&since=15m&stream=stderr&replica=2&from=2030-01-01T00:00'));
+  const choice = filtersOf(new URLSearchParams('q=error&since=15m&stream=stderr&replica=2&from=2030-01-01T00:00'));
   expect(logQueryOf(choice)).toEqual({ grep: 'error', since: '15m', tail: 1000, stream: 'stderr', replica: 2 });
   expect(logQueryOf(choice, true).tail).toBeUndefined();
-  const custom = logQueryOf(choiceOf(new URLSearchParams('since=custom&from=2030-01-01T00:00&to=nonsense')));
+  const custom = logQueryOf(filtersOf(new URLSearchParams('since=custom&from=2030-01-01T00:00&to=nonsense')));
   expect(custom.since).toBe(new Date('2030-01-01T00:00').toISOString());
   expect(custom.until).toBeUndefined();
 });

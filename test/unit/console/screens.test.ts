@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { appState, containerState, hostState } from '../../../console/format/state.ts';
-import { faultsOf, isRequest, withRefusal } from '../../../console/screens/deploy/check.ts';
 import { formOf, type Request, requestOf } from '../../../console/screens/deploy/draft.ts';
+import { isRequest, validate, withApiErrors } from '../../../console/screens/deploy/validate.ts';
 import { parseYaml, writeYaml } from '../../../console/screens/deploy/yaml.ts';
 import { labelChanges } from '../../../console/screens/hosts/label-changes.ts';
 import { warningsOf } from '../../../console/screens/overview/warnings.ts';
 import { lanesOf } from '../../../console/screens/topology/lanes-of.ts';
 import { treeOf } from '../../../console/screens/topology/tree-of.ts';
-import { otherMembers } from '../../../console/shell/other-addresses.ts';
+import { otherMembers } from '../../../console/shell/other-members.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import type { Rollout } from '../../../protocol/schemas/rollout.ts';
@@ -26,10 +26,10 @@ describe('states', () => {
     [{ ready: false, health: 'unhealthy' }, 'container.unhealthy'],
     [{ phase: 'backoff' }, 'container.backoff'],
     [{ hostStatus: 'dead' }, 'container.lost'],
-    [{ hostStatus: 'suspect' }, 'container.unsure'],
-  ])('a container with %o is %s', (change, word) => {
+    [{ hostStatus: 'suspect' }, 'container.hostSuspect'],
+  ])('a container with %o is %s', (change, label) => {
     const healthy = { ...container, ready: true, health: 'healthy', phase: 'running', hostStatus: 'alive' } as const;
-    expect(containerState({ ...healthy, ...change }).word).toBe(word);
+    expect(containerState({ ...healthy, ...change }).label).toBe(label);
   });
 
   it.each<[Partial<Host>, string]>([
@@ -38,7 +38,7 @@ describe('states', () => {
     [{ cordoned: true, drainedAt: '2030-01-01T00:00:00Z' }, 'host.drained'],
     [{ status: 'dead', cordoned: true }, 'host.dead'],
     [{ engine: { state: 'unreachable', version: '' } }, 'host.noEngine'],
-  ])('a host with %o is %s', (change, word) => expect(hostState({ ...host, ...change }).word).toBe(word));
+  ])('a host with %o is %s', (change, label) => expect(hostState({ ...host, ...change }).label).toBe(label));
 
   it('an app is down with no ready replicas, and degraded with only some', () => {
     const [app] = apps;
@@ -47,11 +47,11 @@ describe('states', () => {
       .containers({ group: app.group, app: app.name })
       .map((one) => ({ ...one, ready: true, phase: 'running' as const }));
     const alive = own.map((one) => ({ ...one, hostStatus: 'alive' as const, health: 'healthy' as const }));
-    expect(appState(app, alive).word).toBe('app.healthy');
-    expect(appState(app, alive.slice(1)).word).toBe('app.degraded');
-    expect(appState(app, []).word).toBe('app.down');
+    expect(appState(app, alive).label).toBe('app.healthy');
+    expect(appState(app, alive.slice(1)).label).toBe('app.degraded');
+    expect(appState(app, []).label).toBe('app.down');
     const completed = alive.map((one) => ({ ...one, phase: 'completed' as const, health: 'none' as const }));
-    expect(appState(app, completed).word).toBe('app.healthy');
+    expect(appState(app, completed).label).toBe('app.healthy');
   });
 
   it.each<[string, Partial<Rollout>, string, boolean]>([
@@ -64,7 +64,7 @@ describe('states', () => {
       'app.rolloutPaused',
       true,
     ],
-  ])('a rollout %s', (_name, change, word, isWarning) => {
+  ])('a rollout %s', (_name, change, label, isWarning) => {
     const rollout: Rollout = {
       from: { version: 1, replicas: 1 },
       strategy: 'rolling',
@@ -85,11 +85,11 @@ describe('states', () => {
     const containers = mesh
       .containers({ group: app.group, app: app.name })
       .map((one) => ({ ...one, ready: true, hostStatus: 'alive' as const }));
-    expect(appState(app, containers).word).toBe(word);
+    expect(appState(app, containers).label).toBe(label);
     const name = `${app.group}/${app.name}`;
     const warnings = warningsOf([], [app], new Map([[name, containers]]));
-    expect(warnings.map(({ href, shown }) => [href, shown.word])).toEqual(
-      isWarning ? [[`#/apps/${app.group}/${app.name}`, word]] : [],
+    expect(warnings.map(({ href, shown }) => [href, shown.label])).toEqual(
+      isWarning ? [[`#/apps/${app.group}/${app.name}`, label]] : [],
     );
   });
 });
@@ -176,8 +176,8 @@ describe('the deploy form', () => {
   };
 
   it('round-trips a request, including properties that have no field', () => {
-    expect(requestOf(formOf(request), request)).toEqual({ request, unread: new Set() });
-    expect(faultsOf('shop', 'web', request)).toEqual(new Map());
+    expect(requestOf(formOf(request), request)).toEqual({ request, unparsed: new Set() });
+    expect(validate('shop', 'web', request)).toEqual(new Map());
   });
 
   it("keeps a file's owner and drops its old content when the content is edited", () => {
@@ -200,10 +200,10 @@ describe('the deploy form', () => {
     };
     expect(requestOf({ ...formOf(before), replicas: '7' }, before)).toEqual({
       request: { ...before, replicas: 7 },
-      unread: new Set(),
+      unparsed: new Set(),
     });
     const typed = requestOf({ ...formOf(before), env: 'MODE=b' }, before);
-    expect([typed.request.spec?.env, [...typed.unread]]).toEqual([env, ['env']]);
+    expect([typed.request.spec?.env, [...typed.unparsed]]).toEqual([env, ['env']]);
   });
 
   it('round-trips through YAML', () => {
@@ -229,9 +229,9 @@ describe('the deploy form', () => {
     ['a list', '- image: a', ''],
   ])('reports %s in YAML, which disables the form view', (_name, text, at) => {
     const parsed = parseYaml(text);
-    const faults = faultsOf('', '', parsed.ok && parsed.value);
-    expect([...faults.keys()]).toEqual(['/group', '/app', at]);
-    expect(isRequest(faults)).toBe(false);
+    const errors = validate('', '', parsed.ok && parsed.value);
+    expect([...errors.keys()]).toEqual(['/group', '/app', at]);
+    expect(isRequest(errors)).toBe(false);
   });
 
   it.each<[string, Partial<ReturnType<typeof formOf>>, string[]]>([
@@ -244,12 +244,12 @@ describe('the deploy form', () => {
     ['a zero weight', { spread: 'zone:a=0' }, ['spread']],
     ['an invalid duration', { minHealthy: 'soon' }, ['minHealthy']],
   ])('marks %s', (_name, change, fields) => {
-    expect([...requestOf({ ...formOf(request), ...change }, request).unread]).toEqual(fields);
+    expect([...requestOf({ ...formOf(request), ...change }, request).unparsed]).toEqual(fields);
   });
 
   it('reports schema errors by JSON pointer', () => {
-    const faults = faultsOf('Shop!', 'web', { spec: { image: ' ', memoryBytes: 5, typo: true }, replicas: -1 });
-    expect([...faults.keys()]).toEqual(
+    const errors = validate('Shop!', 'web', { spec: { image: ' ', memoryBytes: 5, typo: true }, replicas: -1 });
+    expect([...errors.keys()]).toEqual(
       expect.arrayContaining(['/group', '/replicas', '/spec/image', '/spec/memoryBytes']),
     );
   });
@@ -257,8 +257,8 @@ describe('the deploy form', () => {
   it("merges the API's validation errors with its own, which take precedence", () => {
     const own = new Map([['/replicas', 'too few']]);
     const errors = ['/cluster', '/replicas'].map((pointer) => ({ pointer, detail: `mesh: ${pointer}` }));
-    expect(withRefusal(own, undefined)).toEqual(own);
-    expect([...withRefusal(own, { errors } as Problem)].sort()).toEqual([
+    expect(withApiErrors(own, undefined)).toEqual(own);
+    expect([...withApiErrors(own, { errors } as Problem)].sort()).toEqual([
       ['/cluster', 'mesh: /cluster'],
       ['/replicas', 'too few'],
     ]);

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { sparkPath } from '../../../console/format/spark-path.ts';
+import { alignHistories, sumHistories } from '../../../console/screens/metrics/align-histories.ts';
 import { seriesOf, summaryOf } from '../../../console/screens/metrics/series-of.ts';
-import { sideBySide, summed } from '../../../console/screens/metrics/together.ts';
 import { eventsBetween, parseCast, parseSize } from '../../../console/screens/terminal/cast.ts';
-import { wordsOf } from '../../../console/screens/terminal/words-of.ts';
-import { extended, TRAIL_SLOTS, withPast } from '../../../console/store/trails.ts';
+import { splitCommand } from '../../../console/screens/terminal/split-command.ts';
+import { appendSample, backfill, RECENT_SAMPLES } from '../../../console/store/recent-usage.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/usage.ts';
 
 describe('sparkline', () => {
-  const box = { slots: 5, most: 10, width: 40, height: 20 };
+  const box = { slots: 5, max: 10, width: 40, height: 20 };
   it.each<{ name: string; values: (number | undefined)[]; expected: string }>([
     { name: 'a full line', values: [0, 5, 10, 5, 0], expected: 'M0 20L10 10L20 0L30 10L40 20' },
     { name: 'a short line is aligned to the right', values: [5, 10], expected: 'M30 10L40 0' },
@@ -20,7 +20,7 @@ describe('sparkline', () => {
   ])('$name', ({ values, expected }) => expect(sparkPath(values, box)).toBe(expected));
 
   it('draws a line at the bottom when the maximum is 0', () => {
-    expect(sparkPath([0, 0], { ...box, most: 0 })).toBe('M30 20L40 20');
+    expect(sparkPath([0, 0], { ...box, max: 0 })).toBe('M30 20L40 20');
   });
 });
 
@@ -94,13 +94,13 @@ describe('combined histories', () => {
       ],
     },
   ])('$name', ({ histories, lines, sum }) => {
-    expect(sideBySide(histories, 'cpuMilli')).toEqual(lines);
-    expect(summed(histories, 'cpuMilli')).toEqual(sum);
+    expect(alignHistories(histories, 'cpuMilli')).toEqual(lines);
+    expect(sumHistories(histories, 'cpuMilli')).toEqual(sum);
   });
 });
 
 it('a summary has the latest, mean and maximum value', () => {
-  expect(summaryOf([1, 5, 3])).toEqual({ now: 3, mean: 3, most: 5 });
+  expect(summaryOf([1, 5, 3])).toEqual({ now: 3, mean: 3, max: 5 });
   expect(summaryOf([])).toBeUndefined();
 });
 
@@ -110,16 +110,16 @@ it('recent usage grows by one sample per poll, with gaps, up to five minutes', (
     containers: [],
     missing: [],
   });
-  let trails = extended(new Map(), usage('a', 'b'));
-  trails = extended(trails, usage('a'));
-  trails = extended(trails, usage('c', 'b'));
-  expect([...trails].map(([id, { cpuMilli }]) => [id, cpuMilli])).toEqual([
+  let series = appendSample(new Map(), usage('a', 'b'));
+  series = appendSample(series, usage('a'));
+  series = appendSample(series, usage('c', 'b'));
+  expect([...series].map(([id, { cpuMilli }]) => [id, cpuMilli])).toEqual([
     ['a', [0, 0, undefined]],
     ['b', [1, undefined, 1]],
     ['c', [0]],
   ]);
-  for (let round = 0; round < TRAIL_SLOTS; round++) trails = extended(trails, usage('a'));
-  expect([...trails].map(([id, { memoryBytes }]) => [id, memoryBytes.length])).toEqual([['a', TRAIL_SLOTS]]);
+  for (let round = 0; round < RECENT_SAMPLES; round++) series = appendSample(series, usage('a'));
+  expect([...series].map(([id, { memoryBytes }]) => [id, memoryBytes.length])).toEqual([['a', RECENT_SAMPLES]]);
 });
 
 it('backfill puts the history before the polled samples, keeping the gaps of both and no duplicates', () => {
@@ -130,12 +130,12 @@ it('backfill puts the history before the polled samples, keeping the gaps of bot
     memoryBytes: [10, 20, 30, 40, 50],
     ...{ receivedBytesPerS: [], sentBytesPerS: [], readBytesPerS: [], writtenBytesPerS: [] },
   };
-  const whole = withPast({ cpuMilli: [undefined, 9], memoryBytes: [undefined, 90] }, history);
-  expect(whole.cpuMilli).toHaveLength(TRAIL_SLOTS);
+  const whole = backfill({ cpuMilli: [undefined, 9], memoryBytes: [undefined, 90] }, history);
+  expect(whole.cpuMilli).toHaveLength(RECENT_SAMPLES);
   expect(whole.cpuMilli.slice(-8)).toEqual([undefined, 1, undefined, undefined, 2, 3, undefined, 9]);
   expect(whole.memoryBytes.slice(-3)).toEqual([30, undefined, 90]);
   const none = { ...history, atMs: [], cpuMilli: [], memoryBytes: [] };
-  expect(withPast({ cpuMilli: [9], memoryBytes: [90] }, none).cpuMilli.slice(-2)).toEqual([undefined, 9]);
+  expect(backfill({ cpuMilli: [9], memoryBytes: [90] }, none).cpuMilli.slice(-2)).toEqual([undefined, 9]);
 });
 
 const point = {
@@ -156,7 +156,7 @@ it.each<[string, readonly string[] | undefined]>([
   ['echo "a \\"b\\" c" d\\ e', ['echo', 'a "b" c', 'd e']],
   [`a""b ''`, ['ab', '']],
   [`echo 'open`, undefined],
-])('%s', (text, words) => expect(wordsOf(text)).toEqual(words));
+])('%s', (text, args) => expect(splitCommand(text)).toEqual(args));
 
 it('a recording is parsed into a size, events and a length, skipping invalid lines', () => {
   const cast = parseCast(

@@ -9,62 +9,64 @@ import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 
-type Work = 'preheat' | 'verify' | 'collect';
+type ImageOperationKind = 'preheat' | 'verify' | 'collect';
 
-const words: Readonly<Record<Work, MessageKey>> = {
-  preheat: 'images.preheatWhat',
-  verify: 'upkeep.verifyWhat',
-  collect: 'upkeep.collectWhat',
+const descriptions: Readonly<Record<ImageOperationKind, MessageKey>> = {
+  preheat: 'images.preheatDescription',
+  verify: 'storage.verifyDescription',
+  collect: 'storage.collectDescription',
 };
 
 /** Starts an image operation on the selected hosts, then opens that operation. */
-export function WorkDialog({ work }: { readonly work: Work }) {
+export function ImageOperationDialog({ operationKind }: { readonly operationKind: ImageOperationKind }) {
   const [image, setImage] = useState('');
   const [grace, setGrace] = useState('');
   const [where, setWhere] = useState('');
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const { value: clusters = [] } = useClusters();
   const graceMs = parseDurationOrSeconds(grace.trim());
-  const isGraceRead = grace.trim() === '' || graceMs !== undefined;
+  const isGraceValid = grace.trim() === '' || graceMs !== undefined;
   const hosts = where === 'hosts' ? { hosts: [...chosen] } : {};
   const start = async (): Promise<void> => {
     const [kind, cluster] = where.split(' ');
     const targets = kind === 'cluster' ? { cluster } : hosts;
-    const operation = await (work === 'preheat'
+    const operation = await (operationKind === 'preheat'
       ? call('preheatImage', { body: { image: image.trim(), ...targets } })
-      : work === 'verify'
+      : operationKind === 'verify'
         ? call('verifyImages', { body: hosts })
         : call('collectImages', { body: { ...hosts, graceMs } }));
     goTo(linkTo(['operations', operation.id]));
   };
   return (
     <ActionDialog
-      title={t(`upkeep.${work}`)}
-      action={t(`upkeep.${work}`)}
-      canAct={(work !== 'preheat' || image.trim() !== '') && isGraceRead && (where !== 'hosts' || chosen.size > 0)}
-      onAct={start}
+      title={t(`storage.${operationKind}`)}
+      action={t(`storage.${operationKind}`)}
+      canSubmit={
+        (operationKind !== 'preheat' || image.trim() !== '') && isGraceValid && (where !== 'hosts' || chosen.size > 0)
+      }
+      onSubmit={start}
     >
-      <p>{t(words[work])}</p>
-      {work === 'preheat' && (
+      <p>{t(descriptions[operationKind])}</p>
+      {operationKind === 'preheat' && (
         <TextField label={t('column.image')} placeholder="127.0.0.1:5000/shop/web:1" value={image} onText={setImage} />
       )}
-      {work === 'collect' && (
+      {operationKind === 'collect' && (
         <TextField
-          label={t('upkeep.grace')}
+          label={t('storage.grace')}
           placeholder="2h"
-          fault={isGraceRead ? undefined : t('form.unreadable')}
+          error={isGraceValid ? undefined : t('form.invalid')}
           value={grace}
           onText={setGrace}
         />
       )}
       <ChoiceField
-        label={t('upkeep.where')}
+        label={t('storage.where')}
         value={where}
         choices={[
-          { value: '', word: t('operation.allHosts') },
-          { value: 'hosts', word: t('upkeep.chosen') },
-          ...(work === 'preheat'
-            ? clusters.map(({ name }) => ({ value: `cluster ${name}`, word: t('upkeep.cluster', { name }) }))
+          { value: '', label: t('operation.allHosts') },
+          { value: 'hosts', label: t('storage.chosen') },
+          ...(operationKind === 'preheat'
+            ? clusters.map(({ name }) => ({ value: `cluster ${name}`, label: t('storage.cluster', { name }) }))
             : []),
         ]}
         onChoice={setWhere}

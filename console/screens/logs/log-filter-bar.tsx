@@ -1,29 +1,29 @@
 import { useEffect, useState } from 'preact/hooks';
 import { setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
-import { type LogChoice, sinceChoices, tailChoices } from './query-of.ts';
+import { type LogFilters, sinceChoices, tailChoices } from './log-filters.ts';
 
 /** The debounce delay of the text filter. */
 const TYPING_MS = 350;
 
-interface LogChoicesProps {
-  readonly choice: LogChoice;
+interface LogFilterBarProps {
+  readonly filters: LogFilters;
   readonly replicas: readonly number[] | undefined;
   readonly hasTimes: boolean;
   readonly onDownload: () => Promise<void>;
 }
 
 /** The log filters. They are stored in the URL, so that the view can be shared. */
-export function LogChoices({ choice, replicas, hasTimes, onDownload }: LogChoicesProps) {
+export function LogFilterBar({ filters, replicas, hasTimes, onDownload }: LogFilterBarProps) {
   const [isBusy, setBusy] = useState(false);
   return (
     <div class="log-choices row">
-      <Filter text={choice.q} />
+      <Filter text={filters.q} />
       {replicas !== undefined && replicas.length > 1 && (
         <Choice
           name="replica"
           label={t('column.replica')}
-          value={choice.replica}
+          value={filters.replica}
           options={[
             ['', t('logs.allReplicas')],
             ...replicas.map((replica) => [String(replica), `#${replica}`] as const),
@@ -33,13 +33,13 @@ export function LogChoices({ choice, replicas, hasTimes, onDownload }: LogChoice
       <Choice
         name="since"
         label={t('time.from')}
-        value={choice.since}
+        value={filters.since}
         options={sinceChoices.map((since) => [
           since,
           since === '' ? t('time.any') : since === 'custom' ? t('logs.sinceCustom') : t('time.last', { since }),
         ])}
       />
-      {choice.since === 'custom' &&
+      {filters.since === 'custom' &&
         (['from', 'to'] as const).map((name) => (
           <input
             key={name}
@@ -47,20 +47,20 @@ export function LogChoices({ choice, replicas, hasTimes, onDownload }: LogChoice
             step="1"
             aria-label={t(`logs.${name}`)}
             title={t(`logs.${name}`)}
-            value={choice[name]}
+            value={filters[name]}
             onChange={({ currentTarget }) => setQuery({ [name]: currentTarget.value })}
           />
         ))}
       <Choice
         name="tail"
         label={t('logs.tail')}
-        value={choice.tail}
+        value={filters.tail}
         options={tailChoices.map((lines) => [lines, t('logs.tailLines', { lines })])}
       />
       <Choice
         name="stream"
         label={t('logs.stream')}
-        value={choice.stream}
+        value={filters.stream}
         options={[
           ['', t('logs.bothStreams')],
           ['stdout', 'stdout'],
@@ -76,10 +76,10 @@ export function LogChoices({ choice, replicas, hasTimes, onDownload }: LogChoice
         {t('logs.times')}
       </label>
       {replicas !== undefined && (
-        <label class="row check" title={t('logs.previousWhat')}>
+        <label class="row check" title={t('logs.previousDescription')}>
           <input
             type="checkbox"
-            checked={choice.previous === 'true'}
+            checked={filters.previous === 'true'}
             onChange={({ currentTarget }) => setQuery({ previous: currentTarget.checked ? 'true' : '' })}
           />
           {t('logs.previous')}
@@ -113,9 +113,9 @@ const Choice = ({ name, label, value, options }: ChoiceProps) => (
     value={value}
     onChange={({ currentTarget }) => setQuery({ [name]: currentTarget.value })}
   >
-    {options.map(([option, words]) => (
+    {options.map(([option, text]) => (
       <option key={option} value={option}>
-        {words}
+        {text}
       </option>
     ))}
   </select>

@@ -7,9 +7,9 @@ import { Empty } from './panel.tsx';
  * Wraps a component so that its code is loaded on first render. If the chunk is missing, the agent was upgraded after the page was
  * loaded, and the user is asked to reload.
  */
-export function later<P extends object>(load: () => Promise<ComponentType<P>>): ComponentType<P> {
+export function lazy<P extends object>(load: () => Promise<ComponentType<P>>): ComponentType<P> {
   let known: ComponentType<P> | undefined;
-  return function Later(props: P) {
+  return function Lazy(props: P) {
     const [Part, setPart] = useState(() => known);
     const [isMissing, setMissing] = useState(false);
     useEffect(() => {

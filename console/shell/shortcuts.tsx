@@ -1,50 +1,53 @@
 import type { AccessAction } from '../../protocol/actions.ts';
 import { linkTo } from '../store/link.ts';
-import { may, me } from '../store/rights.ts';
+import { can, me } from '../store/permissions.ts';
 import { goTo } from '../store/router.ts';
 import type { MessageKey } from '../text/messages.ts';
 import { t } from '../text/text.ts';
 import { closeDialog, openDialog } from '../ui/dialog.tsx';
 
-interface Go {
+interface Shortcut {
   readonly key: string;
-  readonly place: string;
-  readonly word: MessageKey;
+  readonly screen: string;
+  readonly label: MessageKey;
   /** The permission that the shortcut requires. */
-  readonly does?: AccessAction;
+  readonly permission?: AccessAction;
 }
 
 /** Pressing `g` and then one of these keys opens a screen. */
-const goes: readonly Go[] = [
-  { key: 'o', place: 'overview', word: 'nav.overview' },
-  { key: 't', place: 'topology', word: 'nav.topology' },
-  { key: 'a', place: 'apps', word: 'nav.apps' },
-  { key: 'h', place: 'hosts', word: 'nav.hosts' },
-  { key: 'i', place: 'images', word: 'nav.images' },
-  { key: 'p', place: 'operations', word: 'nav.operations' },
-  { key: 'e', place: 'events', word: 'nav.events' },
-  { key: 'x', place: 'access', word: 'nav.access' },
-  { key: 'd', place: 'deploy', word: 'deploy.title', does: 'app.deploy' },
+const shortcuts: readonly Shortcut[] = [
+  { key: 'o', screen: 'overview', label: 'nav.overview' },
+  { key: 't', screen: 'topology', label: 'nav.topology' },
+  { key: 'a', screen: 'apps', label: 'nav.apps' },
+  { key: 'h', screen: 'hosts', label: 'nav.hosts' },
+  { key: 'i', screen: 'images', label: 'nav.images' },
+  { key: 'p', screen: 'operations', label: 'nav.operations' },
+  { key: 'e', screen: 'events', label: 'nav.events' },
+  { key: 'x', screen: 'access', label: 'nav.access' },
+  { key: 'd', screen: 'deploy', label: 'deploy.title', permission: 'app.deploy' },
 ];
 
 /** Every shortcut works until the permissions are loaded, so that no keystroke is lost. The screen checks the permission itself. */
-const isOpen = ({ does }: Go): boolean => does === undefined || me.value === undefined || may(does);
+const isAllowed = ({ permission }: Shortcut): boolean =>
+  permission === undefined || me.value === undefined || can(permission);
 
 /** The second key must follow the first within this time. */
 const CHORD_MS = 1_500;
 
 /** Registers the global keyboard shortcuts, which are ignored in inputs and dialogs. Returns a function that removes them. */
-export function listenToKeys(): () => void {
+export function registerShortcuts(): () => void {
   let chordUntil = 0;
   const press = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
-    const place =
-      event.timeStamp < chordUntil ? goes.find((go) => go.key === event.key && isOpen(go))?.place : undefined;
+    const screen =
+      event.timeStamp < chordUntil
+        ? shortcuts.find((shortcut) => shortcut.key === event.key && isAllowed(shortcut))?.screen
+        : undefined;
     chordUntil = 0;
-    if (place !== undefined) goTo(linkTo([place]));
+    if (screen !== undefined) goTo(linkTo([screen]));
     else if (event.key === 'g') chordUntil = event.timeStamp + CHORD_MS;
     else if (event.key === '/') document.querySelector<HTMLElement>('.main input[type="search"]')?.focus();
-    else if (event.key === '?') showKeys();
+    else if (event.key === '?') showShortcuts();
     else return;
     event.preventDefault();
   };
@@ -55,16 +58,16 @@ export function listenToKeys(): () => void {
 const isTyping = (target: EventTarget | null): boolean =>
   target instanceof HTMLElement && target.closest('input, textarea, select, dialog, [role="menu"]') !== null;
 
-export function showKeys(): void {
+export function showShortcuts(): void {
   openDialog(() => (
     <div>
       <h2 id="dialog-title">{t('keys.title')}</h2>
       <dl class="facts">
-        {goes.filter(isOpen).map(({ key, word }) => [
+        {shortcuts.filter(isAllowed).map(({ key, label }) => [
           <dt key={`${key}?`}>
             <kbd>g</kbd> <kbd>{key}</kbd>
           </dt>,
-          <dd key={key}>{t(word)}</dd>,
+          <dd key={key}>{t(label)}</dd>,
         ])}
         <dt>
           <kbd>/</kbd>

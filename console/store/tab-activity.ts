@@ -16,18 +16,18 @@ interface Tab {
  * Returns a signal that is true while the tab is visible, and for 10 s after it is hidden. A browser allows six connections per
  * origin for all tabs together, so inactive tabs close their streams. A tab opened in the background starts inactive.
  */
-export function watchedOf(tab: Tab): ReadonlySignal<boolean> {
-  const isWatched = signal(!tab.hidden);
+export function tabActivity(tab: Tab): ReadonlySignal<boolean> {
+  const isActive = signal(!tab.hidden);
   let timer: ReturnType<typeof setTimeout> | undefined;
   tab.addEventListener('visibilitychange', () => {
     clearTimeout(timer);
     if (!tab.hidden) {
-      isWatched.value = true;
+      isActive.value = true;
       return;
     }
     timer = setTimeout(() => {
-      isWatched.value = false;
+      isActive.value = false;
     }, HIDDEN_MS);
   });
-  return isWatched;
+  return isActive;
 }

@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
-import type { Reading } from '../store/resource.ts';
+import type { ResourceState } from '../store/resource.ts';
 import { t } from '../text/text.ts';
 import { ProblemBox } from './problem-box.tsx';
 
-interface ReadingViewProps<T> {
-  readonly of: Reading<T>;
+interface ResourceViewProps<T> {
+  readonly of: ResourceState<T>;
   readonly children: (value: T) => ComponentChildren;
 }
 
 /** Renders a resource's value, error or loading state. After an error the last value stays visible, unless it was deleted. */
-export function ReadingView<T>({ of: { value, problem }, children }: ReadingViewProps<T>) {
+export function ResourceView<T>({ of: { value, problem }, children }: ResourceViewProps<T>) {
   return (
     <>
       {problem !== undefined && <ProblemBox problem={problem} />}

@@ -10,10 +10,10 @@ export const me = signal<Me | undefined>(undefined);
 const allowed = computed(() => me.value && new Set(me.value.actions));
 
 /** Returns whether the signed-in user may perform the action. It is false until the permissions are loaded. */
-export const may = (action: AccessAction): boolean => allowed.value?.has(action) ?? false;
+export const can = (action: AccessAction): boolean => allowed.value?.has(action) ?? false;
 
 /** Loads the user's permissions and keeps them up to date. */
-export function useRights(): void {
+export function usePermissions(): void {
   const { value } = useItem('getMe', { topics: ['members'] });
   useEffect(() => {
     me.value = value;

@@ -1,24 +1,24 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
-interface FoldProps {
+interface CollapsibleProps {
   readonly title: string;
   /** A short summary of the content, shown next to the title. */
   readonly summary: string;
   /** Keeps the section expanded because it contains a validation error. */
-  readonly isFaulty?: boolean;
+  readonly hasError?: boolean;
   readonly children: ComponentChildren;
 }
 
 /** A section that is collapsed by default. */
-export function Fold({ title, summary, isFaulty = false, children }: FoldProps) {
+export function Collapsible({ title, summary, hasError = false, children }: CollapsibleProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <details
       class="panel fold"
-      open={isOpen || isFaulty}
+      open={isOpen || hasError}
       onToggle={({ currentTarget }) => {
-        if (isFaulty) currentTarget.open = true;
+        if (hasError) currentTarget.open = true;
         setOpen(currentTarget.open);
       }}
     >

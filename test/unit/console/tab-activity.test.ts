@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { watchedOf } from '../../../console/store/watched.ts';
+import { tabActivity } from '../../../console/store/tab-activity.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -16,26 +16,26 @@ function tabThatIs(hidden: boolean) {
     tab.hidden = isHidden;
     look();
   };
-  return { isWatched: watchedOf(tab), turn };
+  return { isActive: tabActivity(tab), turn };
 }
 
 it('a tab is active until it has been hidden for ten seconds in a row', () => {
-  const { isWatched, turn } = tabThatIs(false);
+  const { isActive, turn } = tabThatIs(false);
   turn(true);
   vi.advanceTimersByTime(9_000);
   turn(false);
   turn(true);
   vi.advanceTimersByTime(9_000);
-  expect(isWatched.value).toBe(true);
+  expect(isActive.value).toBe(true);
   vi.advanceTimersByTime(2_000);
-  expect(isWatched.value).toBe(false);
+  expect(isActive.value).toBe(false);
   turn(false);
-  expect(isWatched.value).toBe(true);
+  expect(isActive.value).toBe(true);
 });
 
 it('a tab that is opened in the background is inactive until it is shown', () => {
-  const { isWatched, turn } = tabThatIs(true);
-  expect(isWatched.value).toBe(false);
+  const { isActive, turn } = tabThatIs(true);
+  expect(isActive.value).toBe(false);
   turn(false);
-  expect(isWatched.value).toBe(true);
+  expect(isActive.value).toBe(true);
 });

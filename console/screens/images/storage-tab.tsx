@@ -7,15 +7,15 @@ import { useImageUsage } from '../../store/lists.ts';
 import { refresh, useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
-import { IfMay } from '../../ui/if-may.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Meter } from '../../ui/meter.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
-import { ReadingView } from '../../ui/reading.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
-import { WorkDialog } from './work-dialog.tsx';
+import { ImageOperationDialog } from './image-operation-dialog.tsx';
 
-const works = [
+const operations = [
   ['preheat', 'image.preheat'],
   ['verify', 'image.verify'],
   ['collect', 'image.gc'],
@@ -23,49 +23,52 @@ const works = [
 const rates = ['uploadBytesPerS', 'downloadBytesPerS', 'originBytesPerS'] as const;
 
 /** Shows the bandwidth limits and each host's image storage, with buttons to pre-pull, verify and collect garbage. */
-export function UpkeepTab() {
+export function StorageTab() {
   const settings = useItem('getImageSettings', { topics: ['images'] });
   const usage = useImageUsage();
   return (
     <div class="stack">
-      <ReadingView of={settings}>
+      <ResourceView of={settings}>
         {(found) => (
           <Panel
             title={t('limits.title')}
             actions={
-              <IfMay does="images.set">
+              <IfAllowed permission="images.set">
                 <button type="button" class="quiet" onClick={() => openDialog(() => <Limits settings={found} />)}>
                   {t('action.edit')}
                 </button>
-              </IfMay>
+              </IfAllowed>
             }
           >
-            <Facts facts={rates.map((rate) => [t(`limits.${rate}`), rateWords(found[rate])] as const)} />
+            <Facts facts={rates.map((rate) => [t(`limits.${rate}`), formatRate(found[rate])] as const)} />
           </Panel>
         )}
-      </ReadingView>
-      <ReadingView of={usage}>
+      </ResourceView>
+      <ResourceView of={usage}>
         {(all) => (
           <Panel
-            title={t('upkeep.stores')}
+            title={t('storage.stores')}
             isFlush
-            actions={works.map(([work, does]) => (
-              <IfMay key={work} does={does}>
-                <button type="button" onClick={() => openDialog(() => <WorkDialog work={work} />)}>
-                  {t(`upkeep.${work}`)}
+            actions={operations.map(([operationKind, permission]) => (
+              <IfAllowed key={operationKind} permission={permission}>
+                <button
+                  type="button"
+                  onClick={() => openDialog(() => <ImageOperationDialog operationKind={operationKind} />)}
+                >
+                  {t(`storage.${operationKind}`)}
                 </button>
-              </IfMay>
+              </IfAllowed>
             ))}
           >
-            <Table caption={t('upkeep.stores')} columns={columns()} items={all} keyOf={({ hostId }) => hostId} />
+            <Table caption={t('storage.stores')} columns={columns()} items={all} keyOf={({ hostId }) => hostId} />
           </Panel>
         )}
-      </ReadingView>
+      </ResourceView>
     </div>
   );
 }
 
-const rateWords = (bytesPerS: number | undefined): string =>
+const formatRate = (bytesPerS: number | undefined): string =>
   bytesPerS === undefined ? t('limits.none') : `${formatBytes(bytesPerS)}/s`;
 
 const columns = (): readonly Column<HostImageUsage>[] => [
@@ -77,11 +80,11 @@ const columns = (): readonly Column<HostImageUsage>[] => [
         label={t('images.stored')}
         used={usedBytes}
         total={quotaBytes}
-        words={t('capacity.of', { used: formatBytes(usedBytes), total: formatBytes(quotaBytes) })}
+        text={t('capacity.of', { used: formatBytes(usedBytes), total: formatBytes(quotaBytes) })}
       />
     ),
   },
-  { label: t('upkeep.pinned'), isNumber: true, cell: ({ pinnedBytes }) => formatBytes(pinnedBytes) },
+  { label: t('storage.pinned'), isNumber: true, cell: ({ pinnedBytes }) => formatBytes(pinnedBytes) },
   { label: t('images.diskFree'), isNumber: true, cell: ({ diskFreeBytes }) => formatBytes(diskFreeBytes) },
 ];
 
@@ -97,8 +100,8 @@ function Limits({ settings }: { readonly settings: ImageSettings }) {
     <ActionDialog
       title={t('limits.title')}
       action={t('action.save')}
-      canAct={rates.every((rate) => read(rate) !== undefined)}
-      onAct={async () => {
+      canSubmit={rates.every((rate) => read(rate) !== undefined)}
+      onSubmit={async () => {
         const body = Object.fromEntries(rates.map((rate) => [rate, read(rate) ?? null]));
         await call('changeImageSettings', { body });
         refresh('getImageSettings');
@@ -109,7 +112,7 @@ function Limits({ settings }: { readonly settings: ImageSettings }) {
         <TextField
           key={rate}
           label={t(`limits.${rate}`)}
-          fault={read(rate) === undefined ? t('form.unreadable') : undefined}
+          error={read(rate) === undefined ? t('form.invalid') : undefined}
           placeholder="20m"
           value={texts[rate] ?? ''}
           onText={(text) => setTexts({ ...texts, [rate]: text })}

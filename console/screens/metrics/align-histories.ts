@@ -5,13 +5,13 @@ import type { ChartColumns, Measure } from './series-of.ts';
  * Aligns the histories of several containers on one time axis. Hosts sample at different times, so the points are put into slots of
  * one step. A single empty slot repeats the previous value, and a longer gap stays empty.
  */
-export function sideBySide(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
+export function alignHistories(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
   const stepMs = Math.max(1, ...histories.map((history) => history.stepMs));
   const columns = histories.map((history) => slotsOf(history, measure, stepMs));
   const slots = columns.flatMap((column) => [...column.keys()]);
   if (slots.length === 0) return [[], ...histories.map(() => [])];
   // Use reduce, because spreading this many values into Math.min could exceed the argument limit.
-  const [first, last] = slots.reduce(([least, most], slot) => [Math.min(least, slot), Math.max(most, slot)], [
+  const [first, last] = slots.reduce(([min, max], slot) => [Math.min(min, slot), Math.max(max, slot)], [
     Number.POSITIVE_INFINITY,
     Number.NEGATIVE_INFINITY,
   ] as [number, number]);
@@ -23,8 +23,8 @@ export function sideBySide(histories: readonly UsageHistory[], measure: Measure)
 }
 
 /** Sums the histories per slot. A slot without any sample is a gap. */
-export function summed(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
-  const [atS, ...columns] = sideBySide(histories, measure);
+export function sumHistories(histories: readonly UsageHistory[], measure: Measure): ChartColumns {
+  const [atS, ...columns] = alignHistories(histories, measure);
   const sums = atS.map((_, index) => {
     const values = columns.flatMap((column) => column[index] ?? []);
     return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0);

@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
 import type { AccessAction } from '../../protocol/actions.ts';
-import { may, me } from '../store/rights.ts';
+import { can, me } from '../store/permissions.ts';
 
 interface Props {
-  readonly does: AccessAction;
+  readonly permission: AccessAction;
   readonly children: ComponentChildren;
   /** Rendered instead if the user lacks the permission, once the permissions are loaded. */
-  readonly otherwise?: ComponentChildren;
+  readonly fallback?: ComponentChildren;
 }
 
 /** Renders its children only if the signed-in user may perform the action. */
-export const IfMay = ({ does, children, otherwise }: Props) => (
-  <>{may(does) ? children : me.value !== undefined && otherwise}</>
+export const IfAllowed = ({ permission, children, fallback }: Props) => (
+  <>{can(permission) ? children : me.value !== undefined && fallback}</>
 );
