@@ -22,7 +22,7 @@ import type { Ask, Award, Bid, Claim, Offer as OfferOf } from './core/types.ts';
 
 const wire = shoal.auction;
 
-/** Gives a reservation back before it expires. */
+/** A request to release a reservation before it expires. */
 export interface Release {
   readonly reservationId: ReservationId;
 }
@@ -40,7 +40,7 @@ const Requirement = Type.Object({
   memoryBytes: Bytes,
   cpuMilli: CpuMilli,
   ports: Type.Array(PortSpec, { maxItems: limits.ports }),
-  // The cluster's selector and the version's own.
+  // The cluster's selector plus the version's own constraints.
   constraints: Type.Array(Constraint, { maxItems: 2 * limits.constraints }),
   maxPerHost: Type.Optional(replicas),
   affinity: Type.Optional(Type.Array(Affinity, { maxItems: limits.affinities })),
@@ -112,7 +112,7 @@ const readAsk = sameShape(
   }),
 );
 
-/** A list or a map of protobuf is never absent, so an empty one means that there is none. */
+/** Encodes and decodes an ask. Protobuf cannot omit a list or a map, so an empty one is decoded as absent. */
 export const askCodec: BodyCodec<Ask> = {
   encode: (ask) => readAsk.encode(ask as Parameters<typeof readAsk.encode>[0]),
   decode(body) {
@@ -165,7 +165,7 @@ export const bidCodec: BodyCodec<Bid> = {
   },
 };
 
-/** The spec travels as JSON, so that it has one schema everywhere. */
+/** Encodes and decodes an award. The spec is sent as JSON, so that one schema validates it everywhere. */
 export const awardCodec: BodyCodec<Award> = {
   encode({ spec, assignments, ...head }) {
     const specJson = Buffer.from(JSON.stringify(spec));
@@ -177,7 +177,7 @@ export const awardCodec: BodyCodec<Award> = {
   },
 };
 
-/** A host's answer to an award: a claim for each assignment. */
+/** Encodes and decodes a host's response to an award, which has one claim for each assignment. */
 export const claimsCodec: BodyCodec<{ readonly claims: readonly Claim[] }> = {
   encode: ({ claims }) =>
     wire.Claims.encode({ claims: claims.map((claim) => ({ ...claim, ports: [...claim.ports] })) }).finish(),

@@ -17,22 +17,22 @@ import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 
 const TICK_MS = 50;
 
-/** What to place. */
+/** The replicas to place in one auction. */
 export interface PlacementRequest {
   readonly app: App;
   readonly deployment: Deployment;
-  /** The one that the deployment names. */
+  /** The version to run. */
   readonly version: Version;
-  /** The cluster's rules; none for all hosts. */
+  /** The cluster's selector. An empty selector matches all hosts. */
   readonly selector: Cluster['selector'];
   readonly replicas: readonly number[];
-  /** The one host that may have them; undefined: any. */
+  /** The host that holds the replicas' volumes. If undefined, any host may be used. */
   readonly volumeHost?: HostId | undefined;
-  /** Hosts that they leave. */
+  /** The hosts that the replicas are moving away from. */
   readonly avoid?: readonly HostId[];
-  /** Containers of the app that are about to go: replicas are spread as if they were gone. */
+  /** Containers of the app that are about to be removed. They are not counted when spreading replicas. */
   readonly leaving?: readonly ContainerId[];
-  /** Nothing is awarded until there is room for all. */
+  /** If true, nothing is awarded unless every replica fits. */
   readonly allOrNothing: boolean;
 }
 
@@ -44,7 +44,7 @@ export interface AuctioneerDeps {
   readonly log: Log;
 }
 
-/** Carries out auctions: the core decides what to ask and whom to award, this makes the calls. */
+/** Runs auctions. The `Auction` state machine decides which hosts to ask and award, and this class makes the calls. */
 export class Auctioneer {
   readonly #deps: AuctioneerDeps;
   readonly #running = new Set<() => void>();
@@ -54,13 +54,13 @@ export class Auctioneer {
     this.#deps = deps;
   }
 
-  /** Places replicas of a deployment. Ends within the core's bounds, whatever the hosts do. */
-  place(wanted: PlacementRequest): Promise<AuctionOutcome> {
-    return this.#run(this.#open(wanted), headOf(wanted), this.#deps.hosts);
+  /** Places replicas of a deployment. The auction always ends within its own deadlines, even if hosts do not respond. */
+  place(request: PlacementRequest): Promise<AuctionOutcome> {
+    return this.#run(this.#open(request), headOf(request), this.#deps.hosts);
   }
 
-  /** How {@link place} would end now: the same auction with the same hosts, which hold and claim nothing for it. */
-  dryRun(wanted: PlacementRequest, signal: AbortSignal): Promise<AuctionOutcome> {
+  /** Predicts the outcome of {@link place}. It runs the same auction with the same hosts, but they reserve and claim nothing. */
+  dryRun(request: PlacementRequest, signal: AbortSignal): Promise<AuctionOutcome> {
     const given = new Map<HostId, readonly ContainerId[]>();
     const bidders: Bidders = {
       ask: (hostId, ask) => this.#deps.hosts.quote(hostId, { ...ask, given: given.get(hostId) ?? [] }, signal),
@@ -70,22 +70,22 @@ export class Auctioneer {
       },
       release: async () => {},
     };
-    return this.#run(this.#open(wanted), headOf(wanted), bidders, signal);
+    return this.#run(this.#open(request), headOf(request), bidders, signal);
   }
 
-  #open(wanted: PlacementRequest): Auction {
+  #open(request: PlacementRequest): Auction {
     const { view, hostId, clock } = this.#deps;
-    const { app, deployment, version, selector } = wanted;
+    const { app, deployment, version, selector } = request;
     const requirement = requirementOf(app, deployment, version, selector);
     const hosts = view.hosts().map((host) => hostItem(host, hostId));
-    const limits = { volumeHost: wanted.volumeHost, avoid: wanted.avoid ?? [] };
+    const limits = { volumeHost: request.volumeHost, avoid: request.avoid ?? [] };
     const { candidates, refusals } = chooseCandidates(hosts, requirement, { selector, ...limits }, () =>
       clock.random(),
     );
-    const goes = new Set(wanted.leaving);
+    const leavingIds = new Set(request.leaving);
     const placed = view
       .containersOf(app.group, app.name)
-      .filter(({ id }) => !goes.has(id))
+      .filter(({ id }) => !leavingIds.has(id))
       .map(({ hostId: at }) => hosts.find((host) => host.id === at));
     const countBy = (of: (host: Host | undefined) => string): ReadonlyMap<string, number> => {
       const counts = new Map<string, number>();
@@ -100,17 +100,17 @@ export class Auctioneer {
       auctionId: newId('reservation', clock.nowMs(), () => clock.random()),
       auctioneer: hostId,
       requirement,
-      replicas: wanted.replicas,
+      replicas: request.replicas,
       candidates,
       refusals,
       zoneReplicas: countBy((host) => host?.zone ?? ''),
       spread,
-      leaving: wanted.leaving,
-      allOrNothing: wanted.allOrNothing,
+      leaving: request.leaving,
+      allOrNothing: request.allOrNothing,
     });
   }
 
-  /** Ends running auctions, and every later one at once; what they held is released. */
+  /** Cancels running auctions and releases their reservations. Auctions started afterwards are cancelled immediately. */
   stop(): void {
     this.#isStopped = true;
     for (const cancel of this.#running) cancel();
@@ -119,11 +119,12 @@ export class Auctioneer {
   #run(auction: Auction, head: AwardHead, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
     const { clock } = this.#deps;
     const { promise, resolve } = Promise.withResolvers<AuctionOutcome>();
-    // Deadlines must not feel a clock that is set back, and stamps must look like the clock's.
+    // Start at wall-clock time, for timestamps, and advance monotonically, so that setting the clock back cannot delay
+    // deadlines.
     const startMs = clock.nowMs() - clock.monotonicMs();
     const context = (): Context => ({ nowMs: startMs + clock.monotonicMs(), rng: () => clock.random() });
     const apply = (effects: readonly AuctionEffect[]): void => {
-      for (const effect of effects) this.#carryOut(effect, { auction, head, bidders, context, apply, resolve });
+      for (const effect of effects) this.#perform(effect, { auction, head, bidders, context, apply, resolve });
     };
     const stopTicks = clock.every(TICK_MS, () => apply(auction.tick(context())));
     const cancel = () => apply(auction.cancel(context()));
@@ -137,32 +138,34 @@ export class Auctioneer {
     });
   }
 
-  #carryOut(effect: AuctionEffect, { auction, head, bidders, context, apply, resolve }: RunningAuction): void {
+  #perform(effect: AuctionEffect, { auction, head, bidders, context, apply, resolve }: RunningAuction): void {
     const { log } = this.#deps;
     switch (effect.type) {
       case 'ask':
-        // Also after the end: the core then gives back what a late offer holds.
+        // Deliver the bid even after the auction has ended, so that a late offer's reservation is released.
         bidders.ask(effect.hostId, effect.ask).then(
           (bid) => apply(auction.bid(effect.hostId, bid, context())),
           (error: unknown) => {
-            log.debug({ hostId: effect.hostId, error }, 'a host did not answer an ask');
+            log.debug({ hostId: effect.hostId, error }, 'a host did not respond to an ask');
             apply(auction.askFailed(effect.hostId, context()));
           },
         );
         break;
       case 'award': {
         const award: Award = { ...head, reservationId: effect.reservationId, assignments: effect.assignments };
-        // A failed call is not an answer: the core sends the award again.
+        // A failed call is only logged: the auction sends the award again.
         bidders.award(effect.hostId, award).then(
-          (answer) => apply(auction.awardReplied(effect.reservationId, answer, context())),
-          (error: unknown) => log.debug({ hostId: effect.hostId, error }, 'a host did not answer an award'),
+          (reply) => apply(auction.awardReplied(effect.reservationId, reply, context())),
+          (error: unknown) => log.debug({ hostId: effect.hostId, error }, 'a host did not respond to an award'),
         );
         break;
       }
       case 'release':
         bidders
           .release(effect.hostId, effect.reservationId)
-          .catch((error: unknown) => log.debug({ hostId: effect.hostId, error }, 'a release was lost; it expires'));
+          .catch((error: unknown) =>
+            log.debug({ hostId: effect.hostId, error }, 'could not release a reservation; it will expire'),
+          );
         break;
       case 'ended':
         resolve(effect.outcome);
@@ -171,14 +174,14 @@ export class Auctioneer {
   }
 }
 
-/** The hosts as one auction meets them. */
+/** The calls that an auction makes to hosts. */
 interface Bidders {
   ask(hostId: HostId, ask: Ask): Promise<Bid>;
   award(hostId: HostId, award: Award): Promise<AwardReply>;
   release(hostId: HostId, reservationId: ReservationId): Promise<void>;
 }
 
-/** What the effects of one auction need. */
+/** The state needed to perform the effects of one auction. */
 interface RunningAuction {
   readonly auction: Auction;
   readonly head: AwardHead;
@@ -201,11 +204,11 @@ const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   spec: resolvedSpec(version),
 });
 
-/** An app without a group is one of the same group. */
-const wholeName = (wish: Affinity, group: string): Affinity =>
-  wish.app.includes('/') ? wish : { ...wish, app: `${group}/${wish.app}` };
+/** Qualifies the app of an affinity rule. A name without a group refers to the same group. */
+const withGroup = (rule: Affinity, group: string): Affinity =>
+  rule.app.includes('/') ? rule : { ...rule, app: `${group}/${rule.app}` };
 
-/** What one replica of a version needs. */
+/** Returns the resources and placement rules of one replica of a version. */
 export function requirementOf(
   app: App,
   deployment: Pick<Deployment, 'cluster'>,
@@ -225,7 +228,7 @@ export function requirementOf(
     ports: spec.ports ?? [],
     constraints: [...selector, ...(spec.constraints ?? [])],
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
-    ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((wish) => wholeName(wish, app.group)) }),
+    ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),
     ...(spec.spread === undefined ? {} : { spread: spec.spread }),
   };
 }

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { Bytes, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Problem, Timestamp } from './common.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
-import { codedDetail } from './message.ts';
+import { CodedMessage, codedDetail } from './message.ts';
 import { RolloutView } from './rollout.ts';
 
 /** A rule that made a host refuse, or the filter leave it out. */
@@ -27,13 +27,16 @@ export const RefusalRule = Type.Union([
 ]);
 export type RefusalRule = Type.Static<typeof RefusalRule>;
 
+/** The longest `detail` of a refusal. */
+export const REFUSAL_DETAIL_MAX = 1_024;
+
 /** Why a host took no (more) replicas: the rule, one sentence with the numbers, and the numbers themselves. */
 export const Refusal = Type.Object(
   {
     hostId: HostIdSchema,
     hostName: Type.String({ maxLength: 63 }),
     rule: RefusalRule,
-    detail: Type.String({ maxLength: 1_024 }),
+    detail: Type.String({ maxLength: REFUSAL_DETAIL_MAX }),
     codedDetail,
     numbers: Type.Record(Type.String({ maxLength: 64 }), Type.Number(), { maxProperties: 16 }),
     /** Asking again soon may succeed: what is missing is held by other auctions' reservations, or the host did not answer. */
@@ -196,6 +199,8 @@ export const Move = Type.Object(
     hostId: HostIdSchema,
     /** Why, for people. */
     why: Type.Optional(Type.String({ maxLength: 256 })),
+    /** Present in a rebalance plan only. An operation does not store it, so that its record stays within the size limit. */
+    codedWhy: Type.Optional(CodedMessage),
   },
   { additionalProperties: false, $id: 'Move' },
 );

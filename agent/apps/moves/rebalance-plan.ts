@@ -1,3 +1,4 @@
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
@@ -64,7 +65,9 @@ export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: n
     const container = byId.get(containerId);
     if (container === undefined) return [];
     const { group, app, cluster, replica, hostId } = container;
-    return [{ containerId, group, app, cluster, replica, hostId, why: why.slice(0, 256) }];
+    return [
+      { containerId, group, app, cluster, replica, hostId, why: formatMessage(why).slice(0, 256), codedWhy: why },
+    ];
   });
 }
 

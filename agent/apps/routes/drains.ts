@@ -110,7 +110,7 @@ export const drainRoutes: Routes = (app, context) => {
       },
     },
     (request, reply) => {
-      const moves = [...platform.rebalancePlan(request.body.maxMoves ?? MOVES)];
+      const moves = platform.rebalancePlan(request.body.maxMoves ?? MOVES).map(({ codedWhy: _, ...move }) => move);
       return runOperation(platform, request, reply, { kind: 'rebalance.start', moves });
     },
   );

@@ -1,20 +1,20 @@
-import { plural } from '../../lib/core/format.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Ledger } from './ledger.ts';
-import type { Limit } from './slot-limits.ts';
+import { type Limit, withHeld } from './slot-limits.ts';
 import type { Requirement } from './types.ts';
 
 const ANY_NUMBER = Number.MAX_SAFE_INTEGER;
 
-/** Containers of an app on a host, and those that other auctions hold room for there. */
+/** The containers of an app on a host, and the slots that other auctions hold for that app there. */
 interface Count {
   readonly running: number;
   readonly held: number;
 }
 
 /**
- * What required affinities let in, by how many containers of an app are on the host. What other auctions hold counts as there for
- * `apart`, so that two auctions at once can't bring together what must be apart; it does not count for `with`, for it may come to
- * nothing.
+ * Returns the limit that each required affinity or anti-affinity rule sets on a host. For `apart`, slots held by other auctions
+ * count as containers, so that two concurrent auctions cannot put the apps on the same host. For `with`, they do not count,
+ * because they may be released.
  */
 export function affinityLimits(
   { affinity = [] }: Pick<Requirement, 'affinity'>,
@@ -27,29 +27,28 @@ export function affinityLimits(
       const numbers = { containers: running, reserved: held };
       if (rule === 'with') {
         const slots = running > 0 ? ANY_NUMBER : 0;
-        const detail = `needs to be with ${app}, which runs no container here`;
-        return { rule: 'affinity', slots, slotsUnheld: running + held > 0 ? ANY_NUMBER : 0, detail, numbers };
+        const message = msg('placement.affinity', { app });
+        return { rule: 'affinity', slots, slotsUnheld: running + held > 0 ? ANY_NUMBER : 0, message, numbers };
       }
-      const waiting = held > 0 ? `, ${held} reserved by another auction` : '';
-      const detail = `must be apart from ${app}: ${plural(running, 'container')} of it here${waiting}`;
+      const message = withHeld(msg('placement.anti-affinity', { app, count: running }), held);
       const slots = running + held > 0 ? 0 : ANY_NUMBER;
-      return { rule: 'anti-affinity', slots, slotsUnheld: running > 0 ? 0 : ANY_NUMBER, detail, numbers };
+      return { rule: 'anti-affinity', slots, slotsUnheld: running > 0 ? 0 : ANY_NUMBER, message, numbers };
     });
 }
 
-/** Containers here of apps that replicas would rather be with, and of those that they would rather be apart from. */
+/** Counts the host's containers that match a preferred affinity (`companions`) or a preferred anti-affinity (`rivals`). */
 export function preferredAffinityCounts(
   ledger: Ledger,
   { affinity = [] }: Requirement,
 ): { readonly companions?: number; readonly rivals?: number } {
-  const wished = affinity.filter(({ required }) => required !== true);
-  if (wished.length === 0) return {};
+  const preferred = affinity.filter(({ required }) => required !== true);
+  if (preferred.length === 0) return {};
   const count = (rule: 'with' | 'apart'): number =>
-    wished.filter((wish) => wish.rule === rule).reduce((sum, { app }) => sum + countIn(ledger, app).running, 0);
+    preferred.filter((each) => each.rule === rule).reduce((sum, { app }) => sum + countIn(ledger, app).running, 0);
   return { companions: count('with'), rivals: count('apart') };
 }
 
-/** By the host's own ledger. */
+/** Counts an app's containers and held slots in the host's ledger. */
 export function countIn(ledger: Ledger, app: string): Count {
   const running = [...ledger.claims.values()].filter((claim) => claim.app === app).length;
   const held = [...ledger.reservations.values()]

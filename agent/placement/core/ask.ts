@@ -1,6 +1,7 @@
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
+import { type Message, msg, toDetail, toMessage } from '../../../protocol/messages/message.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
-import type { Refusal, RefusalRule } from '../../../protocol/schemas/operation.ts';
+import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
@@ -9,12 +10,12 @@ import { choosePorts, fitsSpecs, type PortKey, type PortRange, portKey } from '.
 import { type Limit, slotLimits } from './slot-limits.ts';
 import type { Ask, Bid, Requirement } from './types.ts';
 
-/** What the host knows of itself besides its ledger, read for each ask. */
+/** The state of the host that is not in its ledger. It is read again for each ask. */
 export interface HostFacts {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly zone: string;
-  /** Facts, start-up labels and operators' labels merged. */
+  /** Detected labels, startup labels and labels set by operators, merged. */
   readonly labels: Readonly<Record<string, string>>;
   readonly isCordoned: boolean;
   readonly isEngineReady: boolean;
@@ -22,30 +23,30 @@ export interface HostFacts {
   /** Ports used by unmanaged containers and other processes. */
   readonly takenPorts: ReadonlySet<PortKey>;
   readonly portRange: PortRange;
-  /** The asked image is on the engine's disk. */
+  /** Whether the Docker engine already has the requested image. */
   readonly hasImage: boolean;
-  /** Of the asked app, here, in the last five minutes. */
+  /** Failures of the requested app on this host in the last five minutes. */
   readonly recentFailures: number;
 }
 
 /**
- * Answers an ask with an offer whose reservation holds memory, CPU and ports of its slots, or with a refusal.
+ * Responds to an ask with an offer or a refusal. An offer comes with a reservation of the memory, CPU and ports for its slots.
  *
- * An auction has one reservation per host. Asking again renews and may enlarge it under the same id, and never shrinks it, so
- * a repeated or late ask does no harm.
+ * An auction has at most one reservation per host. Asking again renews the reservation under the same id and may enlarge it, but
+ * never shrinks it, so a repeated or late ask is harmless.
  */
 export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context): Bid {
   const { auctionId, requirement, replicas } = request;
   expire(ledger, ctx.nowMs);
-  const held = takeBack(ledger, auctionId, requirement);
-  const verdict = verdictOnHost(requirement, facts);
-  if (verdict !== undefined) return refuse(facts, verdict, ledger, auctionId);
+  const held = removeOwnReservation(ledger, auctionId, requirement);
+  const hostWide = hostWideLimit(requirement, facts);
+  if (hostWide !== undefined) return refuse(facts, hostWide, ledger, auctionId);
 
   const wanted = Math.max(replicas, held?.slots.length ?? 0, 1);
   const counted = [...slotLimits(ledger, requirement), ...affinityLimits(requirement, (app) => countIn(ledger, app))];
   const reachable = Math.min(wanted, ...counted.map((each) => each.slots));
   const { slots, ports } = choosePortsOfSlots(ledger, requirement, facts, held, reachable, ctx.rng);
-  // Of rules that are equally tight a port comes last: it may be one that the container to be replaced has.
+  // Ports come last, so that they lose ties: the port may belong to the container that is being replaced.
   const all = [...counted, ...ports];
   const tightest = all.reduce((least, next) => (next.slots < least.slots ? next : least));
   const binding = { ...tightest, slotsUnheld: Math.min(...all.map((each) => each.slotsUnheld)) };
@@ -87,7 +88,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   };
 }
 
-/** The answer to an ask as it would be now, after awards of what is `given`: an offer that holds nothing. */
+/** Returns the bid that `ask` would return if the containers in `given` had been awarded. It does not change the ledger. */
 export function quote(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context): Bid {
   const copy = { ...ledger, claims: new Map(ledger.claims), reservations: new Map(ledger.reservations) };
   const { given = [], requirement } = request;
@@ -102,17 +103,17 @@ export function quote(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Conte
 }
 
 function stayingReplicas(ledger: Ledger, { requirement, leaving }: Ask): number {
-  const goes = new Set(leaving);
+  const leavingIds = new Set(leaving);
   const own = [...ledger.claims.values()].filter(({ appUid }) => appUid === requirement.appUid);
-  return own.filter(({ containerId }) => !goes.has(containerId)).length;
+  return own.filter(({ containerId }) => !leavingIds.has(containerId)).length;
 }
 
-/** What the labels that the replicas are spread over say here. */
+/** Returns this host's values for the labels that the replicas are spread over. */
 const spreadValuesOf = ({ spread }: Requirement, { labels }: HostFacts): { spreadValues?: readonly string[] } =>
   spread === undefined ? {} : { spreadValues: spread.map(({ label }) => labels[label] ?? '') };
 
-/** Takes the auction's own reservation out of the book, so that the rules see only what others hold. */
-function takeBack(ledger: Ledger, auctionId: string, requirement: Requirement): Reservation | undefined {
+/** Removes the auction's own reservation from the ledger, so that the rules count only what other auctions hold. */
+function removeOwnReservation(ledger: Ledger, auctionId: string, requirement: Requirement): Reservation | undefined {
   const own = [...ledger.reservations.values()].find((reservation) => reservation.auctionId === auctionId);
   if (own === undefined) return undefined;
   ledger.reservations.delete(own.id);
@@ -129,7 +130,7 @@ const refuse = (facts: HostFacts, limit: Limit, ledger: Ledger, auctionId: strin
   refusal: refusalOf(facts, limit, ledger, auctionId),
 });
 
-/** `olderAuctions` tells an auctioneer whether to give way (see auction.ts). */
+/** Builds a refusal. The auctioneer uses `olderAuctions` to decide how long to back off (see auction.ts). */
 function refusalOf(facts: HostFacts, limit: Limit, ledger: Ledger, auctionId: string): Refusal {
   const older = [...ledger.reservations.values()].filter((reservation) => reservation.auctionId < auctionId).length;
   const transient = limit.slotsUnheld > limit.slots;
@@ -137,21 +138,27 @@ function refusalOf(facts: HostFacts, limit: Limit, ledger: Ledger, auctionId: st
     hostId: facts.hostId,
     hostName: facts.hostName,
     rule: limit.rule,
-    detail: limit.detail,
+    ...toDetail(limit.message, REFUSAL_DETAIL_MAX),
     numbers: transient ? { ...limit.numbers, olderAuctions: older } : { ...limit.numbers },
     transient,
   };
 }
 
-function verdictOnHost(requirement: Requirement, facts: HostFacts): Limit | undefined {
-  const never = (rule: RefusalRule, detail: string): Limit => ({ rule, slots: 0, slotsUnheld: 0, detail, numbers: {} });
-  if (!facts.isEngineReady) return never('engine-unreachable', 'the Docker engine does not answer');
-  if (facts.isCordoned) return never('cordoned', 'the host is cordoned: it gets no new containers');
+function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | undefined {
+  const never = (rule: RefusalRule, message: Message): Limit => ({
+    rule,
+    slots: 0,
+    slotsUnheld: 0,
+    message,
+    numbers: {},
+  });
+  if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
+  if (facts.isCordoned) return never('cordoned', msg('placement.cordoned'));
   const matched = match(facts.labels, requirement.constraints);
-  return matched.ok ? undefined : never('constraint', matched.detail);
+  return matched.ok ? undefined : never('constraint', toMessage(matched.detail));
 }
 
-/** Ports for `count` replicas, those already held first, and the limit that ports set: none when all have theirs. */
+/** Chooses ports for `count` replicas, reusing those already held. Also returns a limit if there are not enough ports. */
 function choosePortsOfSlots(
   ledger: Ledger,
   { ports }: Requirement,
@@ -168,10 +175,10 @@ function choosePortsOfSlots(
     const choice = choosePorts(ports, (key) => isFirmlyTaken(key) || heldByOthers.has(key), facts.portRange, rng);
     if (!choice.ok) {
       const isFreeUnheld = choosePorts(ports, isFirmlyTaken, facts.portRange, rng).ok;
-      const detail = portDetail(choice.port, { own, claimed, heldByOthers }, facts);
+      const message = portMessage(choice.port, { own, claimed, heldByOthers }, facts);
       const numbers = { port: Number(choice.port?.split('/')[1] ?? 0) };
       const slotsUnheld = slots.length + Number(isFreeUnheld);
-      return { slots, ports: [{ rule: 'port-taken', slots: slots.length, slotsUnheld, detail, numbers }] };
+      return { slots, ports: [{ rule: 'port-taken', slots: slots.length, slotsUnheld, message, numbers }] };
     }
     slots.push(choice.ports);
     for (const port of choice.ports) own.add(portKey(port));
@@ -179,15 +186,15 @@ function choosePortsOfSlots(
   return { slots, ports: [] };
 }
 
-function portDetail(
+function portMessage(
   key: PortKey | undefined,
   taken: { own: ReadonlySet<PortKey>; claimed: ReadonlySet<PortKey>; heldByOthers: ReadonlySet<PortKey> },
   { takenPorts, portRange }: HostFacts,
-): string {
-  if (key === undefined) return `no free port from ${portRange.first} to ${portRange.last}`;
-  if (taken.own.has(key)) return `port ${key} can be published once per host`;
-  if (taken.claimed.has(key)) return `port ${key} is taken by another container`;
-  if (takenPorts.has(key)) return `port ${key} is taken by something that Shoal does not run`;
-  if (taken.heldByOthers.has(key)) return `port ${key} is reserved by another auction`;
-  return `port ${key} is asked for twice by the same container`;
+): Message {
+  if (key === undefined) return msg('placement.no-free-port', { first: portRange.first, last: portRange.last });
+  if (taken.own.has(key)) return msg('placement.port-once-per-host', { port: key });
+  if (taken.claimed.has(key)) return msg('placement.port-used-by-container', { port: key });
+  if (takenPorts.has(key)) return msg('placement.port-used-outside', { port: key });
+  if (taken.heldByOthers.has(key)) return msg('placement.port-held', { port: key });
+  return msg('placement.port-duplicate', { port: key });
 }

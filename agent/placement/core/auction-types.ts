@@ -6,29 +6,29 @@ import type { AwardResult } from './ledger.ts';
 import type { Ask, Assignment, Claim, Offer, Requirement } from './types.ts';
 
 export interface AuctionSetup {
-  /** Sorts by age: contending auctions give way to the one whose id is lower. An id of `newId` does. */
+  /** Must sort by age, as ids from `newId` do. Competing auctions give way to the one with the lower id. */
   readonly auctionId: string;
   readonly auctioneer: HostId;
   readonly requirement: Requirement;
-  /** Numbers of the replicas to place, each once. */
+  /** The numbers of the replicas to place, without duplicates. */
   readonly replicas: readonly number[];
-  /** In the order to ask, and why others are left out: `chooseCandidates`. */
+  /** The hosts to ask, in order, and the reasons why others were excluded. Both come from `chooseCandidates`. */
   readonly candidates: readonly Candidate[];
   readonly refusals: readonly Refusal[];
-  /** Replicas of the app in each zone as gossip has them, those of hosts that are no candidates included. */
+  /** The number of the app's replicas in each zone according to gossip, including those on hosts that are not candidates. */
   readonly zoneReplicas: ReadonlyMap<string, number>;
-  /** The same for labels that the requirement spreads over, in its order; undefined: it spreads over zones. */
+  /** The same counts for each label in the requirement's `spread`. Undefined if replicas are spread over zones. */
   readonly spread?: readonly SpreadTarget[] | undefined;
-  /** Containers of the app that are about to go, `limits.leavingContainers` at most; the counts above are without them. */
+  /** Containers of the app that are about to be removed, at most `limits.leavingContainers`. The counts above exclude them. */
   readonly leaving?: readonly ContainerId[] | undefined;
-  /** Award nothing until there is room for every replica: a first deploy. Otherwise place what fits: healing. */
+  /** If true, nothing is awarded unless every replica fits, as in a first deploy. If false, whatever fits is placed, as in healing. */
   readonly allOrNothing: boolean;
 }
 
-/** What the shell carries out. Calls may fail silently: the auction's deadlines cover that. */
+/** An action for the auctioneer service to perform. A call may fail silently, because the auction has its own deadlines. */
 export type AuctionEffect =
   | { readonly type: 'ask'; readonly hostId: HostId; readonly ask: Ask }
-  /** May come again with the same content; hosts answer it alike. */
+  /** The same award may be sent more than once. Hosts handle it idempotently. */
   | {
       readonly type: 'award';
       readonly hostId: HostId;
@@ -38,7 +38,7 @@ export type AuctionEffect =
   | { readonly type: 'release'; readonly hostId: HostId; readonly reservationId: ReservationId }
   | { readonly type: 'ended'; readonly outcome: AuctionOutcome };
 
-/** The answer to an award, as far as an auction looks. */
+/** The part of a host's response to an award that the auction uses. */
 export type AwardReply =
   | { readonly ok: true; readonly claims: readonly Pick<Claim, 'containerId'>[] }
   | Extract<AwardResult, { ok: false }>;
@@ -50,25 +50,25 @@ export interface Placement {
 }
 
 export interface AuctionOutcome {
-  /** `placed`: nothing is missing. `unplaceable`: see `refusals`. */
+  /** `placed` means that no replica is missing. For `unplaceable`, see `refusals`. */
   readonly kind: 'placed' | 'unplaceable' | 'cancelled';
-  /** Claimed by their hosts. With `allOrNothing` an unplaceable auction has some only when a host broke its offer. */
+  /** Replicas that their hosts have claimed. An unplaceable `allOrNothing` auction has some only if a host did not honour its offer. */
   readonly placed: readonly Placement[];
   /**
-   * Awarded without an answer: the host may have claimed them, so this auction gave them to nobody else. An award can't be
-   * carried out once its reservation has expired: `RESERVATION_MS` after the outcome the host's record tells the truth.
+   * Replicas whose award got no response. The host may have claimed them, so this auction did not award them to another host. A
+   * host rejects an award after its reservation expires, so `RESERVATION_MS` after the outcome the host's record is conclusive.
    */
   readonly unknown: readonly Placement[];
   readonly missing: readonly number[];
-  /** The last word of every host that took no (more) replicas. */
+  /** The latest refusal of every host that took no replicas or could take no more. */
   readonly refusals: readonly Refusal[];
-  /** Other auctions' reservations were in the way: another auction soon may do better. */
+  /** True if other auctions' reservations blocked this one, so that a retry may succeed soon. */
   readonly isTransient: boolean;
-  /** One for each round, oldest first. */
+  /** One decision per round, oldest first. */
   readonly decisions: readonly Decision[];
 }
 
-/** An offer that is held, and until when it may be awarded by this member's clock. */
+/** An offer that the auction holds, and the time until which it can be awarded, by this member's clock. */
 export interface HeldOffer {
   readonly offer: Offer;
   readonly expiresAtMs: number;

@@ -1,4 +1,5 @@
 import { type ContainerId, type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Decision, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
 import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, HeldOffer, Placement } from './auction-types.ts';
@@ -8,23 +9,29 @@ import { type AskTarget, describeRound, planAsks } from './rounds.ts';
 import type { Assignment, Bid, Offer } from './types.ts';
 
 export const ROUNDS_MAX = 8;
-/** A round of asks ends this long after most hosts answered, or {@link ASK_MS} after its start. Milliseconds. */
+/** A round of asks ends this long after most hosts have responded, and at the latest {@link ASK_MS} after it started. */
 export const STRAGGLERS_MS = 300;
 export const ASK_MS = 2_000;
-/** An award without an answer is sent again after this, {@link AWARD_ATTEMPTS} times in all. Milliseconds. */
+/** An award is sent again if there is no response within this time, up to {@link AWARD_ATTEMPTS} attempts in total. */
 export const AWARD_MS = 1_500;
 export const AWARD_ATTEMPTS = 3;
-/** Bounds of the pause after a round that failed for other auctions' reservations. Milliseconds. */
+/** The range of the backoff after a round that failed because of other auctions' reservations. */
 export const BACKOFF_MIN_MS = 50;
 export const BACKOFF_MAX_MS = 400;
-/** An offer is not awarded when it ends within this. Milliseconds. */
+/** An offer is not awarded if it expires within this time. */
 const EXPIRY_MARGIN_MS = 250;
 
 /**
- * What a candidate last said. `more`: gave all it was asked for. `contended`: others' reservations are in the way.
- * `limited`: gave something and has no more. `refused`: has nothing. `silent`: no answer once. `lost`: no answer twice.
+ * The result of the last ask to a candidate.
+ *
+ * - `more`: it offered everything that was asked for.
+ * - `contended`: other auctions' reservations limit it.
+ * - `limited`: it offered some replicas and can take no more.
+ * - `refused`: it can take none.
+ * - `silent`: it failed to respond once.
+ * - `lost`: it failed to respond twice.
  */
-type Standing = 'more' | 'contended' | 'limited' | 'refused' | 'silent' | 'lost';
+type CandidateState = 'more' | 'contended' | 'limited' | 'refused' | 'silent' | 'lost';
 
 interface PendingAward {
   readonly offer: Offer;
@@ -45,7 +52,7 @@ type Awarding = {
   readonly kind: 'awarding';
   readonly wanted: number;
   readonly offers: readonly Offer[];
-  readonly lost: ReadonlyMap<HostId, string>;
+  readonly lost: ReadonlyMap<HostId, Message>;
   readonly pending: Map<ReservationId, PendingAward>;
 };
 
@@ -57,15 +64,15 @@ type Phase =
   | { readonly kind: 'ended' };
 
 /**
- * One auction, from the first ask to its outcome, as its auctioneer runs it: asks in rounds, fills the offers, awards.
+ * The state machine of one auction. It asks hosts for bids in rounds, assigns replicas to the offers, and sends the awards.
  *
- * It is not stored. If the auctioneer dies, reservations expire by themselves and claims show in the hosts' records.
- * Two auctions that each hold half of what both need do not wait for each other: one that lacks something releases
- * everything before it pauses, the younger one longer.
+ * An auction is not persisted. If the auctioneer crashes, its reservations expire and its claims appear in the hosts' records.
+ * Two auctions that each hold half of what both need cannot deadlock: an auction that is short of capacity releases everything
+ * before it backs off, and the younger auction backs off longer.
  */
 export class Auction {
   readonly #setup: AuctionSetup;
-  readonly #standings = new Map<HostId, Standing>();
+  readonly #states = new Map<HostId, CandidateState>();
   readonly #held = new Map<HostId, HeldOffer>();
   readonly #refusals: Map<HostId, Refusal>;
   readonly #placed: Placement[] = [];
@@ -85,50 +92,50 @@ export class Auction {
     return this.#phase.kind === 'ended';
   }
 
-  /** new -> asking, or ended when there is nothing to place or nobody to ask. */
+  /** Starts the auction. Transition: new -> asking, or ended if there is nothing to place or no host to ask. */
   start(ctx: Context): AuctionEffect[] {
     if (this.#phase.kind !== 'new') throw new Error('an auction starts once');
     return this.#next(ctx);
   }
 
-  /** A host answered an ask. asking -> awarding, asking, backing-off or ended when it was the last one. */
+  /** Handles a host's bid. Transition after the last bid of a round: asking -> awarding, asking, backing-off or ended. */
   bid(hostId: HostId, bid: Bid, ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     if (phase.kind !== 'asking' || !phase.asked.has(hostId)) return this.#releaseLate(hostId, bid);
     if (bid.ok) this.#hold(hostId, bid.offer, phase.startedAtMs);
     else this.#refuse(hostId, bid.refusal);
     phase.waiting.delete(hostId);
-    return this.#closeWhenAnswered(phase, ctx);
+    return this.#closeWhenAllReplied(phase, ctx);
   }
 
-  /** An ask failed: no need to wait for its deadline. The same edges as {@link bid}. */
+  /** Handles a failed ask, so that the round need not wait for its deadline. The transitions are those of {@link bid}. */
   askFailed(hostId: HostId, ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     if (phase.kind !== 'asking' || !phase.waiting.delete(hostId)) return [];
     this.#silent(hostId);
-    return this.#closeWhenAnswered(phase, ctx);
+    return this.#closeWhenAllReplied(phase, ctx);
   }
 
   /**
-   * A host answered an award. awarding -> asking, backing-off or ended when it was the last one.
-   * Replicas without a claim are missing again. A failed call is not an answer: say nothing, the award is sent again.
+   * Handles a host's response to an award. Transition after the last response: awarding -> asking, backing-off or ended.
+   * Replicas that the host did not claim are missing again. Do not report a failed call here: the auction sends the award again.
    */
-  awardReplied(reservationId: ReservationId, answer: AwardReply, ctx: Context): AuctionEffect[] {
+  awardReplied(reservationId: ReservationId, reply: AwardReply, ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     const award = phase.kind === 'awarding' ? phase.pending.get(reservationId) : undefined;
     if (phase.kind !== 'awarding' || award === undefined) return [];
     phase.pending.delete(reservationId);
-    const claimed = new Set(answer.ok ? answer.claims.map((claim) => claim.containerId) : []);
+    const claimed = new Set(reply.ok ? reply.claims.map((claim) => claim.containerId) : []);
     const { hostId } = award.offer;
     for (const { replica, containerId } of award.assignments) {
       if (claimed.has(containerId)) this.#placed.push({ replica, containerId, hostId });
       else this.#missing = [...this.#missing, replica].sort((a, b) => a - b);
     }
-    if (!answer.ok) this.#standings.set(hostId, answer.reason === 'reservation-expired' ? 'more' : 'refused');
+    if (!reply.ok) this.#states.set(hostId, reply.reason === 'reservation-expired' ? 'more' : 'refused');
     return this.#closeWhenAwarded(phase, ctx);
   }
 
-  /** Deadlines: to be called every 100 ms or so. Any phase -> the next. */
+  /** Checks the deadlines of the current phase. Call it about every 100 ms. */
   tick(ctx: Context): AuctionEffect[] {
     const phase = this.#phase;
     if (phase.kind === 'asking') {
@@ -138,12 +145,12 @@ export class Auction {
       );
       return ctx.nowMs >= lateAtMs ? this.#closeAsking(phase, ctx) : [];
     }
-    if (phase.kind === 'awarding') return this.#remindAwards(phase, ctx);
+    if (phase.kind === 'awarding') return this.#resendAwards(phase, ctx);
     if (phase.kind === 'backing-off' && ctx.nowMs >= phase.untilMs) return this.#openRound(ctx);
     return [];
   }
 
-  /** Somebody no longer wants it. Any phase -> ended; awards on their way become `unknown`. */
+  /** Cancels the auction. Transition: any phase -> ended. Awards in flight are reported as `unknown`. */
   cancel(ctx: Context): AuctionEffect[] {
     if (this.#phase.kind === 'ended') return [];
     if (this.#phase.kind === 'awarding') {
@@ -153,17 +160,17 @@ export class Auction {
     return this.#end('cancelled');
   }
 
-  /** asking | awarding -> asking again, backing-off or ended. */
+  /** Transition: asking or awarding -> asking, backing-off or ended. */
   #next(ctx: Context): AuctionEffect[] {
     if (this.#missing.length === 0) return this.#end('placed');
     if (this.#round >= ROUNDS_MAX) return this.#giveUp(ctx);
-    const standings = this.#setup.candidates.map(({ hostId }) => this.#standings.get(hostId));
-    const hasHope = standings.some((said) => said === undefined || said === 'more' || said === 'silent');
-    if (hasHope) return this.#openRound(ctx);
-    return standings.includes('contended') ? this.#backOff(ctx) : this.#giveUp(ctx);
+    const states = this.#setup.candidates.map(({ hostId }) => this.#states.get(hostId));
+    const canAskAgain = states.some((state) => state === undefined || state === 'more' || state === 'silent');
+    if (canAskAgain) return this.#openRound(ctx);
+    return states.includes('contended') ? this.#backOff(ctx) : this.#giveUp(ctx);
   }
 
-  /** new | asking | awarding | backing-off -> asking. Each round looks at twice as many candidates as the one before. */
+  /** Transition to asking. Each round considers twice as many candidates as the previous one. */
   #openRound(ctx: Context): AuctionEffect[] {
     const width = CANDIDATES_MAX * 2 ** this.#round;
     this.#round++;
@@ -186,19 +193,19 @@ export class Auction {
   }
 
   #target({ hostId, zone }: Candidate): AskTarget[] {
-    const said = this.#standings.get(hostId);
-    if (said === 'refused' || said === 'lost') return [];
+    const state = this.#states.get(hostId);
+    if (state === 'refused' || state === 'lost') return [];
     const held = this.#held.get(hostId)?.offer.slots ?? 0;
-    return [{ hostId, zone, held, mayGiveMore: held === 0 || said !== 'limited' }];
+    return [{ hostId, zone, held, mayGiveMore: held === 0 || state !== 'limited' }];
   }
 
-  #closeWhenAnswered(phase: Asking, ctx: Context): AuctionEffect[] {
+  #closeWhenAllReplied(phase: Asking, ctx: Context): AuctionEffect[] {
     if (phase.waiting.size === 0) return this.#closeAsking(phase, ctx);
     if (phase.waiting.size * 2 < phase.asked.size) phase.mostAtMs ??= ctx.nowMs;
     return [];
   }
 
-  /** asking -> awarding when the offers will do, otherwise whatever is next. */
+  /** Transition: asking -> awarding if the offers are sufficient. Otherwise `#next` decides. */
   #closeAsking(phase: Asking, ctx: Context): AuctionEffect[] {
     for (const hostId of phase.waiting) this.#silent(hostId);
     for (const [hostId, { expiresAtMs }] of this.#held) {
@@ -212,7 +219,7 @@ export class Auction {
     return this.#next(ctx);
   }
 
-  /** Replicas that each zone has, with those of this auction. */
+  /** Counts the replicas in each zone, including those that this auction has awarded. */
   #zones(): ReadonlyMap<string, number> {
     const { zoneReplicas, candidates } = this.#setup;
     const zones = new Map(zoneReplicas);
@@ -223,7 +230,7 @@ export class Auction {
     return zones;
   }
 
-  /** asking -> awarding: the best offers get the replicas, the others are released. */
+  /** Transition: asking -> awarding. The best offers get the replicas, and the others are released. */
   #award(ctx: Context): AuctionEffect[] {
     const { requirement, spread } = this.#setup;
     const offers = [...this.#held.values()].map(({ offer }) => offer);
@@ -253,8 +260,8 @@ export class Auction {
     return [...[...pending.values()].map(toAward), ...this.#releaseAll()];
   }
 
-  /** Sends unanswered awards again; gives up those that stay so. An award is ambiguous until it is answered. */
-  #remindAwards(phase: Awarding, ctx: Context): AuctionEffect[] {
+  /** Resends awards that got no response, and gives up after the last attempt. Until a host responds, the result of its award is unknown. */
+  #resendAwards(phase: Awarding, ctx: Context): AuctionEffect[] {
     const effects: AuctionEffect[] = [];
     for (const [reservationId, award] of phase.pending) {
       if (ctx.nowMs < award.againAtMs) continue;
@@ -271,7 +278,7 @@ export class Auction {
   }
 
   #giveUpAward({ offer: { hostId }, assignments }: PendingAward): void {
-    this.#standings.set(hostId, 'lost');
+    this.#states.set(hostId, 'lost');
     for (const { replica, containerId } of assignments) this.#unknown.push({ replica, containerId, hostId });
   }
 
@@ -281,7 +288,7 @@ export class Auction {
     return this.#next(ctx);
   }
 
-  /** asking | awarding -> backing-off, holding nothing. An auction that met an older one waits longer. */
+  /** Transition: asking or awarding -> backing-off. Releases all offers. An auction that competes with an older one waits longer. */
   #backOff(ctx: Context): AuctionEffect[] {
     const isYounger = [...this.#refusals.values()].some(({ numbers }) => (numbers.olderAuctions ?? 0) > 0);
     const half = (BACKOFF_MAX_MS - BACKOFF_MIN_MS) / 2;
@@ -290,7 +297,7 @@ export class Auction {
     return this.#releaseAll();
   }
 
-  /** Any phase -> ended. When nobody was worth asking, that is the decision. */
+  /** Transition: any phase -> ended. If no host was asked, it records one decision that contains the refusals. */
   #giveUp(ctx: Context): AuctionEffect[] {
     if (this.#decisions.length === 0) {
       this.#record({ wanted: this.#missing.length, offers: [], lost: new Map() }, ctx);
@@ -313,7 +320,7 @@ export class Auction {
     return [...this.#releaseAll(), { type: 'ended', outcome }];
   }
 
-  /** Notes a round; what it awarded is what has been placed since the last one. */
+  /** Records the decision of a round. The round awarded everything that was placed since the previous decision. */
   #record({ wanted, offers, lost }: Pick<Awarding, 'wanted' | 'offers' | 'lost'>, ctx: Context): void {
     const before = new Set(this.#decisions.flatMap(({ placed }) => placed.map(({ containerId }) => containerId)));
     const placed = [...this.#placed, ...this.#unknown].filter(({ containerId }) => !before.has(containerId));
@@ -322,30 +329,30 @@ export class Auction {
     this.#decisions.push(describeRound({ nowMs: ctx.nowMs, auctioneer, wanted, offers, refusals, lost, placed }));
   }
 
-  /** The reservation may be as old as the ask. */
+  /** Keeps an offer. Its expiry is counted from the ask, because the host may have made the reservation that early. */
   #hold(hostId: HostId, offer: Offer, askedAtMs: number): void {
     this.#held.set(hostId, { offer: { ...offer, hostId }, expiresAtMs: askedAtMs + offer.expiresInMs });
     const { limitedBy } = offer;
-    this.#standings.set(hostId, limitedBy === undefined ? 'more' : limitedBy.transient ? 'contended' : 'limited');
+    this.#states.set(hostId, limitedBy === undefined ? 'more' : limitedBy.transient ? 'contended' : 'limited');
     if (limitedBy === undefined) this.#refusals.delete(hostId);
     else this.#refusals.set(hostId, limitedBy);
   }
 
   #refuse(hostId: HostId, refusal: Refusal): void {
     this.#held.delete(hostId);
-    this.#standings.set(hostId, refusal.transient ? 'contended' : 'refused');
+    this.#states.set(hostId, refusal.transient ? 'contended' : 'refused');
     this.#refusals.set(hostId, { ...refusal, hostId });
   }
 
   #silent(hostId: HostId): void {
-    this.#standings.set(hostId, this.#standings.get(hostId) === 'silent' ? 'lost' : 'silent');
+    this.#states.set(hostId, this.#states.get(hostId) === 'silent' ? 'lost' : 'silent');
     const hostName = this.#setup.candidates.find((candidate) => candidate.hostId === hostId)?.hostName ?? '';
-    const detail = 'the host did not answer in time';
-    // A busy host may answer next time; one that is dead is known as such before long.
-    this.#refusals.set(hostId, { hostId, hostName, rule: 'no-answer', detail, numbers: {}, transient: true });
+    const detail = toDetail(msg('placement.no-response'));
+    // The refusal is transient: a busy host may respond next time, and a dead host is detected soon.
+    this.#refusals.set(hostId, { hostId, hostName, rule: 'no-answer', ...detail, numbers: {}, transient: true });
   }
 
-  /** A bid that came too late, or twice: what it reserved is given back unless it is the reservation in use. */
+  /** Handles a late or duplicate bid. Releases its reservation, unless the auction is using that reservation. */
   #releaseLate(hostId: HostId, bid: Bid): AuctionEffect[] {
     if (!bid.ok) return [];
     const { reservationId } = bid.offer;
@@ -355,16 +362,9 @@ export class Auction {
   }
 
   #releaseAll(): AuctionEffect[] {
-    const releases = [...this.#held].map(
-      ([
-        hostId,
-        {
-          offer: { reservationId },
-        },
-      ]): AuctionEffect => {
-        return { type: 'release', hostId, reservationId };
-      },
-    );
+    const releases = [...this.#held].map(([hostId, { offer }]): AuctionEffect => {
+      return { type: 'release', hostId, reservationId: offer.reservationId };
+    });
     this.#held.clear();
     return releases;
   }

@@ -1,23 +1,23 @@
 import type { UnmanagedContainer } from '../../../protocol/schemas/host.ts';
 
 export interface MemoryFacts {
-  /** Physical memory of the host. Bytes. */
+  /** The physical memory of the host. */
   readonly totalBytes: number;
-  /** Kept for the system, the engine and the agent. Bytes. */
+  /** The memory set aside for the operating system, Docker and the agent. */
   readonly reserveBytes: number;
   readonly unmanaged: readonly Pick<UnmanagedContainer, 'running' | 'memoryBytes'>[];
-  /** What a running unmanaged container without a limit counts. Bytes. */
+  /** The memory assumed for a running unmanaged container that has no limit. */
   readonly unlimitedBytes: number;
 }
 
 export interface MemoryCapacity {
-  /** What unmanaged containers may use. Bytes. */
+  /** The memory that unmanaged containers may use. */
   readonly unmanagedBytes: number;
-  /** What the host may promise to its containers, never below 0. Bytes. */
+  /** The memory that the host can reserve for Shoal's containers. It is never negative. */
   readonly allocatableBytes: number;
 }
 
-/** allocatable = total - reserve - what running unmanaged containers may use. */
+/** Computes allocatable memory: total - reserve - the limits of running unmanaged containers. */
 export function memoryCapacity(facts: MemoryFacts): MemoryCapacity {
   let unmanagedBytes = 0;
   for (const container of facts.unmanaged) {

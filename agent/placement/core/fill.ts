@@ -1,38 +1,38 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Spread } from '../../../protocol/schemas/version.ts';
-import { plural } from '../../lib/core/format.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { FAILURES_TO_COME_LAST } from './recent-failures.ts';
 import type { Offer } from './types.ts';
 
 export interface FillInput {
-  /** At most one per host. */
+  /** At most one offer per host. */
   readonly offers: readonly Offer[];
-  /** How many to place. */
+  /** The number of replicas to place. */
   readonly replicas: number;
-  /** Limit of one replica. Bytes. */
+  /** The memory limit of one replica. */
   readonly memoryBytes: number;
-  /** Replicas of the app that the asker knows of in each zone; hosts that did not offer count through it. */
+  /** The app's replicas in each zone according to gossip. This also counts replicas on hosts that made no offer. */
   readonly zoneReplicas: ReadonlyMap<string, number>;
-  /** Labels to spread over instead of zones, with how many replicas each of their values has by gossip. */
+  /** The labels to spread over instead of zones. */
   readonly spread?: readonly SpreadTarget[];
   readonly rng: () => number;
 }
 
-/** One label to spread over. */
+/** A label to spread over. `known` has the number of replicas for each of its values, according to gossip. */
 export interface SpreadTarget extends Spread {
   readonly known: ReadonlyMap<string, number>;
 }
 
 export interface Filling {
-  /** The host of each replica in turn; shorter than asked when the offers have too few slots. */
+  /** The host for each replica, in order. The list is shorter than requested if the offers have too few slots. */
   readonly hosts: readonly HostId[];
-  /** Why a host with a free slot got nothing: how it compares with the host chosen last. */
-  readonly lost: ReadonlyMap<HostId, string>;
+  /** For each host that had a free slot and got no replica, how it compares with the host that was chosen last. */
+  readonly lost: ReadonlyMap<HostId, Message>;
 }
 
-/** An offer as it stands after the picks so far. */
-interface Standing {
+/** An offer and the number of replicas assigned to it so far. */
+interface Contender {
   readonly offer: Offer;
   readonly random: number;
   assigned: number;
@@ -40,32 +40,40 @@ interface Standing {
 
 interface Criterion {
   /** The lower value wins. */
-  readonly value: (standing: Standing) => number;
-  readonly shown: (standing: Standing) => string;
+  readonly value: (contender: Contender) => number;
+  readonly describe: (contender: Contender) => Message;
 }
 
-/** Ratios closer than this count as equal, or the criteria after it would never be heard on real hosts. */
+/** Headroom ratios are rounded to this step. Otherwise real hosts would never tie, and later criteria would never apply. */
 const HEADROOM_STEP = 0.05;
 
 /**
- * Gives each replica in turn to the best offer. In order: hosts that keep failing this app last, zones (or values of other
- * labels) with few replicas of it for their weight, hosts with few, hosts without apps that it would rather be apart from, hosts
- * with those that it would rather be with, hosts that failed it lately later, memory headroom ratio after placing, image on disk, fewest
- * containers, chance, host id. Greedy is exact here: slots are interchangeable and every pick raises only its own counts.
+ * Assigns each replica in turn to the best offer. The criteria, most important first:
+ *
+ * 1. The host does not fail this app repeatedly.
+ * 2. Its zone (or other spread label value) has few replicas of the app for its weight.
+ * 3. It has few replicas of the app.
+ * 4. It has few containers that match a preferred anti-affinity, then many that match a preferred affinity.
+ * 5. It has few recent failures of the app.
+ * 6. It has a large share of free memory after placing.
+ * 7. It already has the image.
+ * 8. It has few containers. Remaining ties are broken at random, then by host id.
+ *
+ * The greedy choice is optimal, because slots are interchangeable and each pick raises only its own counts.
  */
 export function fill({ offers, replicas, memoryBytes, zoneReplicas, spread, rng }: FillInput): Filling {
-  const standings = [...offers]
+  const contenders = [...offers]
     .sort((a, b) => compareText(a.hostId, b.hostId))
-    .map((offer): Standing => ({ offer, random: rng(), assigned: 0 }));
+    .map((offer): Contender => ({ offer, random: rng(), assigned: 0 }));
   const places = (spread ?? [{ label: 'zone', known: zoneReplicas }]).map((target, index) =>
-    placesOf(standings, target, spread === undefined ? undefined : index),
+    placesOf(contenders, target, spread === undefined ? undefined : index),
   );
   const order = criteria(places, memoryBytes);
 
   const hosts: HostId[] = [];
-  const lost = new Map<HostId, string>();
+  const lost = new Map<HostId, Message>();
   while (hosts.length < replicas) {
-    const open = standings.filter(({ offer, assigned }) => assigned < offer.slots);
+    const open = contenders.filter(({ offer, assigned }) => assigned < offer.slots);
     const [first, ...rest] = open;
     if (first === undefined) break;
     const best = rest.reduce((least, next) => (compare(next, least, order) < 0 ? next : least), first);
@@ -77,7 +85,7 @@ export function fill({ offers, replicas, memoryBytes, zoneReplicas, spread, rng 
   return { hosts, lost };
 }
 
-/** What replicas are spread over: the values of one label, and how many replicas each has. */
+/** One label that replicas are spread over, with the number of replicas for each of its values. */
 interface Places {
   readonly label: string;
   readonly of: (offer: Offer) => string;
@@ -85,83 +93,91 @@ interface Places {
   readonly weightOf: (value: string) => number;
 }
 
-/** @param index of the label among those that the ask names; undefined: zones */
+/** @param index the label's position in the ask's `spread`, or undefined for zones */
 function placesOf(
-  standings: readonly Standing[],
+  contenders: readonly Contender[],
   { label, weights, known }: SpreadTarget,
   index: number | undefined,
 ): Places {
   const of = (offer: Offer) => (index === undefined ? offer.zone : (offer.spreadValues?.[index] ?? ''));
   const offered = new Map<string, number>();
-  for (const { offer } of standings) offered.set(of(offer), (offered.get(of(offer)) ?? 0) + offer.appReplicas);
-  // The greater of what gossip says and what the offers say: either may be behind.
+  for (const { offer } of contenders) offered.set(of(offer), (offered.get(of(offer)) ?? 0) + offer.appReplicas);
+  // Use the higher of the counts from gossip and from the offers, because either may be stale.
   const counts = new Map([...offered].map(([value, count]) => [value, Math.max(count, known.get(value) ?? 0)]));
   const weightOf = (value: string) => (weights === undefined ? 1 : (weights[value] ?? 0));
   return { label, of, counts, weightOf };
 }
 
 function criteria(places: readonly Places[], memoryBytes: number): Criterion[] {
-  const headroom = ({ offer, assigned }: Standing) =>
+  const headroom = ({ offer, assigned }: Contender) =>
     (offer.memoryFreeBytes - memoryBytes * (assigned + 1)) / Math.max(1, offer.memoryAllocatableBytes);
-  const failures = ({ offer }: Standing) => offer.recentFailures;
-  const shownFailures = (s: Standing) => `${plural(failures(s), 'recent failure')} of the app`;
-  const replicas = ({ offer, assigned }: Standing) => offer.appReplicas + assigned;
-  const rivals = ({ offer }: Standing) => offer.rivals ?? 0;
-  const companions = ({ offer }: Standing) => offer.companions ?? 0;
-  const containers = ({ offer, assigned }: Standing) => offer.containers + assigned;
+  const failures = ({ offer }: Contender) => offer.recentFailures;
+  const describeFailures = (s: Contender) => msg('placement.score-failures', { count: failures(s) });
+  const replicas = ({ offer, assigned }: Contender) => offer.appReplicas + assigned;
+  const antiAffinity = ({ offer }: Contender) => offer.rivals ?? 0;
+  const affinity = ({ offer }: Contender) => offer.companions ?? 0;
+  const containers = ({ offer, assigned }: Contender) => offer.containers + assigned;
   return [
-    { value: (s) => Number(failures(s) >= FAILURES_TO_COME_LAST), shown: shownFailures },
+    { value: (s) => Number(failures(s) >= FAILURES_TO_COME_LAST), describe: describeFailures },
     ...places.map(spreadCriterion),
-    { value: replicas, shown: (s) => `${plural(replicas(s), 'replica')} of the app there` },
-    { value: rivals, shown: (s) => `${plural(rivals(s), 'container')} to be apart from` },
-    { value: (s) => -companions(s), shown: (s) => `${plural(companions(s), 'container')} to be with` },
-    { value: failures, shown: shownFailures },
+    { value: replicas, describe: (s) => msg('placement.score-replicas', { count: replicas(s) }) },
+    { value: antiAffinity, describe: (s) => msg('placement.score-anti-affinity', { count: antiAffinity(s) }) },
+    { value: (s) => -affinity(s), describe: (s) => msg('placement.score-affinity', { count: affinity(s) }) },
+    { value: failures, describe: describeFailures },
     {
       value: (s) => -Math.round(headroom(s) / HEADROOM_STEP),
-      shown: (s) => `${Math.round(headroom(s) * 100)} % of memory free after placing`,
+      describe: (s) => msg('placement.score-memory', { percent: Math.round(headroom(s) * 100) }),
     },
     {
       value: (s) => Number(!s.offer.imagePresent),
-      shown: (s) => (s.offer.imagePresent ? 'image there' : 'image not there'),
+      describe: (s) => msg(s.offer.imagePresent ? 'placement.score-image-present' : 'placement.score-image-absent'),
     },
-    { value: containers, shown: (s) => plural(containers(s), 'container') },
-    { value: (s) => s.random, shown: () => 'equal otherwise, chosen by chance' },
+    { value: containers, describe: (s) => msg('placement.score-containers', { count: containers(s) }) },
+    { value: (s) => s.random, describe: () => msg('placement.score-tie') },
   ];
 }
 
-/** The value with the fewest replicas for its weight comes first; one without weight only when there is no other. */
+/** Prefers the label value with the fewest replicas for its weight. A value without a weight is used only if there is no other. */
 function spreadCriterion({ label, of, counts, weightOf }: Places): Criterion {
-  const count = ({ offer }: Standing) => counts.get(of(offer)) ?? 0;
-  const name = (s: Standing) => `${label} ${of(s.offer) || '(none)'}`;
+  const count = ({ offer }: Contender) => counts.get(of(offer)) ?? 0;
   return {
     value: (s) => (count(s) + 1) / weightOf(of(s.offer)),
-    shown: (s) => {
+    describe: (s) => {
       const weight = weightOf(of(s.offer));
-      return `${plural(count(s), 'replica')} of the app in ${name(s)}${weight === 1 ? '' : `, weight ${weight}`}`;
+      const score = msg('placement.score-spread', { count: count(s), place: labelValue(label, of(s.offer)) });
+      return weight === 1 ? score : msg('placement.score-weighted', { score, weight });
     },
   };
 }
 
-function compare(a: Standing, b: Standing, order: readonly Criterion[]): number {
+/** Names one value of a label for users: `zone west`, `rack (none)`. */
+export function labelValue(label: string, text: string): Message {
+  const value = text || msg('placement.no-value');
+  return label === 'zone' ? msg('placement.zone', { zone: value }) : msg('placement.label-value', { label, value });
+}
+
+function compare(a: Contender, b: Contender, order: readonly Criterion[]): number {
   for (const { value } of order) {
     const [left, right] = [value(a), value(b)];
-    // Not by their difference: two values without weight are both infinite.
+    // Do not subtract: two label values without a weight both score Infinity.
     if (left !== right) return left < right ? -1 : 1;
   }
   return compareText(a.offer.hostId, b.offer.hostId);
 }
 
 function explainLosses(
-  best: Standing,
-  open: readonly Standing[],
+  best: Contender,
+  open: readonly Contender[],
   order: readonly Criterion[],
-  lost: Map<HostId, string>,
+  lost: Map<HostId, Message>,
 ): void {
   for (const loser of open) {
     if (loser === best || loser.assigned > 0) continue;
     const decisive = order.find(({ value }) => value(loser) !== value(best));
-    const here = decisive?.shown(loser) ?? 'equal';
-    const there = decisive?.shown(best) ?? 'equal';
-    lost.set(loser.offer.hostId, here === there ? here : `${here}; ${best.offer.hostName}: ${there}`);
+    const here = decisive?.describe(loser) ?? msg('placement.score-tie');
+    const there = decisive?.describe(best) ?? msg('placement.score-tie');
+    const isSame = formatMessage(here) === formatMessage(there);
+    const comparison = msg('placement.outscored', { here, winner: best.offer.hostName, there });
+    lost.set(loser.offer.hostId, isSame ? here : comparison);
   }
 }

@@ -1,50 +1,50 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg, toDetail, toMessage } from '../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { Refusal, RefusalRule } from '../../../protocol/schemas/operation.ts';
+import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
-import { plural } from '../../lib/core/format.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { cpuDetail, memoryDetail } from './slot-limits.ts';
+import { cpuMessage, memoryMessage } from './slot-limits.ts';
 import type { Requirement } from './types.ts';
 
-/** Hosts asked at first; all when there are no more. An auction that they can't fill widens beyond it. */
+/** The number of hosts asked in the first round. If they cannot take all replicas, later rounds ask more hosts. */
 export const CANDIDATES_MAX = 32;
 
-/** A host worth asking. */
+/** A host that the auction may ask for a bid. */
 export interface Candidate {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly zone: string;
 }
 
-/** What gossip tells of a host, as far as the filter looks. */
+/** The gossiped state of a host that the filter uses. */
 export type HostView = Pick<
   Host,
   'id' | 'name' | 'status' | 'zone' | 'cordoned' | 'drainedBy' | 'labels' | 'engine' | 'capacity' | 'containers'
 >;
 
 export interface Candidates {
-  /** In the order to ask. */
+  /** The hosts to ask, in order. */
   readonly candidates: readonly Candidate[];
-  /** Why the others are left out, from gossip; a host's own answer replaces it. */
+  /** Why the other hosts were excluded, based on gossip. If a host is asked anyway, its own response replaces this. */
   readonly refusals: readonly Refusal[];
 }
 
-/** What limits the hosts of one auction besides what a replica needs. */
+/** Restrictions on the hosts of one auction, in addition to the replica's requirement. */
 export interface HostLimits {
-  /** The cluster's rules, which `requirement.constraints` repeats; told apart only to name the right rule. */
+  /** The cluster's selector. `requirement.constraints` includes it too; it is separate here so that a refusal names the right rule. */
   readonly selector: readonly Constraint[];
-  /** The one host that holds the replicas' volumes; undefined: any host. */
+  /** The host that holds the replicas' volumes. If undefined, any host may be used. */
   readonly volumeHost?: HostId | undefined;
-  /** Hosts that the replicas leave. */
+  /** The hosts that the replicas are moving away from. */
   readonly avoid?: readonly HostId[];
 }
 
 /**
- * Who to ask, from gossip alone. Gossip may be behind, so hosts that merely look full are not left out but asked last, up to
- * {@link CANDIDATES_MAX} of them; everything else refused here is what the host would answer itself.
+ * Chooses the hosts to ask, using gossip only. Gossip may be stale, so up to {@link CANDIDATES_MAX} hosts that only look full
+ * are asked last instead of being excluded. Every other refusal here is one that the host itself would return.
  */
 export function chooseCandidates(
   hosts: readonly HostView[],
@@ -67,45 +67,54 @@ export function chooseCandidates(
 
 const toCandidate = (host: HostView): Candidate => ({ hostId: host.id, hostName: host.name, zone: host.zone });
 
-/** Why a host is not to be asked at all, by what gossip says of it; undefined when it may be. */
+/** Returns why a host must not be asked at all, based on gossip, or undefined if it may be asked. */
 export function refuseHost(host: HostView, requirement: Requirement, limited: HostLimits): Refusal | undefined {
   const { selector, volumeHost, avoid = [] } = limited;
-  if (host.status === 'dead' || host.status === 'left') return refusal(host, 'not-alive', `the host is ${host.status}`);
+  if (host.status === 'dead') return refusal(host, 'not-alive', msg('placement.host-dead'));
+  if (host.status === 'left') return refusal(host, 'not-alive', msg('placement.host-left'));
   const inCluster = match(host.labels, selector);
-  if (!inCluster.ok) return refusal(host, 'not-in-cluster', `cluster ${requirement.cluster} ${inCluster.detail}`);
+  if (!inCluster.ok) {
+    const message = msg('placement.not-in-cluster', { cluster: requirement.cluster, mismatch: inCluster.detail });
+    return refusal(host, 'not-in-cluster', message);
+  }
   if (volumeHost !== undefined && volumeHost !== host.id)
-    return refusal(host, 'volume', 'its volumes are on another host');
-  if (host.drainedBy !== undefined) return refusal(host, 'draining', 'the host is being drained');
-  if (host.cordoned) return refusal(host, 'cordoned', 'the host is cordoned: it gets no new containers');
-  if (avoid.includes(host.id)) return refusal(host, 'draining', 'it is to leave this host');
+    return refusal(host, 'volume', msg('placement.volumes-elsewhere'));
+  if (host.drainedBy !== undefined) return refusal(host, 'draining', msg('placement.draining'));
+  if (host.cordoned) return refusal(host, 'cordoned', msg('placement.cordoned'));
+  if (avoid.includes(host.id)) return refusal(host, 'draining', msg('placement.moving-away'));
   if (host.engine.state === 'unreachable') {
-    return refusal(host, 'engine-unreachable', 'the Docker engine does not answer');
+    return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }
   const matched = match(host.labels, requirement.constraints);
-  return matched.ok ? undefined : refusal(host, 'constraint', matched.detail);
+  return matched.ok ? undefined : refusal(host, 'constraint', toMessage(matched.detail));
 }
 
-/** By claims alone: what other auctions hold may be free again in a moment. */
+/** Counts claims only, because other auctions may release their reservations at any moment. */
 function refuseAsFull(host: HostView, { memoryBytes, cpuMilli }: Requirement): Refusal | undefined {
   const { allocatableBytes, promisedBytes, cpuMilli: totalCpuMilli, promisedCpuMilli } = host.capacity;
   if (allocatableBytes - promisedBytes < memoryBytes) {
     const numbers = { neededBytes: memoryBytes, allocatableBytes, promisedBytes, heldBytes: 0 };
-    return refusal(host, 'insufficient-memory', memoryDetail(numbers), numbers);
+    return refusal(host, 'insufficient-memory', memoryMessage(numbers), numbers);
   }
   if (cpuMilli > 0 && totalCpuMilli - promisedCpuMilli < cpuMilli) {
     const numbers = { neededCpuMilli: cpuMilli, totalCpuMilli, promisedCpuMilli, heldCpuMilli: 0 };
-    return refusal(host, 'insufficient-cpu', cpuDetail(numbers), numbers);
+    return refusal(host, 'insufficient-cpu', cpuMessage(numbers), numbers);
   }
   if (host.containers < limits.containersPerHost) return undefined;
-  const detail = `at most ${plural(limits.containersPerHost, 'container')} per host: ${host.containers} here`;
-  return refusal(host, 'too-many-containers', detail, { containers: host.containers });
+  const message = msg('placement.max-containers', { max: limits.containersPerHost, count: host.containers });
+  return refusal(host, 'too-many-containers', message, { containers: host.containers });
 }
 
-const refusal = (host: HostView, rule: RefusalRule, detail: string, numbers: Record<string, number> = {}): Refusal => ({
+const refusal = (
+  host: HostView,
+  rule: RefusalRule,
+  message: Message,
+  numbers: Record<string, number> = {},
+): Refusal => ({
   hostId: host.id,
   hostName: host.name,
   rule,
-  detail,
+  ...toDetail(message, REFUSAL_DETAIL_MAX),
   numbers,
   transient: false,
 });
@@ -113,7 +122,7 @@ const refusal = (host: HostView, rule: RefusalRule, detail: string, numbers: Rec
 const headroom = ({ capacity }: HostView): number =>
   (capacity.allocatableBytes - capacity.promisedBytes - capacity.heldBytes) / Math.max(1, capacity.allocatableBytes);
 
-/** Zones take turns, so that the first hosts asked can spread over zones however uneven these are. */
+/** Orders hosts round-robin by zone, so that the first hosts asked cover all zones even if the zones differ in size. */
 function interleaveZones(hosts: readonly HostView[], rng: () => number): HostView[] {
   const zones = new Map<string, HostView[]>();
   for (const host of hosts) zones.set(host.zone, [...(zones.get(host.zone) ?? []), host]);
@@ -126,8 +135,8 @@ function interleaveZones(hosts: readonly HostView[], rng: () => number): HostVie
 }
 
 /**
- * Each place goes to the one with more memory headroom of two drawn at random: nearly as good as sorting, and auctioneers that
- * share a gossip view don't all ask the same hosts (Mitzenmacher, The power of two choices, 2001).
+ * Orders hosts by repeatedly drawing two at random and taking the one with more free memory. This is nearly as good as sorting,
+ * and auctioneers with the same gossip view do not all ask the same hosts (Mitzenmacher, The power of two choices, 2001).
  */
 function byTwoChoices(hosts: readonly HostView[], rng: () => number): HostView[] {
   const left = [...hosts];

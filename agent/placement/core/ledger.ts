@@ -3,38 +3,40 @@ import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
 import type { Award, Claim } from './types.ts';
 
-/** Open reservations of one host; further auctions are refused until some end. */
+/** The most open reservations on one host. Further auctions are refused until some of them end. */
 export const RESERVATIONS_MAX = 256;
-/** Life of a reservation that is neither awarded nor released. Longer than an auction's rounds are apart, milliseconds. */
+/** The lifetime of a reservation that is neither awarded nor released. It is longer than the time between an auction's rounds. */
 export const RESERVATION_MS = 10_000;
 
-/** What a host may promise in all. */
+/** The total resources that a host can reserve. */
 export interface LedgerCapacity {
   readonly allocatableBytes: number;
   readonly cpuMilli: number;
 }
 
-/** Room for `slots.length` replicas of one app, held for one auction until `expiresAtMs`. */
+/** Capacity for `slots.length` replicas of one app, held for one auction until `expiresAtMs`. */
 export interface Reservation {
   readonly id: ReservationId;
   readonly auctionId: string;
-  /** `group/name` of the app. */
+  /** The app, as `group/name`. */
   readonly app: string;
   readonly appUid: string;
-  /** Of one replica. */
+  /** Per replica. */
   readonly memoryBytes: number;
-  /** Of one replica. */
+  /** Per replica. */
   readonly cpuMilli: number;
-  /** Host ports of each replica. */
+  /** The host ports of each replica. */
   readonly slots: readonly (readonly PublishedPort[])[];
   readonly expiresAtMs: number;
 }
 
 /**
- * A host's own book of promises. Only this host writes it, so nobody else can promise its memory.
+ * A host's record of the resources that it has reserved. Only the host itself writes it, so no other member can overcommit the
+ * host.
  *
- * Invariant after every accepted step: claims + reservations <= capacity in memory and CPU, and no port twice. Claims adopted
- * from the engine, or a capacity that shrank, may exceed it; then there are no reservations and nothing new is accepted.
+ * Invariant after every accepted step: claims + reservations <= capacity, for both memory and CPU, and no port is used twice.
+ * Claims adopted from Docker may exceed the capacity, and so may existing claims after the capacity shrinks. The ledger then has
+ * no reservations and accepts nothing new.
  */
 export interface Ledger {
   capacity: LedgerCapacity;
@@ -44,17 +46,17 @@ export interface Ledger {
 }
 
 export interface Totals {
-  /** Sum of the claims. */
+  /** The sum of the claims. */
   readonly promisedBytes: number;
   readonly promisedCpuMilli: number;
-  /** Sum of the open reservations. */
+  /** The sum of the open reservations. */
   readonly heldBytes: number;
   readonly heldCpuMilli: number;
 }
 
 export type AwardResult =
   | { readonly ok: true; readonly claims: readonly Claim[] }
-  /** `invalid-request`: the award does not fit what was reserved. Codes of the error table. */
+  /** The reason is an error code. `invalid-request` means that the award does not match the reservation. */
   | { readonly ok: false; readonly reason: 'reservation-expired' | 'invalid-request' };
 
 export const createLedger = (capacity: LedgerCapacity): Ledger => ({
@@ -77,10 +79,10 @@ export function totals(ledger: Ledger): Totals {
 }
 
 /**
- * Turns (part of) a reservation into claims; the rest of it is free at once. A late award is refused.
+ * Turns all or part of a reservation into claims and releases the rest. An award for an expired reservation is refused.
  *
- * An award may come again because its answer was lost. Container ids are never reused, so a claim with one of its ids shows
- * that it was carried out before: the answer is then what is left of its claims (a container may be gone meanwhile).
+ * An award is sent again if the response was lost. Container ids are never reused, so a claim with one of the award's ids proves
+ * that the award was already applied. The result is then the claims that still exist; a container may have been removed since.
  */
 export function award(
   ledger: Ledger,
@@ -112,12 +114,12 @@ export function award(
   return { ok: true, claims };
 }
 
-/** Gives a reservation back. Unknown, expired and awarded ones are fine. */
+/** Releases a reservation. Does nothing if the reservation is unknown, expired or already awarded. */
 export function release(ledger: Ledger, reservationId: ReservationId): void {
   ledger.reservations.delete(reservationId);
 }
 
-/** Drops what has expired; to be called on every tick. Returns how many. */
+/** Removes expired reservations and returns how many there were. Call it on every tick. */
 export function expire(ledger: Ledger, nowMs: number): number {
   const before = ledger.reservations.size;
   for (const reservation of ledger.reservations.values()) {
@@ -126,39 +128,39 @@ export function expire(ledger: Ledger, nowMs: number): number {
   return before - ledger.reservations.size;
 }
 
-/** Also when it would last longer than any can: the clock was set back meanwhile, and nobody waits for it any more. */
+/** A reservation that ends too far in the future also counts as expired: the clock was set back, and its auction is over. */
 const hasExpired = ({ expiresAtMs }: Reservation, nowMs: number): boolean =>
   expiresAtMs <= nowMs || expiresAtMs > nowMs + RESERVATION_MS;
 
-/** The container is gone from the engine: its promise ends. */
+/** Removes the claim of a container that no longer exists in Docker. */
 export function free(ledger: Ledger, containerId: ContainerId): void {
   ledger.claims.delete(containerId);
 }
 
-/** Takes over what the engine runs already, whatever the capacity; reservations in its way are dropped. */
+/** Adds claims for containers that Docker already runs, even beyond the capacity. Conflicting reservations are dropped. */
 export function adopt(ledger: Ledger, claims: readonly Claim[]): void {
   for (const claim of claims) ledger.claims.set(claim.containerId, claim);
   const taken = new Set(claims.flatMap((claim) => claim.ports.map(portKey)));
   for (const { id, slots } of ledger.reservations.values()) {
     if (slots.some((ports) => ports.some((port) => taken.has(portKey(port))))) ledger.reservations.delete(id);
   }
-  makeRoom(ledger);
+  dropExcessReservations(ledger);
 }
 
-/** The host shrank, grew, or its unmanaged containers changed. The newest reservations that no longer fit are dropped. */
+/** Sets the capacity after the host or its unmanaged containers changed. Drops the newest reservations that no longer fit. */
 export function setCapacity(ledger: Ledger, capacity: LedgerCapacity): void {
   ledger.capacity = capacity;
-  makeRoom(ledger);
+  dropExcessReservations(ledger);
 }
 
-/** Host ports in claims and in open reservations. */
+/** Returns the host ports used by claims and by open reservations. */
 export function portsInUse({ claims, reservations }: Ledger): { claimed: Set<PortKey>; held: Set<PortKey> } {
   const claimed = new Set([...claims.values()].flatMap((claim) => claim.ports.map(portKey)));
   const held = new Set([...reservations.values()].flatMap(({ slots }) => slots.flat().map(portKey)));
   return { claimed, held };
 }
 
-function makeRoom(ledger: Ledger): void {
+function dropExcessReservations(ledger: Ledger): void {
   for (const id of [...ledger.reservations.keys()].reverse()) {
     const { promisedBytes, heldBytes, promisedCpuMilli, heldCpuMilli } = totals(ledger);
     const { allocatableBytes, cpuMilli } = ledger.capacity;

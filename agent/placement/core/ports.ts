@@ -1,10 +1,10 @@
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import type { PortSpec } from '../../../protocol/schemas/version.ts';
 
-/** `tcp/8080`: one port of the host. */
+/** Identifies a host port, for example `tcp/8080`. */
 export type PortKey = `${'tcp' | 'udp'}/${number}`;
 
-/** Where automatic host ports come from, both ends included. */
+/** The inclusive range from which automatic host ports are chosen. */
 export interface PortRange {
   readonly first: number;
   readonly last: number;
@@ -12,14 +12,14 @@ export interface PortRange {
 
 export type PortChoice =
   | { readonly ok: true; readonly ports: readonly PublishedPort[] }
-  /** `port` is the fixed one that is taken, or undefined when the range has no free one left. */
+  /** `port` is the fixed port that is in use, or undefined if the range has no free port left. */
   | { readonly ok: false; readonly port: PortKey | undefined };
 
 export const portKey = (port: Pick<PublishedPort, 'host' | 'protocol'>): PortKey => `${port.protocol}/${port.host}`;
 
 /**
- * Host ports for one replica: fixed ones as asked, automatic ones from the range, starting at a random place so that a port
- * just freed is not handed to another app at once.
+ * Chooses the host ports for one replica. Fixed ports are used as given. Automatic ports come from the range, starting at a
+ * random position so that a port that was just freed is not immediately given to another app.
  */
 export function choosePorts(
   specs: readonly PortSpec[],
@@ -43,7 +43,7 @@ export function choosePorts(
   return { ok: true, ports };
 }
 
-/** Whether published ports are what the specs ask for, automatic ones aside. */
+/** Checks that published ports match their specs. An automatic port may have any host port. */
 export const fitsSpecs = (ports: readonly PublishedPort[], specs: readonly PortSpec[]): boolean =>
   ports.length === specs.length &&
   specs.every((spec, index) => {

@@ -1,7 +1,9 @@
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { labelValue } from './fill.ts';
 
-/** A host that takes containers. */
+/** A host that accepts new containers. */
 export interface RebalanceHost {
   readonly hostId: HostId;
   readonly hostName: string;
@@ -10,43 +12,43 @@ export interface RebalanceHost {
   readonly promisedBytes: number;
 }
 
-/** A container that may go to another host. */
+/** A container that can be moved to another host. */
 export interface RebalanceContainer {
   readonly containerId: ContainerId;
   readonly hostId: HostId;
-  /** Containers of one app and cluster are spread among each other. */
+  /** Containers with the same key belong to one app and are spread apart. */
   readonly spreadKey: string;
-  /** Its app says itself what it is spread over, so zones are nothing to it. */
+  /** True if the app has its own `spread` rule, in which case zones are ignored. */
   readonly hasOwnSpread: boolean;
   readonly memoryBytes: number;
-  /** Whether its rules let it run there. */
+  /** Checks whether the container's placement rules allow the host. */
   readonly fits: (hostId: HostId) => boolean;
 }
 
 export interface RebalanceMove {
   readonly containerId: ContainerId;
-  readonly why: string;
+  readonly why: Message;
 }
 
-/** Memory of two hosts is uneven from this difference of their promised shares on. */
+/** Two hosts are unbalanced if their shares of reserved memory differ by at least this much. */
 const UNEVEN_SHARE = 0.25;
 
 /**
- * The moves that even hosts out, best first: apps over zones, then over hosts, then memory. Each one makes things better by
- * itself, so it does no harm if those after it are not made; a mesh that is even already gets none.
+ * Plans the moves that balance the hosts, most useful first: it spreads apps over zones, then over hosts, and then balances
+ * memory. Each move is an improvement on its own, so it is safe to skip the later ones. A balanced mesh gets no moves.
  *
- * @param containers those that may move, and no others: they count for the spread as well
+ * @param containers only the containers that may move; the spread is computed from them too
  */
 export function planRebalance(
   hosts: readonly RebalanceHost[],
   containers: readonly RebalanceContainer[],
   maxMoves: number,
 ): readonly RebalanceMove[] {
-  const board = new Board(hosts, containers);
+  const layout = new Layout(hosts, containers);
   const moves: RebalanceMove[] = [];
   for (const better of [byZone, byHost, byMemory]) {
-    for (let move = better(board); move !== undefined && moves.length < maxMoves; move = better(board)) {
-      board.carryOut(move);
+    for (let move = better(layout); move !== undefined && moves.length < maxMoves; move = better(layout)) {
+      layout.apply(move);
       moves.push({ containerId: move.container.containerId, why: move.why });
     }
   }
@@ -56,27 +58,27 @@ export function planRebalance(
 interface Candidate {
   readonly container: RebalanceContainer;
   readonly to: RebalanceHost;
-  readonly why: string;
+  readonly why: Message;
 }
 
-/** What containers of an app are spread over. */
+/** The unit that an app's containers are spread over. */
 type Place = 'zone' | 'hostId';
 
-/** How many containers of one app each place has. */
+/** The number of an app's containers in each zone or on each host. */
 interface Spread {
   readonly counts: ReadonlyMap<string, number>;
   readonly fewest: number;
 }
 
-/** Where everything is after the moves so far. */
-class Board {
+/** The placement of all containers after the moves planned so far. */
+class Layout {
   readonly #hosts: readonly RebalanceHost[];
   readonly #containers: readonly RebalanceContainer[];
   readonly #at = new Map<ContainerId, RebalanceHost>();
-  readonly #promised = new Map<HostId, number>();
+  readonly #reservedBytes = new Map<HostId, number>();
   readonly #moved = new Set<ContainerId>();
   readonly #byApp: ReadonlyMap<string, readonly RebalanceContainer[]>;
-  /** Of each app until one of its containers moves. */
+  /** Cached per app until one of its containers moves. */
   readonly #spreads = new Map<string, Partial<Record<Place, Spread>>>();
 
   constructor(hosts: readonly RebalanceHost[], containers: readonly RebalanceContainer[]) {
@@ -90,12 +92,12 @@ class Board {
       const host = byId.get(hostId);
       if (host !== undefined) this.#at.set(containerId, host);
     }
-    for (const { hostId, promisedBytes } of hosts) this.#promised.set(hostId, promisedBytes);
+    for (const { hostId, promisedBytes } of hosts) this.#reservedBytes.set(hostId, promisedBytes);
   }
 
-  /** Promised over allocatable memory, with so many bytes more. */
+  /** Returns reserved memory, plus `extraBytes`, as a share of allocatable memory. */
   shareOf({ hostId, allocatableBytes }: RebalanceHost, extraBytes = 0): number {
-    return ((this.#promised.get(hostId) ?? 0) + extraBytes) / Math.max(1, allocatableBytes);
+    return ((this.#reservedBytes.get(hostId) ?? 0) + extraBytes) / Math.max(1, allocatableBytes);
   }
 
   emptiestFirst(): readonly RebalanceHost[] {
@@ -109,7 +111,7 @@ class Board {
     return spread;
   }
 
-  /** Containers that have not moved yet, and where they are. */
+  /** Yields the containers that have not moved yet, with their hosts. */
   *options(): Generator<{ readonly container: RebalanceContainer; readonly from: RebalanceHost }> {
     for (const container of this.#containers) {
       const from = this.#at.get(container.containerId);
@@ -122,7 +124,7 @@ class Board {
     return isElsewhere && this.shareOf(host, container.memoryBytes) <= 1 && container.fits(host.hostId);
   }
 
-  carryOut({ container, to }: Candidate): void {
+  apply({ container, to }: Candidate): void {
     const from = this.#at.get(container.containerId);
     if (from !== undefined) this.#add(from, -container.memoryBytes);
     this.#add(to, container.memoryBytes);
@@ -141,78 +143,93 @@ class Board {
   }
 
   #add({ hostId }: RebalanceHost, bytes: number): void {
-    this.#promised.set(hostId, (this.#promised.get(hostId) ?? 0) + bytes);
+    this.#reservedBytes.set(hostId, (this.#reservedBytes.get(hostId) ?? 0) + bytes);
   }
 }
 
-const byZone = (board: Board): Candidate | undefined =>
-  bySpread(board, 'zone', ({ zone }) => `zone ${zone || '(none)'}`);
+const byZone = (layout: Layout): Candidate | undefined =>
+  bySpread(layout, 'zone', ({ zone }) => labelValue('zone', zone));
 
-const byHost = (board: Board): Candidate | undefined => bySpread(board, 'hostId', ({ hostName }) => hostName);
+const byHost = (layout: Layout): Candidate | undefined => bySpread(layout, 'hostId', ({ hostName }) => hostName);
 
 /**
- * A move from a place with at least two more of the app than another, to that one: from the place and host with most. Between
- * hosts it stays within the zone.
+ * Finds a move to a zone or host that has at least two fewer of the app's containers than the source. It prefers the largest
+ * gap, then the source host with the most containers. A move that spreads over hosts stays within its zone.
  */
-function bySpread(board: Board, place: Place, shown: (host: RebalanceHost) => string): Candidate | undefined {
-  const emptiest = board.emptiestFirst();
+function bySpread(
+  layout: Layout,
+  place: Place,
+  nameOf: (host: RebalanceHost) => Message | string,
+): Candidate | undefined {
+  const emptiest = layout.emptiestFirst();
   let best: (Candidate & { readonly gap: number; readonly onHost: number }) | undefined;
-  for (const { container, from } of board.options()) {
+  for (const { container, from } of layout.options()) {
     const { spreadKey, hasOwnSpread } = container;
     if (hasOwnSpread && place === 'zone') continue;
-    const { counts, fewest } = board.spreadOf(spreadKey, place);
+    const { counts, fewest } = layout.spreadOf(spreadKey, place);
     const countAt = (host: RebalanceHost): number => counts.get(host[place]) ?? 0;
-    const onHost = board.spreadOf(spreadKey, 'hostId').counts.get(from.hostId) ?? 0;
+    const onHost = layout.spreadOf(spreadKey, 'hostId').counts.get(from.hostId) ?? 0;
     const isBetter = (gap: number): boolean =>
       gap >= 2 && (best === undefined || gap > best.gap || (gap === best.gap && onHost > best.onHost));
-    // Looking through all hosts is dear, and most containers can't gain enough by any of them.
+    // Scanning all hosts is expensive, and for most containers no host is a large enough improvement.
     if (!isBetter(countAt(from) - fewest)) continue;
     let to: RebalanceHost | undefined;
     for (const host of emptiest) {
       const hasFewer =
         countAt(host) < countAt(to ?? from) && (place === 'zone' || hasOwnSpread || host.zone === from.zone);
-      if (hasFewer && board.mayTake(host, container)) to = host;
+      if (hasFewer && layout.mayTake(host, container)) to = host;
     }
     if (to === undefined) continue;
     const gap = countAt(from) - countAt(to);
     if (!isBetter(gap)) continue;
-    const why = `${shown(from)} runs ${countAt(from)} of ${spreadKey}, ${shown(to)} ${countAt(to)}`;
+    const why = msg('placement.rebalance-spread', {
+      app: spreadKey,
+      from: nameOf(from),
+      fromCount: countAt(from),
+      to: nameOf(to),
+      toCount: countAt(to),
+    });
     best = { container, to, why, gap, onHost };
   }
   return best;
 }
 
-/** A move from a full host to an empty one that evens their memory out and leaves the app as spread as it was. */
-function byMemory(board: Board): Candidate | undefined {
-  const emptiest = board.emptiestFirst();
+/** Finds a move from a full host to an emptier one that balances their memory without making the app's spread worse. */
+function byMemory(layout: Layout): Candidate | undefined {
+  const emptiest = layout.emptiestFirst();
   let best: (Candidate & { readonly gain: number }) | undefined;
-  for (const { container, from } of board.options()) {
-    const difference = (host: RebalanceHost) => board.shareOf(from) - board.shareOf(host);
+  for (const { container, from } of layout.options()) {
+    const difference = (host: RebalanceHost) => layout.shareOf(from) - layout.shareOf(host);
     const to = emptiest.find(
       (host) =>
         difference(host) < UNEVEN_SHARE ||
-        (board.mayTake(host, container) && !worsensSpread(board, container, from, host)),
+        (layout.mayTake(host, container) && !worsensSpread(layout, container, from, host)),
     );
     if (to === undefined || difference(to) < UNEVEN_SHARE) continue;
-    const after = board.shareOf(from, -container.memoryBytes) - board.shareOf(to, container.memoryBytes);
+    const after = layout.shareOf(from, -container.memoryBytes) - layout.shareOf(to, container.memoryBytes);
     const gain = difference(to) - Math.abs(after);
     if (gain <= 0 || (best !== undefined && best.gain >= gain)) continue;
-    const percent = (host: RebalanceHost) => `${Math.round(board.shareOf(host) * 100)} %`;
-    const why = `memory of ${from.hostName} is promised to ${percent(from)}, of ${to.hostName} to ${percent(to)}`;
+    const percent = (host: RebalanceHost) => Math.round(layout.shareOf(host) * 100);
+    const why = msg('placement.rebalance-memory', {
+      from: from.hostName,
+      fromPercent: percent(from),
+      to: to.hostName,
+      toPercent: percent(to),
+    });
     best = { container, to, why, gain };
   }
   return best;
 }
 
 function worsensSpread(
-  board: Board,
+  layout: Layout,
   { spreadKey, hasOwnSpread }: RebalanceContainer,
   from: RebalanceHost,
   to: RebalanceHost,
 ): boolean {
   const places: readonly Place[] = hasOwnSpread ? ['hostId'] : ['zone', 'hostId'];
   return places.some((place) => {
-    const { counts } = board.spreadOf(spreadKey, place);
+    const { counts } = layout.spreadOf(spreadKey, place);
     return from[place] !== to[place] && (counts.get(to[place]) ?? 0) + 1 > (counts.get(from[place]) ?? 0);
   });
 }

@@ -1,15 +1,15 @@
 /** A failure counts against a host for this long. */
 export const FAILURE_WINDOW_MS = 5 * 60_000;
-/** From this many failures on a host comes after every other, whatever else speaks for it. */
+/** A host with this many recent failures of an app ranks below every other host. */
 export const FAILURES_TO_COME_LAST = 5;
-/** Times kept per app: more would change no decision. */
+/** The failure times kept per app. Keeping more would not change any decision. */
 const FAILURES_KEPT = 16;
 const APPS_KEPT = 1_000;
 
-/** When containers of each app failed on this host, by app uid; oldest time first, app that failed longest ago first. */
+/** The times at which containers failed on this host, by app uid. Times are oldest first, and apps are ordered by their latest failure. */
 export type RecentFailures = Map<string, number[]>;
 
-/** Notes that a container of the app failed here. Forgets the app that failed longest ago when there are too many. */
+/** Records that a container of the app failed on this host. If there are too many apps, drops the one that failed longest ago. */
 export function recordFailure(failures: RecentFailures, appUid: string, nowMs: number): void {
   const times = [...recent(failures.get(appUid) ?? [], nowMs), nowMs].slice(-FAILURES_KEPT);
   failures.delete(appUid);
@@ -20,7 +20,7 @@ export function recordFailure(failures: RecentFailures, appUid: string, nowMs: n
   }
 }
 
-/** Failures of the app on this host in the last {@link FAILURE_WINDOW_MS}. */
+/** Counts the app's failures on this host in the last {@link FAILURE_WINDOW_MS}. */
 export const countFailures = (failures: RecentFailures, appUid: string, nowMs: number): number =>
   recent(failures.get(appUid) ?? [], nowMs).length;
 

@@ -1,37 +1,40 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { Decision, Refusal } from '../../../protocol/schemas/operation.ts';
+import { type Message, toDetail } from '../../../protocol/messages/message.ts';
+import { type Decision, REFUSAL_DETAIL_MAX, type Refusal } from '../../../protocol/schemas/operation.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { Placement } from './auction-types.ts';
 import type { Offer } from './types.ts';
 
-/** Refusals kept in one decision, so that its record stays small in a large mesh. */
+/** The most refusals kept in one decision, so that its record stays small in a large mesh. */
 const DECISION_REFUSALS_MAX = 64;
 
 export interface AskTarget {
   readonly hostId: HostId;
   readonly zone: string;
-  /** Slots this auction holds there. */
+  /** The slots that this auction already holds on the host. */
   readonly held: number;
-  /** False when it said already that it has no more than it offered. */
+  /** False if the host has reported that it cannot take more than it offered. */
   readonly mayGiveMore: boolean;
 }
 
 export interface Asking {
   readonly targets: readonly AskTarget[];
-  /** Replicas for which nothing is held yet. */
+  /** The number of replicas for which no slot is held yet. */
   readonly lacking: number;
   readonly round: number;
-  /** Replicas that each zone has. */
+  /** The number of replicas in each zone. */
   readonly zones: ReadonlyMap<string, number>;
-  /** The app says itself what it is spread over, with weights: any host may have to take most of it. */
+  /** True if the app has its own `spread` rule. With weights, any one host may have to take most of the replicas. */
   readonly hasOwnSpread: boolean;
 }
 
 /**
- * How many replicas to ask each host for, including what is held there: asking again renews that.
+ * Returns how many replicas to ask each host for. The number includes the slots already held there, because asking again renews
+ * them.
  *
- * First its share of what its zone lacks, and one to spare, so that a small demand does not lock up every host for others; twice
- * that in the second round, everything from the third on. Hosts with nothing to give or renew are left out.
+ * The first round asks a host for its share of what its zone lacks, plus one, so that a small deployment does not block every
+ * host for other auctions. The second round asks for twice that, and later rounds ask for everything. Hosts with nothing to
+ * offer or renew are skipped.
  */
 export function planAsks({ targets, lacking, round, zones, hasOwnSpread }: Asking): Map<HostId, number> {
   const perZone = Map.groupBy(
@@ -56,20 +59,21 @@ export interface RoundRecord {
   readonly wanted: number;
   readonly offers: readonly Offer[];
   readonly refusals: readonly Refusal[];
-  /** Why hosts that offered got nothing. */
-  readonly lost: ReadonlyMap<HostId, string>;
-  /** What was awarded and not refused. */
+  /** For each host that made an offer and got no replica, the reason. */
+  readonly lost: ReadonlyMap<HostId, Message>;
+  /** The replicas that were awarded and not refused. */
   readonly placed: readonly Placement[];
 }
 
-/** The record of one round as people read it. */
+/** Builds the decision that users see for one round. */
 export function describeRound({ nowMs, auctioneer, wanted, offers, refusals, lost, placed }: RoundRecord): Decision {
   const byName = [...offers].sort((a, b) => compareText(a.hostName, b.hostName));
   const outscored = byName.flatMap((offer): Refusal[] => {
-    const detail = lost.get(offer.hostId);
-    if (detail === undefined) return [];
+    const message = lost.get(offer.hostId);
+    if (message === undefined) return [];
     const { hostId, hostName } = offer;
-    return [{ hostId, hostName, rule: 'lower-score', detail, numbers: {}, transient: false }];
+    const detail = toDetail(message, REFUSAL_DETAIL_MAX);
+    return [{ hostId, hostName, rule: 'lower-score', ...detail, numbers: {}, transient: false }];
   });
   return {
     at: new Date(nowMs).toISOString(),

@@ -1,20 +1,21 @@
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { RefusalRule } from '../../../protocol/schemas/operation.ts';
-import { humanBytes, humanCores, plural } from '../../lib/core/format.ts';
+import { humanBytes } from '../../lib/core/format.ts';
 import { type Ledger, RESERVATIONS_MAX, type Reservation, totals } from './ledger.ts';
 import type { Requirement } from './types.ts';
 
-/** How many replicas one rule lets in, and why no more. */
+/** The number of replicas that one rule allows, and the reason why it allows no more. */
 export interface Limit {
   readonly rule: RefusalRule;
   readonly slots: number;
-  /** The same if no other auction held anything. */
+  /** The number of replicas that the rule would allow if no other auction held a reservation. */
   readonly slotsUnheld: number;
-  readonly detail: string;
+  readonly message: Message;
   readonly numbers: Readonly<Record<string, number>>;
 }
 
-/** What each countable rule of the host lets in; the reservation of the asking auction must not be in the ledger. */
+/** Returns the limit of each rule that counts resources. The ledger must not contain the asking auction's own reservation. */
 export const slotLimits = (ledger: Ledger, requirement: Requirement): Limit[] =>
   [memoryLimit, cpuLimit, perHostLimit, containersLimit, reservationsLimit].map((rule) => rule(ledger, requirement));
 
@@ -27,7 +28,7 @@ function memoryLimit(ledger: Ledger, { memoryBytes }: Requirement): Limit {
     rule: 'insufficient-memory',
     slots: fitting(freeBytes, memoryBytes),
     slotsUnheld: fitting(freeBytes + heldBytes, memoryBytes),
-    detail: memoryDetail(numbers),
+    message: memoryMessage(numbers),
     numbers,
   };
 }
@@ -41,42 +42,52 @@ function cpuLimit(ledger: Ledger, { cpuMilli }: Requirement): Limit {
     rule: 'insufficient-cpu',
     slots: fitting(freeCpuMilli, cpuMilli),
     slotsUnheld: fitting(freeCpuMilli + heldCpuMilli, cpuMilli),
-    detail: cpuDetail(numbers),
+    message: cpuMessage(numbers),
     numbers,
   };
 }
 
-/** `needs 512 MiB, 300 MiB free of 2 GiB: 1.2 GiB promised, 500 MiB held by other auctions` */
-export function memoryDetail(numbers: {
+/** Adds what other auctions hold, if anything, to the explanation of a limit. */
+export const withHeld = (limit: Message, amount: number, held: Message | string | number = amount): Message =>
+  amount > 0 ? msg('placement.held-by-auctions', { limit, held }) : limit;
+
+/** Formats thousandths of a core for users: `0.5 cores`, `1 core`. */
+export const cores = (cpuMilli: number): Message =>
+  msg('placement.cores', { count: Math.round(Math.max(0, cpuMilli) / 10) / 100 });
+
+/** Explains a memory limit: `needs 512 MiB, 300 MiB free of 2 GiB: 1.2 GiB reserved, 500 MiB held by other auctions`. */
+export function memoryMessage(numbers: {
   readonly neededBytes: number;
   readonly allocatableBytes: number;
   readonly promisedBytes: number;
   readonly heldBytes: number;
-}): string {
+}): Message {
   const { neededBytes, allocatableBytes, promisedBytes, heldBytes } = numbers;
-  const freeBytes = allocatableBytes - promisedBytes - heldBytes;
-  const held = heldBytes > 0 ? `, ${humanBytes(heldBytes)} held by other auctions` : '';
-  const free = `${humanBytes(freeBytes)} free of ${humanBytes(allocatableBytes)}`;
-  return `needs ${humanBytes(neededBytes)}, ${free}: ${humanBytes(promisedBytes)} promised${held}`;
+  const limit = msg('placement.not-enough', {
+    needed: humanBytes(neededBytes),
+    free: humanBytes(allocatableBytes - promisedBytes - heldBytes),
+    total: humanBytes(allocatableBytes),
+    reserved: humanBytes(promisedBytes),
+  });
+  return withHeld(limit, heldBytes, humanBytes(heldBytes));
 }
 
-/** `needs 2 cores, 0.5 cores free of 4 cores: 3.5 cores promised` */
-export function cpuDetail(numbers: {
+/** Explains a CPU limit: `needs 2 cores, 0.5 cores free of 4 cores: 3.5 cores reserved`. */
+export function cpuMessage(numbers: {
   readonly neededCpuMilli: number;
   readonly totalCpuMilli: number;
   readonly promisedCpuMilli: number;
   readonly heldCpuMilli: number;
-}): string {
+}): Message {
   const { neededCpuMilli, totalCpuMilli, promisedCpuMilli, heldCpuMilli } = numbers;
-  if (neededCpuMilli > totalCpuMilli) {
-    return `needs ${humanCores(neededCpuMilli)}, the host has ${humanCores(totalCpuMilli)}`;
-  }
-  const held = heldCpuMilli > 0 ? `, ${humanCores(heldCpuMilli)} held by other auctions` : '';
-  const free = `${humanCores(totalCpuMilli - promisedCpuMilli - heldCpuMilli)} free of ${humanCores(totalCpuMilli)}`;
-  return `needs ${humanCores(neededCpuMilli)}, ${free}: ${humanCores(promisedCpuMilli)} promised${held}`;
+  const [needed, total] = [cores(neededCpuMilli), cores(totalCpuMilli)];
+  if (neededCpuMilli > totalCpuMilli) return msg('placement.cpu-exceeds-host', { needed, total });
+  const free = cores(totalCpuMilli - promisedCpuMilli - heldCpuMilli);
+  const limit = msg('placement.not-enough', { needed, free, total, reserved: cores(promisedCpuMilli) });
+  return withHeld(limit, heldCpuMilli, cores(heldCpuMilli));
 }
 
-/** A replica that asks for nothing fits any number of times, also on a host that promised too much. */
+/** A replica that needs none of a resource fits any number of times, even on an overcommitted host. */
 const fitting = (free: number, each: number): number =>
   each === 0 ? Number.MAX_SAFE_INTEGER : Math.max(0, Math.floor(free / each));
 
@@ -87,9 +98,7 @@ function perHostLimit(ledger: Ledger, { appUid, maxPerHost = Number.MAX_SAFE_INT
     rule: 'max-per-host',
     slots: Math.max(0, maxPerHost - running - held),
     slotsUnheld: Math.max(0, maxPerHost - running),
-    detail:
-      `at most ${plural(maxPerHost, 'replica')} of the app per host: ${running} here` +
-      `${held > 0 ? `, ${held} reserved by another auction` : ''}`,
+    message: withHeld(msg('placement.max-per-host', { max: maxPerHost, count: running }), held),
     numbers: { maxPerHost, replicas: running, reserved: held },
   };
 }
@@ -102,7 +111,7 @@ function containersLimit(ledger: Ledger): Limit {
     rule: 'too-many-containers',
     slots: Math.max(0, max - containers - held),
     slotsUnheld: Math.max(0, max - containers),
-    detail: `at most ${plural(max, 'container')} per host: ${containers} here, ${held} reserved by other auctions`,
+    message: withHeld(msg('placement.max-containers', { max, count: containers }), held),
     numbers: { containersPerHost: max, containers, reserved: held },
   };
 }
@@ -113,7 +122,7 @@ function reservationsLimit(ledger: Ledger): Limit {
     rule: 'too-many-containers',
     slots: open < RESERVATIONS_MAX ? Number.MAX_SAFE_INTEGER : 0,
     slotsUnheld: Number.MAX_SAFE_INTEGER,
-    detail: `${open} auctions hold reservations here, no more are taken`,
+    message: msg('placement.max-reservations', { count: open }),
     numbers: { reservations: open, reservationsMax: RESERVATIONS_MAX },
   };
 }

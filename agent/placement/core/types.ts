@@ -4,39 +4,39 @@ import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import type { Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Affinity, PortSpec, ResolvedSpec, Spread } from '../../../protocol/schemas/version.ts';
 
-/** What one replica needs of a host. */
+/** The resources and placement rules of one replica. */
 export interface Requirement {
   readonly group: string;
   readonly app: string;
   readonly appUid: string;
   readonly cluster: string;
   readonly image: string;
-  /** What it stands for, `repository@digest` of the mesh's registry. */
+  /** The digest that `image` resolved to, as `repository@digest` in the mesh's registry. */
   readonly resolvedImage?: string;
   readonly memoryBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PortSpec[];
-  /** The cluster's selector and the version's constraints, all of which must fit. */
+  /** The cluster's selector and the version's constraints. A host must match all of them. */
   readonly constraints: readonly Constraint[];
   readonly maxPerHost?: number;
-  /** Apps by `group/name`. */
+  /** Affinity rules, with apps named as `group/name`. */
   readonly affinity?: readonly Affinity[];
-  /** Labels to spread over, with weights; absent: zones. */
+  /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */
   readonly spread?: readonly Spread[];
 }
 
-/** The auctioneer asks a host how many replicas it can take, up to `replicas`. */
+/** The auctioneer's request for a bid: how many replicas can the host take, up to `replicas`? */
 export interface Ask {
   readonly auctionId: string;
   readonly requirement: Requirement;
   readonly replicas: number;
-  /** Containers of the app that are about to go: they do not count where replicas are spread. */
+  /** Containers of the app that are about to be removed. They are not counted when spreading replicas. */
   readonly leaving?: readonly ContainerId[];
-  /** Of a rehearsal, which awards nothing: what it would have awarded to this host by now. */
+  /** Dry runs only: the containers that a real auction would already have awarded to this host. */
   readonly given?: readonly ContainerId[];
 }
 
-/** A host's offer. The reservation holds memory, CPU and ports of `slots` replicas until it expires. */
+/** A host's offer. Its reservation holds the memory, CPU and ports for `slots` replicas until it expires. */
 export interface Offer {
   readonly hostId: HostId;
   readonly hostName: string;
@@ -48,26 +48,26 @@ export interface Offer {
   readonly memoryFreeBytes: number;
   readonly memoryAllocatableBytes: number;
   readonly imagePresent: boolean;
-  /** Containers of apps that it is to be with, and of those that it is to be apart from. */
+  /** The host's containers that match a preferred affinity (`companions`) or a preferred anti-affinity (`rivals`). */
   readonly companions?: number;
   readonly rivals?: number;
-  /** The host's values of the labels that the ask spreads over, in its order; empty where it has none. */
+  /** The host's value for each label in the ask's `spread`, in the same order. A missing label gives an empty string. */
   readonly spreadValues?: readonly string[];
   readonly containers: number;
   readonly recentFailures: number;
-  /** Why it takes no more than `slots`, when that is fewer than asked. */
+  /** The rule that limits the offer. Present if `slots` is less than the auctioneer asked for. */
   readonly limitedBy?: Refusal;
 }
 
 export type Bid = { readonly ok: true; readonly offer: Offer } | { readonly ok: false; readonly refusal: Refusal };
 
-/** One container to run, part of an award. */
+/** One container that an award assigns to a host. */
 export interface Assignment {
   readonly containerId: ContainerId;
   readonly replica: number;
 }
 
-/** Turns (part of) a reservation into claims; what is not used is free at once. */
+/** Turns all or part of a reservation into claims. The unused part is released immediately. */
 export interface Award {
   readonly reservationId: ReservationId;
   readonly operationId: OperationId;
@@ -81,10 +81,10 @@ export interface Award {
   readonly assignments: readonly Assignment[];
 }
 
-/** A host's promise for one container: from the award until the container is gone. */
+/** The resources that a host reserves for one container, from the award until the container is removed. */
 export interface Claim {
   readonly containerId: ContainerId;
-  /** `group/name` of its app. */
+  /** The app, as `group/name`. */
   readonly app: string;
   readonly appUid: string;
   readonly memoryBytes: number;

@@ -114,7 +114,7 @@ const unplaceable: readonly Unplaceable[] = [
     options: { spec: { ports: [{ container: 80, host: 7_421 }] } },
     problem: /^1 of 1 replicas/,
     rule: 'port-taken',
-    detail: /port tcp\/7421 is taken by something that Shoal does not run/,
+    detail: /port tcp\/7421 is taken by a process that Shoal does not manage/,
     numbers: { port: 7_421 },
   },
   {

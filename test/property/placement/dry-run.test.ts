@@ -9,7 +9,7 @@ import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { container, facts, requirement } from '../../unit/placement/fixtures.ts';
 
-/** An auction whose hosts only say what they would offer ends as the auction with the same hosts does, and leaves nothing. */
+/** A dry run, in which hosts only quote, has the same outcome as a real auction with the same hosts, and reserves nothing. */
 
 interface Site {
   readonly hostId: HostId;
@@ -51,7 +51,7 @@ function siteOf(index: number, { bytes, zone, own, others, takesPort, isSilent }
   return { hostId: `host-${index}` as HostId, ledger, zone, isSilent };
 }
 
-/** Runs an auction to its end; both kinds draw the same numbers. */
+/** Runs an auction to its end. A dry run and a real auction draw the same random numbers. */
 function run(sites: readonly Site[], wanted: Requirement, replicas: number, allOrNothing: boolean, isReal: boolean) {
   const [auctionRng, hostRng] = [makeRng(3), makeRng(5)];
   const given = new Map<HostId, readonly ContainerId[]>();
@@ -66,7 +66,7 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
   });
   const queue: AuctionEffect[] = [...auction.start(context(auctionRng))];
   const siteAt = (hostId: HostId) => sites.find((one) => one.hostId === hostId) as Site;
-  const answer = (effect: AuctionEffect): readonly AuctionEffect[] => {
+  const reply = (effect: AuctionEffect): readonly AuctionEffect[] => {
     if (effect.type === 'ended') outcome = effect.outcome;
     if (effect.type === 'ended') return [];
     const { ledger, zone, hostId, isSilent } = siteAt(effect.hostId);
@@ -74,8 +74,8 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
     switch (effect.type) {
       case 'ask': {
         if (isSilent) return auction.askFailed(hostId, context(auctionRng));
-        const wish = { ...effect.ask, given: given.get(hostId) ?? [] };
-        const bid = (isReal ? ask : quote)(ledger, wish, host, context(hostRng));
+        const request = { ...effect.ask, given: given.get(hostId) ?? [] };
+        const bid = (isReal ? ask : quote)(ledger, request, host, context(hostRng));
         return auction.bid(hostId, bid, context(auctionRng));
       }
       case 'award': {
@@ -95,12 +95,12 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
   while (outcome === undefined) {
     const next = queue.shift();
     if (next === undefined) nowMs += 50;
-    queue.push(...(next === undefined ? auction.tick(context(auctionRng)) : answer(next)));
+    queue.push(...(next === undefined ? auction.tick(context(auctionRng)) : reply(next)));
   }
   return outcome;
 }
 
-it('a rehearsed auction ends as the auction does, and leaves every ledger as it was', () => {
+it('a dry run has the same outcome as the real auction and changes no ledger', () => {
   const scene = fc.record({
     sites: fc.array(site, { minLength: 1, maxLength: 8 }),
     needs,

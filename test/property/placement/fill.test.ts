@@ -37,7 +37,7 @@ describe('filling offers', () => {
     );
   });
 
-  it('depends on the seed and the offers, not on their order: the order of offers is total', () => {
+  it('depends on the seed and the offers, but not on their order', () => {
     fc.assert(
       fc.property(
         offers.chain((list) => fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length }))),
@@ -50,7 +50,7 @@ describe('filling offers', () => {
     );
   });
 
-  it('gives replica by replica: fewer wanted is a prefix of more wanted', () => {
+  it('assigns one replica at a time, so a smaller request gets a prefix of a larger one', () => {
     fc.assert(
       fc.property(offers, fc.nat(20), fc.nat(), (list, replicas, seed) => {
         expect(run(list, replicas + 1, seed).hosts.slice(0, replicas)).toEqual(run(list, replicas, seed).hosts);
@@ -73,7 +73,7 @@ describe('filling offers', () => {
     );
   });
 
-  it('gives no host of a zone a second replica while another one there has none and a free slot', () => {
+  it('gives a host no second replica while another host in its zone has none and a free slot', () => {
     fc.assert(
       fc.property(calmOffers, fc.nat(30), fc.nat(), (list, replicas, seed) => {
         const { hosts } = run(list, replicas, seed);

@@ -41,7 +41,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-/** A ledger and everything that was ever offered and awarded, so that steps can refer to what is long gone. */
+/** A ledger with the history of all its offers and awards, so that steps can refer to expired ones. */
 class Desk {
   readonly ledger = createLedger({ allocatableBytes: 3_000, cpuMilli: 4_000 });
   readonly #offers: { readonly offer: Offer; readonly needs: Requirement }[] = [];
@@ -50,7 +50,7 @@ class Desk {
   nowMs = 0;
   #containers = 0;
 
-  /** True when a promise was made or turned into another. */
+  /** Applies a step. Returns true if it made a reservation or turned one into claims. */
   take(next: Step): boolean {
     switch (next.type) {
       case 'ask':
@@ -98,22 +98,22 @@ class Desk {
     if (known === undefined) return false;
     const names = Array.from({ length: count }, () => `${this.#containers++}`);
     const call = awardOf(known.offer.reservationId, known.needs, names);
-    const answer = award(this.ledger, call, this.nowMs);
-    if (answer.ok) {
+    const reply = award(this.ledger, call, this.nowMs);
+    if (reply.ok) {
       this.#awards.push(call);
-      expect(answer.claims.map((claim) => claim.containerId)).toEqual(names.map(container));
+      expect(reply.claims.map((claim) => claim.containerId)).toEqual(names.map(container));
     }
-    return answer.ok;
+    return reply.ok;
   }
 
-  /** Gives what is left of it, whatever happened since, and promises nothing. */
+  /** A repeated award must return its remaining claims and reserve nothing new. */
   #awardAgain(at: number): boolean {
     const call = this.#awards.at(at % Math.max(1, this.#awards.length));
     if (call === undefined) return false;
     const left = call.assignments.flatMap(({ containerId }) => this.ledger.claims.get(containerId) ?? []);
     const before = totals(this.ledger);
-    const answer = award(this.ledger, call, this.nowMs);
-    expect(answer.ok ? answer.claims : []).toEqual(left);
+    const reply = award(this.ledger, call, this.nowMs);
+    expect(reply.ok ? reply.claims : []).toEqual(left);
     expect(totals(this.ledger)).toEqual(before);
     return false;
   }
@@ -151,7 +151,7 @@ function check({ ledger, nowMs }: Desk, hasPromised: boolean): void {
   expect(new Set(reservations.map(({ auctionId }) => auctionId)).size).toBe(reservations.length);
 }
 
-it('never promises more than the host has, whatever comes in whatever order', () => {
+it('never reserves more than the host has, for any sequence of requests', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const desk = new Desk();

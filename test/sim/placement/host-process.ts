@@ -9,16 +9,16 @@ import type { Process } from '../framework/world.ts';
 
 type AwardCall = Pick<Award, 'reservationId' | 'appUid' | 'spec' | 'assignments'>;
 
-/** Calls and answers of auctions; answers carry the auction, as a call's answer finds its caller. */
+/** The requests and responses of auctions. A response carries the auction id, so that it can be routed to its caller. */
 export type Message =
   | { readonly type: 'ask'; readonly ask: Ask }
   | { readonly type: 'bid'; readonly auctionId: string; readonly bid: Bid }
   | { readonly type: 'award'; readonly auctionId: string; readonly award: AwardCall }
   | {
-      readonly type: 'award-answer';
+      readonly type: 'award-reply';
       readonly auctionId: string;
       readonly reservationId: ReservationId;
-      readonly answer: AwardResult;
+      readonly reply: AwardResult;
     }
   | { readonly type: 'release'; readonly reservationId: ReservationId };
 
@@ -27,7 +27,7 @@ export interface HostHooks {
   readonly ended: (auctionId: string, outcome: AuctionOutcome) => void;
 }
 
-/** The shell of placement on one host, for simulations: its ledger answers, its auctions ask. */
+/** Simulates the placement services of one host: it bids from its ledger and runs auctions. */
 export class HostProcess implements Process<Message> {
   readonly ledger: Ledger;
   readonly #facts: HostFacts;
@@ -60,8 +60,8 @@ export class HostProcess implements Process<Message> {
       }
       case 'award': {
         const { reservationId } = message.award;
-        const answer = award(this.ledger, message.award, context.nowMs);
-        this.#hooks.send(from, { type: 'award-answer', auctionId: message.auctionId, reservationId, answer });
+        const reply = award(this.ledger, message.award, context.nowMs);
+        this.#hooks.send(from, { type: 'award-reply', auctionId: message.auctionId, reservationId, reply });
         break;
       }
       case 'release':
@@ -70,10 +70,10 @@ export class HostProcess implements Process<Message> {
       case 'bid':
         this.#bid(from, message.auctionId, message.bid, context);
         break;
-      case 'award-answer': {
+      case 'award-reply': {
         const known = this.#auctions.get(message.auctionId);
         if (known === undefined) break;
-        this.#carryOut(known.setup, known.auction.awardReplied(message.reservationId, message.answer, context));
+        this.#carryOut(known.setup, known.auction.awardReplied(message.reservationId, message.reply, context));
         break;
       }
       default:
@@ -81,7 +81,7 @@ export class HostProcess implements Process<Message> {
     }
   }
 
-  /** A bid for an auction of an earlier life is given back, as its caller's connection would be gone. */
+  /** Releases a bid for an auction from before a restart, whose connection would no longer exist. */
   #bid(from: string, auctionId: string, bid: Bid, context: Context): void {
     const known = this.#auctions.get(auctionId);
     if (known !== undefined) this.#carryOut(known.setup, known.auction.bid(from as HostId, bid, context));

@@ -24,7 +24,7 @@ export interface HostPlan {
   readonly capacity: LedgerCapacity;
 }
 
-/** An app somebody wants; a steward keeps auctioning for what is missing of it. */
+/** An app to deploy. Its steward runs auctions until no replica is missing. */
 export interface Demand {
   readonly requirement: Requirement;
   readonly replicas: number;
@@ -34,17 +34,17 @@ export interface Demand {
 interface Stewardship {
   readonly demand: Demand;
   auctions: number;
-  /** The host whose auction runs. */
+  /** The host that runs the current auction. */
   auctioneer: string | undefined;
   againAtMs: number;
   isGivenUp: boolean;
 }
 
 const auctionsMax = 40;
-/** Gossip is this old at most. Milliseconds. */
+/** The maximum age of gossip. */
 const gossipMs = 1_000;
 
-/** Hosts with their ledgers, and stewards that auction for apps from random hosts at once. */
+/** Simulates hosts with their ledgers, and stewards that run concurrent auctions from random hosts. */
 export class Marketplace {
   readonly world: World<Message>;
   readonly outcomes: AuctionOutcome[] = [];
@@ -65,7 +65,7 @@ export class Marketplace {
     this.#everySoOften(50, () => this.#steer());
   }
 
-  /** Starts a host; its claims are what its engine runs, its reservations are lost. */
+  /** Starts a host. It keeps the claims of its running containers and loses its reservations. */
   start(id: string): void {
     const plan = this.#plans.get(id);
     if (plan === undefined) throw new Error(`no host ${id}`);
@@ -98,7 +98,7 @@ export class Marketplace {
     });
   }
 
-  /** Nobody has anything left to do. */
+  /** Checks that no steward has work left. */
   get isQuiet(): boolean {
     const isDone = (steward: Stewardship) => steward.isGivenUp || this.missing(steward.demand).length === 0;
     return [...this.#stewards.values()].every((steward) => steward.auctioneer === undefined && isDone(steward));
@@ -108,19 +108,19 @@ export class Marketplace {
     return [...this.#hosts.values()].map((host) => host.ledger);
   }
 
-  /** How many more replicas the hosts have room for. */
+  /** Returns how many more replicas fit on the hosts. */
   slotsLeft(memoryBytes: number): number {
     const free = (ledger: Ledger) => ledger.capacity.allocatableBytes - totals(ledger).promisedBytes;
     return this.ledgers.reduce((sum, ledger) => sum + Math.floor(free(ledger) / memoryBytes), 0);
   }
 
-  /** Numbers of the replicas that no host has claimed, as a steward reads them from host records. */
+  /** Returns the numbers of the replicas that no host has claimed, as a steward would read them from host records. */
   missing({ requirement, replicas }: Demand): number[] {
     const claimed = new Set(this.replicasOf(requirement.appUid));
     return Array.from({ length: replicas }, (_, replica) => replica).filter((replica) => !claimed.has(replica));
   }
 
-  /** Replica numbers of the app's claims on all hosts; a number that comes twice is a replica that runs twice. */
+  /** Returns the replica numbers of the app's claims on all hosts. A duplicate number means that a replica runs twice. */
   replicasOf(appUid: string): number[] {
     const claims = this.ledgers.flatMap((ledger) => [...ledger.claims.values()]);
     return claims.flatMap((claim) => (claim.appUid === appUid ? (this.#replicas.get(claim.containerId) ?? []) : []));
@@ -178,7 +178,7 @@ export class Marketplace {
     this.world.after(periodMs, () => this.#everySoOften(periodMs, action));
   }
 
-  /** What must hold on a host after every event there. */
+  /** Checks the invariants of a host after each of its events. */
   #checkHost(id: string): void {
     const ledger = this.#hosts.get(id)?.ledger;
     if (ledger === undefined) return;
@@ -200,7 +200,7 @@ export class Marketplace {
   }
 }
 
-/** What a host that has nothing special knows of itself. */
+/** Returns the facts of a host with default settings. */
 export function factsOf({ id, zone }: HostPlan): HostFacts {
   return {
     hostId: id,
@@ -217,7 +217,7 @@ export function factsOf({ id, zone }: HostPlan): HostFacts {
   };
 }
 
-/** What gossip tells of a host with this ledger. */
+/** Returns the gossiped state of a host with this ledger. */
 export function viewOf(plan: HostPlan, ledger: Ledger): HostView {
   const { promisedBytes, heldBytes, promisedCpuMilli } = totals(ledger);
   const { allocatableBytes, cpuMilli } = ledger.capacity;

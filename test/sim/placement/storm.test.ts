@@ -33,7 +33,7 @@ const appOf = (index: number, rest: Partial<Requirement> = {}): Requirement => (
 const slotsOf = (plans: readonly HostPlan[]): number =>
   plans.reduce((sum, { capacity }) => sum + Math.floor(capacity.allocatableBytes / (64 * MiB)), 0);
 
-/** Wants everything within half a second, in several auctions at once. */
+/** Requests all apps within half a second, in concurrent auctions. */
 function wantAll(market: Marketplace, demands: readonly Demand[], rng: Rng): void {
   for (const demand of demands) market.world.after(500 * rng(), () => market.want(demand));
   market.world.run(500);
@@ -56,8 +56,9 @@ const placedOf = (market: Marketplace, demands: readonly Demand[]): number[] =>
 
 const total = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
 
+// Real ledgers and auctions run on a simulated network, where hosts crash and calls are lost, duplicated and reordered.
 describe('many auctioneers at once', () => {
-  it.each(seedsFor(31, 20))('fill the hosts to the last slot when each takes what fits (seed %i)', (seed) => {
+  it.each(seedsFor(31, 20))('fill the hosts to the last slot when partial placement is allowed (seed %i)', (seed) => {
     const rng = makeRng(seed);
     const plans = planHosts(rng);
     const market = new Marketplace(seed, calmNetwork, plans);
@@ -73,28 +74,31 @@ describe('many auctioneers at once', () => {
     });
   });
 
-  it.each(seedsFor(32, 20))('place every app whole or not at all, and each one that fits (seed %i)', (seed) => {
-    const rng = makeRng(seed);
-    const plans = planHosts(rng);
-    const market = new Marketplace(seed, calmNetwork, plans);
-    runSeed(seed, file, market.world.trace, () => {
-      const demands = Array.from({ length: 8 }, (_, index): Demand => {
-        const replicas = intBetween(rng, 1, Math.max(1, Math.ceil(slotsOf(plans) / 4)));
-        return { requirement: appOf(index), replicas, allOrNothing: true };
+  it.each(seedsFor(32, 20))(
+    'place each app completely or not at all, and place every app that fits (seed %i)',
+    (seed) => {
+      const rng = makeRng(seed);
+      const plans = planHosts(rng);
+      const market = new Marketplace(seed, calmNetwork, plans);
+      runSeed(seed, file, market.world.trace, () => {
+        const demands = Array.from({ length: 8 }, (_, index): Demand => {
+          const replicas = intBetween(rng, 1, Math.max(1, Math.ceil(slotsOf(plans) / 4)));
+          return { requirement: appOf(index), replicas, allOrNothing: true };
+        });
+        wantAll(market, demands, rng);
+        settle(market, 240_000);
+        const left = market.slotsLeft(64 * MiB);
+        for (const [index, placed] of placedOf(market, demands).entries()) {
+          const replicas = demands[index]?.replicas ?? 0;
+          expect([0, replicas], 'whole or not at all').toContain(placed);
+          if (placed === 0) expect(replicas, 'an app left out would not have fitted').toBeGreaterThan(left);
+        }
       });
-      wantAll(market, demands, rng);
-      settle(market, 240_000);
-      const left = market.slotsLeft(64 * MiB);
-      for (const [index, placed] of placedOf(market, demands).entries()) {
-        const replicas = demands[index]?.replicas ?? 0;
-        expect([0, replicas], 'whole or not at all').toContain(placed);
-        if (placed === 0) expect(replicas, 'an app left out would not have fitted').toBeGreaterThan(left);
-      }
-    });
-  });
+    },
+  );
 
   it.each(seedsFor(33, 20))(
-    'keep every promise through lost calls and crashes, then place the rest (seed %i)',
+    'keep their invariants through lost calls and crashes, then place the rest (seed %i)',
     (seed) => {
       const rng = makeRng(seed);
       const plans = planHosts(rng);
@@ -118,7 +122,7 @@ describe('many auctioneers at once', () => {
     },
   );
 
-  it.each(seedsFor(34, 20))('promise no CPU, port or memory twice whatever is asked (seed %i)', (seed) => {
+  it.each(seedsFor(34, 20))('never reserve CPU, a port or memory twice (seed %i)', (seed) => {
     const rng = makeRng(seed);
     const plans = planHosts(rng);
     const market = new Marketplace(seed, roughCalls, plans);

@@ -19,19 +19,23 @@ const needs = (...affinity: Affinity[]) => requirement({ affinity });
 const bid = (ledger: Ledger, wanted: ReturnType<typeof needs>, auctionId = 'a') =>
   ask(ledger, { auctionId, requirement: wanted, replicas: 1 }, facts(), ctx);
 
-describe('affinity that is required', () => {
+describe('a required affinity rule', () => {
   it.each([
-    ['with what is there', { app: 'shop/db', rule: 'with', required: true }, undefined],
-    ['with what is not there', { app: 'shop/cache', rule: 'with', required: true }, 'affinity'],
-    ['apart from what is there', { app: 'shop/db', rule: 'apart', required: true }, 'anti-affinity'],
-    ['apart from what is not there', { app: 'shop/cache', rule: 'apart', required: true }, undefined],
+    ['with an app that runs on the host', { app: 'shop/db', rule: 'with', required: true }, undefined],
+    ['with an app that does not run on the host', { app: 'shop/cache', rule: 'with', required: true }, 'affinity'],
+    ['apart from an app that runs on the host', { app: 'shop/db', rule: 'apart', required: true }, 'anti-affinity'],
+    [
+      'apart from an app that does not run on the host',
+      { app: 'shop/cache', rule: 'apart', required: true },
+      undefined,
+    ],
   ] as const)('%s', (_, affinity, rule) => {
-    const answer = bid(withDb(), needs(affinity));
-    expect(answer.ok ? undefined : answer.refusal.rule).toBe(rule);
-    if (!answer.ok) expect(answer.refusal.transient).toBe(false);
+    const reply = bid(withDb(), needs(affinity));
+    expect(reply.ok ? undefined : reply.refusal.rule).toBe(rule);
+    if (!reply.ok) expect(reply.refusal.transient).toBe(false);
   });
 
-  it('keeps apart what two auctions want at once, and says that it may pass', () => {
+  it('keeps the apps of two concurrent auctions apart, with a transient refusal', () => {
     const ledger = createLedger({ allocatableBytes: 4_096 * MiB, cpuMilli: 4_000 });
     const held = offered(ledger, { auction: 'z', needs: requirement({ app: 'batch', appUid: 'ap_batch' }) });
     const apart = needs({ app: 'shop/batch', rule: 'apart', required: true });
@@ -41,7 +45,7 @@ describe('affinity that is required', () => {
   });
 });
 
-it('affinity that is a wish is told in the offer', () => {
+it('an offer reports the containers that match preferred affinity rules', () => {
   const wishes = needs({ app: 'shop/db', rule: 'with' }, { app: 'shop/cache', rule: 'apart' });
   expect(bid(withDb(), wishes)).toMatchObject({ ok: true, offer: { companions: 1, rivals: 0 } });
   expect(bid(withDb(), requirement())).not.toHaveProperty('offer.companions');

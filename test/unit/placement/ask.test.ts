@@ -8,7 +8,7 @@ import { awardOf, facts, MiB, offered, requirement } from './fixtures.ts';
 const newLedger = () => createLedger({ allocatableBytes: 2_048 * MiB, cpuMilli: 2_000 });
 const context = { nowMs: 0, rng: makeRng(1) };
 
-/** A host that runs one container of 512 MiB and one core on port 8080, and holds one more for auction `b`. */
+/** A host that runs one container with 512 MiB, one core and port 8080, and holds a reservation for one more for auction `b`. */
 function busyLedger() {
   const ledger = newLedger();
   const running = requirement({ appUid: 'ap_busy', cpuMilli: 1_000, ports: [{ container: 80, host: 8_080 }] });
@@ -27,11 +27,11 @@ interface Case {
 
 const cases: Case[] = [
   {
-    name: 'memory that is promised',
+    name: 'memory that is reserved by containers',
     needs: { memoryBytes: 1_800 * MiB },
     refusal: {
       rule: 'insufficient-memory',
-      detail: 'needs 1.7 GiB, 1 GiB free of 2 GiB: 512 MiB promised, 512 MiB held by other auctions',
+      detail: 'needs 1.7 GiB, 1 GiB free of 2 GiB: 512 MiB reserved, 512 MiB held by other auctions',
       transient: false,
     },
   },
@@ -40,7 +40,7 @@ const cases: Case[] = [
     needs: { memoryBytes: 1_200 * MiB },
     refusal: {
       rule: 'insufficient-memory',
-      detail: 'needs 1.1 GiB, 1 GiB free of 2 GiB: 512 MiB promised, 512 MiB held by other auctions',
+      detail: 'needs 1.1 GiB, 1 GiB free of 2 GiB: 512 MiB reserved, 512 MiB held by other auctions',
       transient: true,
     },
   },
@@ -54,7 +54,7 @@ const cases: Case[] = [
     needs: { cpuMilli: 1_000 },
     refusal: {
       rule: 'insufficient-cpu',
-      detail: 'needs 1 core, 0.5 cores free of 2 cores: 1 core promised, 0.5 cores held by other auctions',
+      detail: 'needs 1 core, 0.5 cores free of 2 cores: 1 core reserved, 0.5 cores held by other auctions',
       transient: true,
     },
   },
@@ -74,7 +74,7 @@ const cases: Case[] = [
     host: { takenPorts: new Set(['tcp/22'] as const) },
     refusal: {
       rule: 'port-taken',
-      detail: 'port tcp/22 is taken by something that Shoal does not run',
+      detail: 'port tcp/22 is taken by a process that Shoal does not manage',
       transient: false,
     },
   },
@@ -88,7 +88,7 @@ const cases: Case[] = [
     },
     refusal: {
       rule: 'port-taken',
-      detail: 'port tcp/7000 is asked for twice by the same container',
+      detail: 'port tcp/7000 is published twice by the same container',
       transient: false,
     },
   },
@@ -104,26 +104,26 @@ const cases: Case[] = [
     refusal: { rule: 'max-per-host', detail: 'at most 1 replica of the app per host: 1 here', transient: false },
   },
   {
-    name: 'a replica where another auction holds the only one',
+    name: 'a replica if another auction holds the only allowed slot',
     needs: { appUid: 'ap_held', maxPerHost: 1 },
     refusal: {
       rule: 'max-per-host',
-      detail: 'at most 1 replica of the app per host: 0 here, 1 reserved by another auction',
+      detail: 'at most 1 replica of the app per host: 0 here, 1 held by other auctions',
       transient: true,
     },
   },
   {
     name: 'anything while cordoned',
     host: { isCordoned: true },
-    refusal: { rule: 'cordoned', detail: 'the host is cordoned: it gets no new containers', transient: false },
+    refusal: { rule: 'cordoned', detail: 'the host is cordoned and accepts no new containers', transient: false },
   },
   {
-    name: 'anything without an engine',
+    name: 'anything while Docker is unreachable',
     host: { isEngineReady: false },
-    refusal: { rule: 'engine-unreachable', detail: 'the Docker engine does not answer', transient: false },
+    refusal: { rule: 'engine-unreachable', detail: 'the Docker engine is not responding', transient: false },
   },
   {
-    name: 'labels it does not have',
+    name: 'a constraint that its labels do not match',
     needs: { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] },
     host: { labels: { disk: 'hdd' } },
     refusal: { rule: 'constraint', detail: 'needs disk == ssd, the host has hdd', transient: false },
@@ -139,7 +139,7 @@ describe('a host refuses', () => {
     expect(totals(ledger), 'a refusal reserves nothing').toEqual(before);
   });
 
-  it('further auctions when too many hold reservations, until those end', () => {
+  it('further auctions while it has too many reservations', () => {
     const ledger = createLedger({ allocatableBytes: 1e12, cpuMilli: 0 });
     for (let index = 0; index < RESERVATIONS_MAX; index++) offered(ledger, { auction: `x${index}` });
     const one = { auctionId: 'c', requirement: requirement(), replicas: 1 };
@@ -147,7 +147,7 @@ describe('a host refuses', () => {
     expect(ask(ledger, one, facts(), { ...context, nowMs: RESERVATION_MS }).ok).toBe(true);
   });
 
-  it('and tells how many of the auctions in its way are older', () => {
+  it('and reports how many of the competing auctions are older', () => {
     const large = { requirement: requirement({ memoryBytes: 1_200 * MiB }), replicas: 1 };
     const numbersOf = (auctionId: string) => {
       const bid = ask(busyLedger(), { auctionId, ...large }, facts(), context);
@@ -159,17 +159,17 @@ describe('a host refuses', () => {
 });
 
 describe('a host offers', () => {
-  it('as many replicas as fit, and says why no more', () => {
+  it('as many replicas as fit, and names the limiting rule', () => {
     const offer = offered(newLedger(), { replicas: 10 });
     expect(offer.slots).toBe(4);
     expect(offer.limitedBy).toMatchObject({
       rule: 'insufficient-memory',
       transient: false,
-      detail: 'needs 512 MiB, 2 GiB free of 2 GiB: 0 B promised',
+      detail: 'needs 512 MiB, 2 GiB free of 2 GiB: 0 B reserved',
     });
   });
 
-  it('one replica with a fixed port, whatever is asked', () => {
+  it('only one replica with a fixed port', () => {
     const offer = offered(newLedger(), {
       replicas: 3,
       needs: requirement({ ports: [{ container: 80, host: 8_080 }] }),
@@ -178,7 +178,7 @@ describe('a host offers', () => {
     expect(offer.limitedBy?.detail).toBe('port tcp/8080 can be published once per host');
   });
 
-  it('different automatic ports for each replica, from its range and not taken', () => {
+  it('a different free port from its range for each replica', () => {
     const ledger = newLedger();
     const needs = requirement({ ports: [{ container: 80 }, { container: 53, protocol: 'udp' }, { container: 81 }] });
     const host = facts({ portRange: { first: 20_000, last: 20_007 }, takenPorts: new Set(['tcp/20003'] as const) });
@@ -202,7 +202,7 @@ describe('a host offers', () => {
     expect(totals(ledger).heldBytes).toBe(3 * 512 * MiB);
   });
 
-  it('what tells it from other hosts', () => {
+  it('the facts that the auctioneer ranks it by', () => {
     const ledger = newLedger();
     const needs = requirement();
     award(ledger, awardOf(offered(ledger).reservationId, needs, ['one']), 0);

@@ -45,13 +45,13 @@ describe('an auction', () => {
     expect(trial.asked).toEqual({ a1: 1, a2: 1, b1: 6 });
   });
 
-  it('asks every host for all when the app has weights of its own: one may have to take most', () => {
+  it('asks every host for all replicas when the app has spread weights', () => {
     const spread = [{ label: 'disk', weights: { ssd: 3, hdd: 1 } }];
     const trial = new Trial(['a', 'b'], { replicas: replicas(8), requirement: requirement({ spread }) });
     expect(trial.asked).toEqual({ a: 8, b: 8 });
   });
 
-  it('records who offered, who refused, who got what, and why', () => {
+  it('records the offers, the refusals, the awards and the reasons', () => {
     const trial = new Trial(['a', 'b', 'c'], { refusals: [refusal('dead', 'not-alive')] });
     trial.offers('a', 1);
     trial.offers('b', 1, { appReplicas: 2 });
@@ -69,11 +69,13 @@ describe('an auction', () => {
       ['dead', 'not-alive'],
       ['c', 'insufficient-memory'],
     ]);
-    expect(decision?.refusals[0]?.detail).toBe('2 replicas of the app there; a: 0 replicas of the app there');
+    expect(decision?.refusals[0]?.detail).toBe(
+      '2 replicas of the app on the host; a: 0 replicas of the app on the host',
+    );
     expect(decision?.placed).toEqual(trial.outcome?.placed);
   });
 
-  it('waits for stragglers a short while after most hosts answered', () => {
+  it('waits briefly for slow hosts after most hosts have responded', () => {
     const trial = new Trial(['a', 'b', 'c', 'd']);
     trial.pass(500);
     trial.offers('a', 1);
@@ -85,7 +87,7 @@ describe('an auction', () => {
     expect(trial.awards).toHaveLength(1);
   });
 
-  it('waits for the others no longer than the deadline of all', () => {
+  it('waits for slow hosts no longer than the deadline of the round', () => {
     const trial = new Trial(['a', 'b']);
     trial.offers('a', 1);
     trial.pass(ASK_MS - 50);
@@ -94,7 +96,7 @@ describe('an auction', () => {
     expect(trial.awards.map(({ host }) => host)).toEqual(['a']);
   });
 
-  it('gives back what a late bid reserved, and keeps what it awards although the bid comes twice', () => {
+  it('releases the reservation of a late bid, but not an awarded one whose bid arrives twice', () => {
     const trial = new Trial(['a', 'b', 'c']);
     trial.offers('a', 1);
     trial.offers('b', 1, { appReplicas: 1 });
@@ -109,10 +111,10 @@ describe('an auction', () => {
     expect(trial.released, 'also when it has ended').toEqual(['c', 'b']);
   });
 
-  it('ends at once when nobody may be asked, with the reasons', () => {
+  it('ends immediately with the refusals when there is no candidate', () => {
     const { outcome } = new Trial([], { refusals: [refusal('x', 'cordoned')] });
     expect(outcome).toMatchObject({ kind: 'unplaceable', missing: [0], refusals: [{ rule: 'cordoned' }] });
-    expect(outcome?.decisions, 'kept for people who ask why').toMatchObject([
+    expect(outcome?.decisions, 'the decision explains the outcome to users').toMatchObject([
       { wanted: 1, offers: [], refusals: [{ hostName: 'x', rule: 'cordoned' }], placed: [] },
     ]);
   });
@@ -121,14 +123,14 @@ describe('an auction', () => {
     expect(new Trial(['a'], { replicas: [] }).outcome).toMatchObject({ kind: 'placed', placed: [] });
   });
 
-  it('widens beyond the candidates asked first when they can not fill it', () => {
+  it('asks more candidates when the first ones cannot take all replicas', () => {
     const trial = new Trial(many(100));
     expect(Object.keys(trial.asked)).toHaveLength(32);
     for (const host of many(32)) trial.refuses(host);
     expect(Object.keys(trial.asked)).toEqual(many(64).slice(32));
   });
 
-  it('asks a host that was silent once more, and not a third time', () => {
+  it('retries an unresponsive host only once', () => {
     const trial = new Trial(['a', 'b']);
     trial.fails('a');
     trial.refuses('b');
@@ -150,7 +152,7 @@ describe('all or nothing', () => {
     expect(trial.outcome?.missing).toEqual(replicas(4));
   });
 
-  it('holds what it has while it asks those that may give more', () => {
+  it('keeps its offers while it asks hosts that may offer more', () => {
     const trial = new Trial(['a', 'b', 'c'], { replicas: replicas(6) });
     expect(trial.asked).toEqual({ a: 3, b: 3, c: 3 });
     trial.offers('a', 3);
@@ -176,7 +178,7 @@ describe('all or nothing', () => {
     expect(trial.awards).toEqual([]);
   });
 
-  it('tries the replicas of a broken offer elsewhere', () => {
+  it('places replicas elsewhere when a host does not honour its offer', () => {
     const trial = new Trial(['a', 'b'], { replicas: replicas(2) });
     trial.offers('a', 2, limited('a'));
     trial.offers('b', 2);
@@ -200,13 +202,13 @@ describe('contending auctions', () => {
 
   it.each([
     {
-      name: 'the older one soon',
+      name: 'the older one after a short backoff',
       olderAuctions: 0,
       fromMs: BACKOFF_MIN_MS,
       toMs: (BACKOFF_MIN_MS + BACKOFF_MAX_MS) / 2,
     },
     {
-      name: 'the younger later',
+      name: 'the younger one after a long backoff',
       olderAuctions: 1,
       fromMs: (BACKOFF_MIN_MS + BACKOFF_MAX_MS) / 2,
       toMs: BACKOFF_MAX_MS,
@@ -221,7 +223,7 @@ describe('contending auctions', () => {
     expect(Object.keys(trial.asked)).toEqual(['a', 'b']);
   });
 
-  it('give up after a bounded number of rounds and say that it may work later', () => {
+  it('give up after a limited number of rounds and report a transient failure', () => {
     const trial = new Trial(['a']);
     for (let round = 1; round <= ROUNDS_MAX; round++) {
       expect(trial.outcome).toBeUndefined();
@@ -234,7 +236,7 @@ describe('contending auctions', () => {
 });
 
 describe('healing', () => {
-  it('places what fits and tells what is missing', () => {
+  it('places the replicas that fit and reports the missing ones', () => {
     const trial = new Trial(['a', 'b'], { replicas: replicas(3), allOrNothing: false });
     trial.offers('a', 2, limited('a'));
     trial.refuses('b');
@@ -244,8 +246,8 @@ describe('healing', () => {
   });
 });
 
-describe('an award without an answer', () => {
-  it('is sent again as it was, then left open: nobody else gets its replicas', () => {
+describe('an award without a response', () => {
+  it('is resent unchanged, then reported as unknown, and its replicas go to no other host', () => {
     const trial = new Trial(['a', 'b'], { replicas: replicas(2) });
     trial.offers('a', 1, limited('a'));
     trial.offers('b', 1, limited('b'));
@@ -258,7 +260,7 @@ describe('an award without an answer', () => {
     expect(trial.outcome?.placed).toHaveLength(1);
   });
 
-  it('counts when the answer comes to the second one', () => {
+  it('succeeds when the host responds to the second attempt', () => {
     const trial = new Trial(['a']);
     trial.offers('a', 1);
     trial.pass(AWARD_MS);
@@ -270,7 +272,7 @@ describe('an award without an answer', () => {
 });
 
 describe('a cancelled auction', () => {
-  it('releases what it holds, and what is offered later', () => {
+  it('releases its reservations, including those of late offers', () => {
     const trial = new Trial(['a', 'b']);
     trial.offers('a', 1);
     trial.cancel();
@@ -279,7 +281,7 @@ describe('a cancelled auction', () => {
     expect(trial.outcome).toMatchObject({ kind: 'cancelled', placed: [], unknown: [], missing: [0] });
   });
 
-  it('tells which awards are on their way', () => {
+  it('reports the awards that are in flight', () => {
     const trial = new Trial(['a']);
     trial.offers('a', 1);
     trial.cancel();

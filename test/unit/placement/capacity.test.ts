@@ -1,16 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { humanBytes, humanCores } from '../../../agent/lib/core/format.ts';
+import { humanBytes } from '../../../agent/lib/core/format.ts';
 import { memoryCapacity } from '../../../agent/placement/core/capacity.ts';
+import { cores } from '../../../agent/placement/core/slot-limits.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import { MiB } from './fixtures.ts';
 
 const host = { totalBytes: 8_192 * MiB, reserveBytes: 512 * MiB, unlimitedBytes: 256 * MiB };
 
 describe('allocatable memory', () => {
   it.each([
-    { name: 'leaves out the reserve', unmanaged: [], allocatableMiB: 7_680 },
-    { name: 'leaves out the limit of an unmanaged container', unmanaged: [[true, 1_024]], allocatableMiB: 6_656 },
-    { name: 'counts the default for one without a limit', unmanaged: [[true, 0]], allocatableMiB: 7_424 },
-    { name: 'does not count one that is stopped', unmanaged: [[false, 1_024]], allocatableMiB: 7_680 },
+    { name: 'excludes the system reserve', unmanaged: [], allocatableMiB: 7_680 },
+    { name: 'excludes the limit of an unmanaged container', unmanaged: [[true, 1_024]], allocatableMiB: 6_656 },
+    {
+      name: 'assumes the default for an unmanaged container without a limit',
+      unmanaged: [[true, 0]],
+      allocatableMiB: 7_424,
+    },
+    { name: 'ignores a stopped unmanaged container', unmanaged: [[false, 1_024]], allocatableMiB: 7_680 },
     { name: 'is never negative', unmanaged: [[true, 9_000]], allocatableMiB: 0 },
   ] as const)('$name', ({ unmanaged, allocatableMiB }) => {
     const containers = unmanaged.map(([running, limitMiB]) => ({ running, memoryBytes: limitMiB * MiB }));
@@ -19,7 +25,7 @@ describe('allocatable memory', () => {
   });
 });
 
-describe('numbers for people', () => {
+describe('formatted quantities', () => {
   it.each([
     [-1, '0 B'],
     [1_023, '1023 B'],
@@ -32,5 +38,5 @@ describe('numbers for people', () => {
     [500, '0.5 cores'],
     [1_000, '1 core'],
     [1_250, '1.25 cores'],
-  ])('%d thousandths are %s', (cpuMilli, text) => expect(humanCores(cpuMilli)).toBe(text));
+  ])('%d millicores are %s', (cpuMilli, text) => expect(formatMessage(cores(cpuMilli))).toBe(text));
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fill } from '../../../agent/placement/core/fill.ts';
 import type { Offer } from '../../../agent/placement/core/types.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { MiB, offer } from './fixtures.ts';
 
@@ -15,7 +16,7 @@ const fillAll = (offers: readonly Offer[], replicas: number, zones: Record<strin
 
 const cases = [
   {
-    name: 'a zone with fewer replicas comes before everything else',
+    name: 'first a zone with fewer replicas',
     offers: [
       offer('good', { zone: 'west', appReplicas: 1, imagePresent: true }),
       offer('poor', { zone: 'east', appReplicas: 0, recentFailures: 4, containers: 90, memoryFreeBytes: 600 * MiB }),
@@ -24,7 +25,7 @@ const cases = [
     lost: '1 replica of the app in zone west; poor: 0 replicas of the app in zone east',
   },
   {
-    name: 'a zone counts replicas on hosts that offer nothing',
+    name: 'counting replicas on hosts that made no offer',
     offers: [offer('west', { zone: 'west' }), offer('east', { zone: 'east', containers: 5 })],
     zones: { west: 2, east: 1 },
     best: 'east',
@@ -37,16 +38,16 @@ const cases = [
       offer('none', { recentFailures: 4, memoryFreeBytes: 600 * MiB }),
     ],
     best: 'none',
-    lost: '1 replica of the app there; none: 0 replicas of the app there',
+    lost: '1 replica of the app on the host; none: 0 replicas of the app on the host',
   },
   {
-    name: 'then one where it did not fail lately',
+    name: 'then a host without recent failures of the app',
     offers: [offer('failed', { recentFailures: 1, imagePresent: true }), offer('fine', { memoryFreeBytes: 600 * MiB })],
     best: 'fine',
     lost: '1 recent failure of the app; fine: 0 recent failures of the app',
   },
   {
-    name: 'then one with more memory left, as a ratio',
+    name: 'then a host with a larger share of free memory',
     offers: [
       offer('large', { memoryFreeBytes: 4_096 * MiB, memoryAllocatableBytes: 65_536 * MiB, imagePresent: true }),
       offer('small', { memoryFreeBytes: 2_048 * MiB, memoryAllocatableBytes: 4_096 * MiB }),
@@ -55,19 +56,19 @@ const cases = [
     lost: '5 % of memory free after placing; small: 38 % of memory free after placing',
   },
   {
-    name: 'then one that has the image',
+    name: 'then a host that has the image',
     offers: [offer('without', { memoryFreeBytes: 8_191 * MiB }), offer('with', { imagePresent: true, containers: 3 })],
     best: 'with',
-    lost: 'image not there; with: image there',
+    lost: 'does not have the image; with: has the image',
   },
   {
-    name: 'then one with fewer containers',
+    name: 'then a host with fewer containers',
     offers: [offer('busy', { containers: 3 }), offer('idle', { containers: 2 })],
     best: 'idle',
     lost: '3 containers; idle: 2 containers',
   },
   {
-    name: 'a host that keeps failing the app comes last, also for another zone',
+    name: 'a host that keeps failing the app comes last, even if its zone has fewer replicas',
     offers: [
       offer('fine', { zone: 'west', appReplicas: 3 }),
       offer('failing', { zone: 'east', recentFailures: 5, imagePresent: true }),
@@ -81,11 +82,11 @@ describe('a replica goes to the best offer', () => {
   it.each(cases)('$name', ({ offers, zones, best, lost }) => {
     const filled = fillAll(offers, 1, zones);
     expect(filled.hosts).toEqual([best]);
-    expect([...filled.lost.values()]).toEqual([lost]);
+    expect([...filled.lost.values()].map(formatMessage)).toEqual([lost]);
     expect(fillAll([...offers].reverse(), 1, zones).hosts, 'in whatever order the offers came').toEqual([best]);
   });
 
-  it('by chance among equals, and every one has its chance', () => {
+  it('at random among equal offers, and each can win', () => {
     const offers = [offer('a'), offer('b'), offer('c')];
     const seeds = Array.from({ length: 60 }, (_, seed) => seed);
     const picked = seeds.map(
@@ -94,7 +95,7 @@ describe('a replica goes to the best offer', () => {
     expect(new Set(picked)).toEqual(new Set(['a', 'b', 'c']));
   });
 
-  it('so that many replicas balance over zones and hosts', () => {
+  it('so that many replicas are balanced over zones and hosts', () => {
     const offers = ['w1', 'w2', 'w3', 'e1'].map((name) => offer(name, { zone: name.slice(0, 1) }));
     const { hosts } = fillAll(offers, 6);
     const counts = ['w1', 'w2', 'w3', 'e1'].map((name) => hosts.filter((host) => host === name).length);

@@ -39,11 +39,11 @@ const needs = requirement({
 });
 const choose = (list: readonly HostView[], seed = 1) => chooseCandidates(list, needs, { selector }, makeRng(seed));
 
-describe('a host is left out by gossip', () => {
+describe('the filter excludes a host based on gossip', () => {
   it.each([
     { rule: 'not-alive', view: { status: 'dead' }, detail: 'the host is dead' },
-    { rule: 'not-alive', view: { status: 'left' }, detail: 'the host is left' },
-    { rule: 'cordoned', view: { cordoned: true }, detail: 'the host is cordoned: it gets no new containers' },
+    { rule: 'not-alive', view: { status: 'left' }, detail: 'the host has left the mesh' },
+    { rule: 'cordoned', view: { cordoned: true }, detail: 'the host is cordoned and accepts no new containers' },
     {
       rule: 'not-in-cluster',
       view: { labels: { env: 'test' } },
@@ -57,7 +57,7 @@ describe('a host is left out by gossip', () => {
     {
       rule: 'engine-unreachable',
       view: { engine: { state: 'unreachable', version: '' } },
-      detail: 'the Docker engine does not answer',
+      detail: 'the Docker engine is not responding',
     },
   ] as const)('$rule: $detail', ({ rule, view, detail }) => {
     const { candidates, refusals } = choose([host('a'), host('b', view)]);
@@ -67,7 +67,7 @@ describe('a host is left out by gossip', () => {
 });
 
 describe('candidates', () => {
-  it('are all hosts that may help, suspected ones included', () => {
+  it('include all eligible hosts, even suspected ones', () => {
     const { candidates, refusals } = choose([host('a'), host('b', { status: 'suspect' })]);
     expect(candidates.map((candidate) => candidate.hostName).sort()).toEqual(['a', 'b']);
     expect(refusals).toEqual([]);
@@ -76,8 +76,8 @@ describe('candidates', () => {
   it.each([
     { name: 'memory', full: { capacity: { ...capacity, promisedBytes: 4_000 * MiB } }, rule: 'insufficient-memory' },
     { name: 'CPU', full: { capacity: { ...capacity, promisedCpuMilli: 3_500 } }, rule: 'insufficient-cpu' },
-    { name: 'places', full: { containers: 1_000 }, rule: 'too-many-containers' },
-  ])('come last when they look full of $name, for gossip may be behind', ({ full, rule }) => {
+    { name: 'container slots', full: { containers: 1_000 }, rule: 'too-many-containers' },
+  ])('come last when they look out of $name, because gossip may be stale', ({ full, rule }) => {
     const { candidates, refusals } = choose([host('a', full), host('b'), host('c', full)]);
     expect(candidates[0]?.hostName).toBe('b');
     expect(candidates).toHaveLength(3);
@@ -87,12 +87,12 @@ describe('candidates', () => {
     ]);
   });
 
-  it('that look full for what is merely held are asked as any other', () => {
+  it("are asked normally when only other auctions' reservations make them look full", () => {
     const { refusals } = choose([host('a', { capacity: { ...capacity, heldBytes: 4_096 * MiB } })]);
     expect(refusals).toEqual([]);
   });
 
-  it('that look full are few in a large mesh', () => {
+  it('that look full are limited in number in a large mesh', () => {
     const full = hosts(200, () => ({ capacity: { ...capacity, promisedBytes: 4_096 * MiB } }));
     expect(choose(full).candidates).toHaveLength(CANDIDATES_MAX);
   });
@@ -103,7 +103,7 @@ describe('candidates', () => {
     expect(first.filter((candidate) => candidate.zone === 'small')).toHaveLength(2);
   });
 
-  it('with memory to spare tend to come first, and differ from one auctioneer to the next', () => {
+  it('with more free memory tend to come first, in a different order for each auctioneer', () => {
     const half = hosts(200, (index) => ({
       capacity: { ...capacity, promisedBytes: index % 2 === 0 ? 3_000 * MiB : 0 },
     }));

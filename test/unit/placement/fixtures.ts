@@ -53,7 +53,7 @@ export const offer = (name: string, rest: Partial<Offer> = {}): Offer => ({
 
 export const container = (name: string): ContainerId => `ct_${name}` as ContainerId;
 
-/** The award of `names` out of a reservation, as its auctioneer would send it. */
+/** Builds the award that an auctioneer would send to run the containers `names` on a reservation. */
 export const awardOf = (reservationId: ReservationId, needs: Requirement, names: readonly string[]) =>
   ({
     reservationId,
@@ -64,7 +64,7 @@ export const awardOf = (reservationId: ReservationId, needs: Requirement, names:
 
 const rng = makeRng(1);
 
-/** Asks and expects an offer. */
+/** Sends an ask and asserts that the bid is an offer. */
 export function offered(
   ledger: Ledger,
   { auction = 'a', needs = requirement(), replicas = 1, nowMs = 0, host = facts() } = {},

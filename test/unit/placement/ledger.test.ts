@@ -15,38 +15,38 @@ import { awardOf, container, MiB, offered, requirement } from './fixtures.ts';
 
 const needs = requirement();
 const newLedger = (allocatableBytes = 2_048 * MiB) => createLedger({ allocatableBytes, cpuMilli: 4_000 });
-const book = (ledger: ReturnType<typeof newLedger>) => {
+const usage = (ledger: ReturnType<typeof newLedger>) => {
   const { promisedBytes, heldBytes } = totals(ledger);
-  return { promisedMiB: promisedBytes / MiB, heldMiB: heldBytes / MiB };
+  return { claimedMiB: promisedBytes / MiB, heldMiB: heldBytes / MiB };
 };
 
 describe('award', () => {
   it('turns a reservation into claims and frees what it does not use', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { replicas: 3 });
-    expect(book(ledger)).toEqual({ promisedMiB: 0, heldMiB: 1_536 });
-    const answer = award(ledger, awardOf(reservationId, needs, ['one', 'two']), 0);
-    expect(answer.ok && answer.claims.map((claim) => claim.containerId)).toEqual([container('one'), container('two')]);
-    expect(book(ledger)).toEqual({ promisedMiB: 1_024, heldMiB: 0 });
+    expect(usage(ledger)).toEqual({ claimedMiB: 0, heldMiB: 1_536 });
+    const reply = award(ledger, awardOf(reservationId, needs, ['one', 'two']), 0);
+    expect(reply.ok && reply.claims.map((claim) => claim.containerId)).toEqual([container('one'), container('two')]);
+    expect(usage(ledger)).toEqual({ claimedMiB: 1_024, heldMiB: 0 });
   });
 
-  it('gives the same claims again when its answer was lost', () => {
+  it('returns the same claims when it is repeated', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { replicas: 2 });
     const call = awardOf(reservationId, needs, ['one', 'two']);
     const first = award(ledger, call, 0);
     expect(award(ledger, call, RESERVATION_MS * 2)).toEqual(first);
-    expect(book(ledger).promisedMiB).toBe(1_024);
+    expect(usage(ledger).claimedMiB).toBe(1_024);
   });
 
-  it('repeated after a container has come and gone answers with what is left, and claims nothing anew', () => {
+  it('returns the remaining claims and adds none when it is repeated after a container was removed', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { replicas: 2 });
     const call = awardOf(reservationId, needs, ['one', 'two']);
     award(ledger, call, 0);
     free(ledger, container('one'));
-    const answer = award(ledger, call, 0);
-    expect(answer.ok && answer.claims.map((claim) => claim.containerId)).toEqual([container('two')]);
+    const reply = award(ledger, call, 0);
+    expect(reply.ok && reply.claims.map((claim) => claim.containerId)).toEqual([container('two')]);
     free(ledger, container('two'));
     expect(award(ledger, call, 0)).toEqual({ ok: false, reason: 'reservation-expired' });
   });
@@ -67,8 +67,8 @@ describe('award', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger);
     release(ledger, reservationId);
-    const answer = award(ledger, awardOf(reservationId, needs, ['one']), 0);
-    expect(answer).toEqual({ ok: false, reason: 'reservation-expired' });
+    const reply = award(ledger, awardOf(reservationId, needs, ['one']), 0);
+    expect(reply).toEqual({ ok: false, reason: 'reservation-expired' });
   });
 
   it.each([
@@ -78,26 +78,26 @@ describe('award', () => {
     { name: 'another app', needs: requirement({ appUid: 'ap_other' }), containers: ['one'] },
     { name: 'more containers', needs, containers: ['one', 'two', 'three'] },
     { name: 'one container twice', needs, containers: ['one', 'one'] },
-  ])('that takes $name than was reserved is refused and changes nothing', ({ needs: taken, containers }) => {
+  ])('that does not match the reservation ($name) is refused and changes nothing', ({ needs: taken, containers }) => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { replicas: 2 });
-    const answer = award(ledger, awardOf(reservationId, taken, containers), 0);
-    expect(answer).toEqual({ ok: false, reason: 'invalid-request' });
-    expect(book(ledger)).toEqual({ promisedMiB: 0, heldMiB: 1_024 });
+    const reply = award(ledger, awardOf(reservationId, taken, containers), 0);
+    expect(reply).toEqual({ ok: false, reason: 'invalid-request' });
+    expect(usage(ledger)).toEqual({ claimedMiB: 0, heldMiB: 1_024 });
   });
 });
 
-describe('what is held and promised', () => {
-  it('is free again when a reservation expires, and when a container is gone', () => {
+describe('reserved capacity', () => {
+  it('is freed when a reservation expires or a container is removed', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { auction: 'a' });
     award(ledger, awardOf(reservationId, needs, ['one']), 0);
     offered(ledger, { auction: 'b' });
     expect(expire(ledger, RESERVATION_MS - 1)).toBe(0);
     expect(expire(ledger, RESERVATION_MS)).toBe(1);
-    expect(book(ledger)).toEqual({ promisedMiB: 512, heldMiB: 0 });
+    expect(usage(ledger)).toEqual({ claimedMiB: 512, heldMiB: 0 });
     free(ledger, container('one'));
-    expect(book(ledger)).toEqual({ promisedMiB: 0, heldMiB: 0 });
+    expect(usage(ledger)).toEqual({ claimedMiB: 0, heldMiB: 0 });
   });
 
   it('loses its newest reservations first when the host shrinks', () => {
@@ -108,16 +108,16 @@ describe('what is held and promised', () => {
     expect([...ledger.reservations.keys()]).toEqual([old.reservationId]);
   });
 
-  it('may exceed a host that an operator shrank, by claims alone', () => {
+  it('can exceed the capacity of a host that shrank, but only by claims', () => {
     const ledger = newLedger();
     const { reservationId } = offered(ledger, { auction: 'a', replicas: 2 });
     offered(ledger, { auction: 'b' });
     award(ledger, awardOf(reservationId, needs, ['one', 'two']), 0);
     setCapacity(ledger, { allocatableBytes: 600 * MiB, cpuMilli: 4_000 });
-    expect(book(ledger)).toEqual({ promisedMiB: 1_024, heldMiB: 0 });
+    expect(usage(ledger)).toEqual({ claimedMiB: 1_024, heldMiB: 0 });
   });
 
-  it('takes over what the engine runs; a reservation in its way is dropped', () => {
+  it('includes adopted containers, and conflicting reservations are dropped', () => {
     const ledger = newLedger();
     const ports = [{ container: 80, host: 8_080, protocol: 'tcp' as const }];
     offered(ledger, { auction: 'a', needs: requirement({ ports: [{ container: 80, host: 8_080 }] }) });
@@ -126,6 +126,6 @@ describe('what is held and promised', () => {
       { containerId: container('one'), app: 'shop/old', appUid: 'ap_old', memoryBytes: 64 * MiB, cpuMilli: 0, ports },
     ]);
     expect([...ledger.reservations.keys()]).toEqual([other.reservationId]);
-    expect(book(ledger)).toEqual({ promisedMiB: 64, heldMiB: 512 });
+    expect(usage(ledger)).toEqual({ claimedMiB: 64, heldMiB: 512 });
   });
 });

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { plannedAuction } from '../../../agent/placement/core/planned-auction.ts';
 import { Trial } from './trial.ts';
 
-/** What people are shown of a rehearsed auction. */
+/** Tests what users see of an auction's dry run. */
 describe('a planned auction', () => {
-  it('says where each replica goes and how others compare, not why a chosen host takes no more', () => {
+  it('shows where each replica goes and how other hosts compare, but not the limit of a chosen host', () => {
     const trial = new Trial(['a', 'b', 'c', 'd'], { replicas: [0, 1] });
     const limitedBy = { hostId: 'a', hostName: 'a', rule: 'max-per-host', detail: '', numbers: {}, transient: false };
     trial.offers('a', 1, { limitedBy: limitedBy as never });
@@ -21,7 +21,7 @@ describe('a planned auction', () => {
     ]);
   });
 
-  it('that does not fit places nothing, and says of each host what limits it', () => {
+  it('that does not fit places nothing and shows the limit of each host', () => {
     const trial = new Trial(['a', 'b'], { replicas: [0, 1, 2] });
     const limitedBy = {
       hostId: 'a',

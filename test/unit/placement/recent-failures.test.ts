@@ -17,7 +17,7 @@ it('counts failures of each app within the window', () => {
   expect(countFailures(failures, 'other', 1_000)).toBe(0);
 });
 
-it('stays small, and forgets the app that failed longest ago', () => {
+it('is limited in size and drops the app that failed longest ago', () => {
   const failures: RecentFailures = new Map();
   for (let index = 0; index < 1_500; index++) recordFailure(failures, `app-${index}`, index);
   for (let index = 0; index < 100; index++) recordFailure(failures, 'crashing', 1_500 + index);

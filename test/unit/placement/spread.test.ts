@@ -3,10 +3,11 @@ import { match } from '../../../agent/hosts/core/constraints.ts';
 import { fill, type SpreadTarget } from '../../../agent/placement/core/fill.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../../agent/placement/core/rebalance.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import { makeRng } from '../../sim/framework/rng.ts';
 import { MiB, offer } from './fixtures.ts';
 
-/** How many of `replicas` each value of the label gets. */
+/** Returns how many of `replicas` each value of the label gets. */
 function shares(values: readonly string[], replicas: number, target: Partial<SpreadTarget> = {}) {
   const offers = values.map((value, index) => offer(`h${index}`, { slots: 100, spreadValues: [value] }));
   const spread = [{ label: 'class', known: new Map(), ...target }];
@@ -27,7 +28,7 @@ describe('spread over a label', () => {
   it('follows weights', () => {
     expect(shares(['big', 'small'], 8, { weights: { big: 3, small: 1 } })).toEqual({ big: 6, small: 2 });
   });
-  it('counts what runs already', () => {
+  it('counts replicas that already run', () => {
     expect(shares(['a', 'b'], 2, { known: new Map([['a', 4]]) })).toEqual({ b: 2 });
   });
   it('uses a value without a weight only when there is no other', () => {
@@ -70,7 +71,7 @@ describe('planRebalance', () => {
   });
   const ids = (moves: readonly { containerId: ContainerId }[]) => moves.map(({ containerId }) => containerId);
 
-  it('leaves alone what is even', () => {
+  it('plans no moves for a balanced mesh', () => {
     expect(
       planRebalance([host('a', 100), host('b', 100)], [of('1', 'a', 'x', 100), of('2', 'b', 'x', 100)], 10),
     ).toEqual([]);
@@ -81,24 +82,24 @@ describe('planRebalance', () => {
       .map((id) => of(id, 'a', 'x', 100))
       .concat(['3', '4'].map((id) => of(id, 'b', 'x', 100)));
     const moves = planRebalance(hosts, containers, 10);
-    expect(moves.slice(0, 1).map(({ why }) => why)).toEqual([expect.stringMatching(/zone z1 runs 4/)]);
+    expect(moves.slice(0, 1).map(({ why }) => formatMessage(why))).toEqual([expect.stringMatching(/zone z1 runs 4/)]);
     expect(moves).toHaveLength(2);
   });
-  it('spreads an app that has a rule of its own over hosts only', () => {
+  it('spreads an app with its own spread rule over hosts only', () => {
     const hosts = [host('a', 300, 'z1'), host('b', 100, 'z2'), host('c', 100, 'z1')];
     const own = (id: string, at: string) => ({ ...of(id, at, 'x', 100), hasOwnSpread: true });
     const even = [own('1', 'a'), own('2', 'c')];
     expect(planRebalance(hosts.slice(1), [own('1', 'b'), own('2', 'c')], 10)).toEqual([]);
     expect(planRebalance([host('a', 100, 'z1'), host('b', 0, 'z2'), host('c', 100, 'z1')], even, 10)).toEqual([]);
     const moves = planRebalance(hosts, [own('1', 'a'), own('2', 'a'), own('3', 'a'), own('4', 'c')], 10);
-    expect(moves.map(({ why }) => why)).toEqual(['a runs 3 of x, b 0']);
+    expect(moves.map(({ why }) => formatMessage(why))).toEqual(['a runs 3 replicas of x, b runs 0']);
   });
-  it('evens memory out when apps are spread, and leaves it at that', () => {
+  it('balances memory once apps are spread, and then stops', () => {
     const hosts = [host('a', 900), host('b', 100)];
     const containers = [of('1', 'a', 'x', 300), of('2', 'a', 'y', 300), of('3', 'a', 'z', 300), of('4', 'b', 'w', 100)];
     expect(planRebalance(hosts, containers, 10)).toHaveLength(1);
   });
-  it('moves nothing where its rules do not let it, nor where there is no room, nor more than asked', () => {
+  it('respects placement rules, free capacity and the move limit', () => {
     const hosts = [host('a', 400), host('b', 0)];
     const all = ['1', '2', '3', '4'].map((id) => of(id, 'a', 'x', 100));
     expect(
@@ -112,7 +113,7 @@ describe('planRebalance', () => {
     expect(ids(planRebalance(hosts, all, 1))).toEqual(['1']);
     expect(planRebalance(hosts, all, 10)).toHaveLength(2);
   });
-  it('looks at each host for few containers only, however large the mesh', () => {
+  it('checks all hosts for only a few containers, even in a large mesh', () => {
     const hosts = Array.from({ length: 200 }, (_, n) => host(`h${n}`, n < 100 ? 900 : 0, `z${n % 4}`));
     let looks = 0;
     const fits = () => ++looks > 0;

@@ -6,13 +6,13 @@ import type { Refusal, RefusalRule } from '../../../protocol/schemas/operation.t
 import { makeRng } from '../../sim/framework/rng.ts';
 import { offer, requirement } from './fixtures.ts';
 
-/** An auction under the hands of a test: what it asks, awards and releases, and what the test answers. */
+/** Drives an auction in a test. It records the auction's asks, awards and releases, and delivers the test's responses. */
 export class Trial {
   readonly auction: Auction;
   nowMs = 0;
-  /** Replicas asked of each host in the last step that asked. */
+  /** The number of replicas that each host was asked for in the latest round. */
   asked: Record<string, number> = {};
-  /** Replica numbers of each award sent, in order. */
+  /** The replica numbers of each award that was sent, in order. */
   readonly awards: { host: string; reservationId: ReservationId; assignments: Award['assignments'] }[] = [];
   readonly released: string[] = [];
   outcome: AuctionOutcome | undefined;
@@ -45,12 +45,12 @@ export class Trial {
     this.#take(this.auction.askFailed(host as HostId, this.#context()));
   }
 
-  /** Answers every award that is not answered yet. */
+  /** Responds to every pending award. */
   claimAll(): void {
     for (const { host } of [...this.awards]) this.claims(host);
   }
 
-  /** The host carries its last award out. */
+  /** Accepts the host's latest award. */
   claims(host: string): void {
     const award = this.awards.findLast((sent) => sent.host === host);
     if (award === undefined) throw new Error(`nothing was awarded to ${host}`);
@@ -61,11 +61,11 @@ export class Trial {
   }
 
   expired(host: string): void {
-    const answer = { ok: false, reason: 'reservation-expired' } as const;
-    this.#take(this.auction.awardReplied(`rs_${host}` as ReservationId, answer, this.#context()));
+    const reply = { ok: false, reason: 'reservation-expired' } as const;
+    this.#take(this.auction.awardReplied(`rs_${host}` as ReservationId, reply, this.#context()));
   }
 
-  /** Lets time pass in ticks of 50 ms. */
+  /** Advances time in ticks of 50 ms. */
   pass(forMs: number): void {
     for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs; ) {
       this.nowMs += 50;

@@ -3,7 +3,7 @@ import { isImageReference } from '../../../protocol/image-reference.ts';
 
 const hash = 'a'.repeat(64);
 
-/** Shows which texts name an image. The engine redirected `x//y` to a host of that name, and the agent died of it. */
+/** Tests which strings are image references. This matters: Docker once redirected `x//y` to a host of that name, which crashed the agent. */
 describe('image references', () => {
   it.each([
     'nginx',
@@ -18,7 +18,7 @@ describe('image references', () => {
     '10.0.0.1:5000/x',
     'Registry.Example/team/web',
     'a'.repeat(237),
-  ])('%s is one', (text) => {
+  ])('%s is valid', (text) => {
     expect(isImageReference(text)).toBe(true);
   });
 
@@ -46,7 +46,7 @@ describe('image references', () => {
     'a'.repeat(238),
     'a/'.repeat(300),
     `${'a-'.repeat(250)}!`,
-  ])('%j is none', (text) => {
+  ])('%j is invalid', (text) => {
     expect(isImageReference(text)).toBe(false);
   });
 });

@@ -11,9 +11,9 @@ const lineOf = (hostName: string, time: string, change: Partial<LogLine> = {}): 
 
 const msOf = (time: string): number => Date.parse(`2030-01-01T${time}Z`);
 
-describe('a log that goes on after a broken connection', () => {
+describe('a log that resumes after a broken connection', () => {
   it.each([
-    { name: 'nothing came', lines: [], since: undefined },
+    { name: 'no line was received', lines: [], since: undefined },
     { name: 'a minute after the last line', lines: [['h1', '12:00:00', '12:00:00']], since: '90s' },
     {
       name: 'a host has been quiet for long',
@@ -24,8 +24,12 @@ describe('a log that goes on after a broken connection', () => {
       since: '90s',
     },
     { name: "a host's clock is ahead", lines: [['h1', '12:05:00', '12:00:00']], since: '90s' },
-    { name: 'it broke while an old log was read', lines: [['h1', '11:00:00', '12:00:00']], since: '3690s' },
-  ])('is asked for since the last line: $name', ({ lines, since }) => {
+    {
+      name: 'the connection broke while old lines were being read',
+      lines: [['h1', '11:00:00', '12:00:00']],
+      since: '3690s',
+    },
+  ])('is requested from the last line on: $name', ({ lines, since }) => {
     const position = new LogPosition();
     for (const [host = '', at = '', came = ''] of lines) {
       expect(position.take(lineOf(host, at), msOf(came))).toBe(true);
@@ -33,7 +37,7 @@ describe('a log that goes on after a broken connection', () => {
     expect(position.resume(msOf('12:01:00'))).toBe(since);
   });
 
-  it('shows no line twice, none that was not asked for, and each that is new, whichever output it comes by', () => {
+  it('shows each new line once, on stdout or stderr, and no line from before the requested range', () => {
     const position = new LogPosition();
     const nowMs = msOf('12:00:01');
     const take = (time: string, change: Partial<LogLine> = {}) => position.take(lineOf('h1', time, change), nowMs);
@@ -47,7 +51,7 @@ describe('a log that goes on after a broken connection', () => {
   });
 });
 
-it('moments compare as text, however many digits they have', () => {
+it('timestamp keys sort as text, whatever their number of digits', () => {
   const moments = ['00Z', '00.05Z', '00.5Z', '00.51Z'].map((seconds) => timestampKey(`2030-01-01T00:00:${seconds}`));
   expect([...moments].sort()).toEqual(moments);
 });

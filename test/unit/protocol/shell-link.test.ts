@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { encodeShellFrame } from '../../../protocol/shell-frames.ts';
 import { ShellLink } from '../../../protocol/shell-link.ts';
 
-/** A socket whose other side is gone without a word: closing it is not answered. */
+/** A socket whose peer has disappeared, so closing it is never acknowledged. */
 class SilentSocket extends EventTarget {
   static last: SilentSocket;
 
@@ -28,7 +28,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('a shell of a member that gives no signs of life may be quiet', async () => {
+it('a connection to a member that sends no heartbeats may stay idle', async () => {
   const link = new ShellLink(new URL('ws://h1/'), 0, { output: async () => {}, inputDrained: () => {} });
   let isOver = false;
   void link.ended.then(() => {
@@ -40,7 +40,7 @@ it('a shell of a member that gives no signs of life may be quiet', async () => {
   link.close();
 });
 
-it('a connection to a shell without any sign of life is over, and what comes late is not shown', async () => {
+it('a connection ends when its heartbeats stop, and late output is not shown', async () => {
   let shown = '';
   const link = new ShellLink(new URL('ws://h1/'), 0, {
     output: async (bytes) => {

@@ -12,21 +12,21 @@ const token: JoinToken = {
 const text = encodeJoinToken(token);
 
 describe('a join token', () => {
-  it('is one word that gives back what went in', () => {
+  it('is a single word that decodes to what was encoded', () => {
     expect(text).toMatch(/^shoal1\.[\w-]+$/);
     expect(parseJoinToken(` ${text}\n`)).toEqual(token);
   });
 
   it.each([
-    ['nothing', ''],
-    ['another word', 'hello'],
-    ['another version', text.replace('shoal1', 'shoal2')],
-    ['a cut one', text.slice(0, -20)],
-    ['one with a line break inside', `${text.slice(0, 40)}\n${text.slice(40)}`],
-    ['a very long one', `shoal1.${'A'.repeat(10_000)}`],
-    ['one without addresses', encodeJoinToken({ ...token, addresses: [] })],
-    ['one whose address names no host', encodeJoinToken({ ...token, addresses: ['/ip4/10.0.0.1/tcp/7421'] })],
-    ['one with a short secret', encodeJoinToken({ ...token, secret: new Uint8Array(31) })],
+    ['empty', ''],
+    ['some other text', 'hello'],
+    ['of another version', text.replace('shoal1', 'shoal2')],
+    ['truncated', text.slice(0, -20)],
+    ['broken over two lines', `${text.slice(0, 40)}\n${text.slice(40)}`],
+    ['too long', `shoal1.${'A'.repeat(10_000)}`],
+    ['without addresses', encodeJoinToken({ ...token, addresses: [] })],
+    ['without a host id in its address', encodeJoinToken({ ...token, addresses: ['/ip4/10.0.0.1/tcp/7421'] })],
+    ['made with a short secret', encodeJoinToken({ ...token, secret: new Uint8Array(31) })],
   ])('is refused when it is %s', (_, input) => {
     expect(() => parseJoinToken(input)).toThrow(expect.objectContaining({ code: 'token-invalid' }));
   });
