@@ -1,6 +1,6 @@
 import type { Container } from './schemas/host.ts';
 
-/** Why what is said of a container may not be true any more; undefined while its host and its engine tell of it. */
+/** Returns why a container's reported state may be stale, or undefined if its host and its Docker engine are reachable. */
 export function staleReason({
   hostStatus,
   hostEngine,
@@ -9,12 +9,12 @@ export function staleReason({
   return hostEngine === 'unreachable' ? 'engine-silent' : undefined;
 }
 
-/** Whether a container does what it is there for, as far as anybody sees; one that has done its work counts. */
-const isWorking = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>
+/** Checks that a container is ready and that its state is current. A container that completed its work counts as ready. */
+const isReady = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>
   container.ready && staleReason(container) === undefined;
 
-/** How many replicas work. A rollout may have a new container of one beside the old one. */
+/** Counts the replicas that are ready. A replica counts once, even if a rollout runs an old and a new container for it. */
 export const countReadyReplicas = (
   containers: readonly Pick<Container, 'appUid' | 'cluster' | 'replica' | 'ready' | 'hostStatus' | 'hostEngine'>[],
 ): number =>
-  new Set(containers.filter(isWorking).map(({ appUid, cluster, replica }) => `${appUid} ${cluster} ${replica}`)).size;
+  new Set(containers.filter(isReady).map(({ appUid, cluster, replica }) => `${appUid} ${cluster} ${replica}`)).size;

@@ -1,8 +1,8 @@
 import { formatMessage, type Message, type MessageOrText, toMessage, verbatim } from './messages/message.ts';
 
 /**
- * Every operating error has a code in this table. `status` is the HTTP status of its problem document,
- * `exit` the exit code of the command line client, `retryable` whether the same request may succeed later.
+ * The codes of all operational errors. `status` is the HTTP status of the problem document, `exit` is the exit code of the CLI,
+ * and `retryable` says whether the same request may succeed later.
  */
 export const errors = {
   'invalid-request': { status: 400, exit: 2, retryable: false, title: 'The request is not valid' },
@@ -11,11 +11,11 @@ export const errors = {
   'not-found': { status: 404, exit: 3, retryable: false, title: 'Not found' },
   timeout: { status: 504, exit: 7, retryable: true, title: 'Timed out' },
   conflict: { status: 409, exit: 4, retryable: false, title: 'Conflicts with the current state' },
-  'already-exists': { status: 409, exit: 4, retryable: false, title: 'Exists already' },
+  'already-exists': { status: 409, exit: 4, retryable: false, title: 'Already exists' },
   'in-progress': { status: 409, exit: 4, retryable: true, title: 'Another change is in progress' },
-  'precondition-failed': { status: 412, exit: 4, retryable: false, title: 'Changed by somebody else meanwhile' },
+  'precondition-failed': { status: 412, exit: 4, retryable: false, title: 'Changed by another request' },
   'too-large': { status: 413, exit: 2, retryable: false, title: 'Too large' },
-  'unsupported-media-type': { status: 415, exit: 2, retryable: false, title: 'Send application/json' },
+  'unsupported-media-type': { status: 415, exit: 2, retryable: false, title: 'The body must be application/json' },
   'idempotency-mismatch': {
     status: 422,
     exit: 4,
@@ -25,36 +25,41 @@ export const errors = {
   'rate-limited': { status: 429, exit: 1, retryable: true, title: 'Too many requests' },
   internal: { status: 500, exit: 1, retryable: true, title: 'Internal error' },
   'host-unreachable': { status: 503, exit: 5, retryable: true, title: 'The host cannot be reached' },
-  'engine-unavailable': { status: 503, exit: 1, retryable: true, title: 'The Docker engine does not answer' },
+  'engine-unavailable': { status: 503, exit: 1, retryable: true, title: 'The Docker engine is not responding' },
   'not-ready': { status: 503, exit: 5, retryable: true, title: 'This member is not ready' },
-  'not-replicated': { status: 503, exit: 1, retryable: true, title: 'No second member stored the change' },
+  'not-replicated': {
+    status: 503,
+    exit: 1,
+    retryable: true,
+    title: 'The change was not replicated to a second member',
+  },
   'not-stored': { status: 503, exit: 1, retryable: true, title: 'The change could not be written to disk' },
   unplaceable: { status: 409, exit: 1, retryable: true, title: 'Not all replicas can be placed' },
   'image-not-found': { status: 422, exit: 1, retryable: false, title: 'The image cannot be pulled' },
-  'blob-unknown': { status: 404, exit: 3, retryable: false, title: 'The manifest names a blob that is not there' },
-  'quota-exceeded': { status: 403, exit: 1, retryable: false, title: 'The quota is used up' },
-  'catalog-full': { status: 507, exit: 1, retryable: false, title: 'The mesh can remember no more' },
+  'blob-unknown': { status: 404, exit: 3, retryable: false, title: 'The manifest references an unknown blob' },
+  'quota-exceeded': { status: 403, exit: 1, retryable: false, title: 'Quota exceeded' },
+  'catalog-full': { status: 507, exit: 1, retryable: false, title: 'The catalog is full' },
   'upstream-denied': {
     status: 403,
     exit: 6,
     retryable: false,
-    title: 'The other registry has no such image, or not for this login',
+    title: 'The upstream registry denied access or does not have the image',
   },
-  'upstream-unavailable': { status: 503, exit: 1, retryable: true, title: 'The other registry does not answer' },
-  'container-exited': { status: 409, exit: 1, retryable: false, title: 'The container exits instead of running' },
-  'container-unhealthy': { status: 409, exit: 1, retryable: false, title: 'The container does not become healthy' },
-  'create-failed': { status: 409, exit: 1, retryable: false, title: 'The engine refused to create the container' },
+  'upstream-unavailable': { status: 503, exit: 1, retryable: true, title: 'The upstream registry is not responding' },
+  'container-exited': { status: 409, exit: 1, retryable: false, title: 'The container exited' },
+  'container-unhealthy': { status: 409, exit: 1, retryable: false, title: 'The container is unhealthy' },
+  'create-failed': { status: 409, exit: 1, retryable: false, title: 'Docker could not create the container' },
   cancelled: { status: 409, exit: 1, retryable: false, title: 'Cancelled' },
   superseded: { status: 409, exit: 4, retryable: false, title: 'Replaced by a later request' },
-  'drain-incomplete': { status: 409, exit: 8, retryable: false, title: 'Not everything could be moved' },
-  'reservation-expired': { status: 409, exit: 1, retryable: true, title: 'The reservation is gone' },
+  'drain-incomplete': { status: 409, exit: 8, retryable: false, title: 'Some containers could not be moved' },
+  'reservation-expired': { status: 409, exit: 1, retryable: true, title: 'The reservation has expired' },
   'token-invalid': { status: 403, exit: 6, retryable: false, title: 'The join token is not valid' },
   evicted: { status: 403, exit: 6, retryable: false, title: 'This host was evicted from the mesh' },
 } as const satisfies Record<string, { status: number; exit: number; retryable: boolean; title: string }>;
 
 export type ErrorCode = keyof typeof errors;
 
-/** Exit codes of the command line client that do not come from an error of the API. */
+/** The exit codes of the CLI by name, for failures that are not API errors. */
 export const exitCodes = {
   ok: 0,
   failed: 1,

@@ -1,19 +1,19 @@
-/** A piece of a line: text, in which no ESC is left, or the parameters of an SGR sequence (ECMA-48 section 8.3.117). */
+/** A part of a log line: either text without ESC characters, or the parameters of an SGR sequence (ECMA-48 section 8.3.117). */
 export type LinePart = { readonly text: string } | { readonly sgr: string };
 
 const ESC = '\u001b';
-/** Control sequences, ECMA-48 section 5.4: parameters, intermediates, final byte. The last is missing where a line was cut. */
+/** Matches a control sequence (ECMA-48 section 5.4): parameters, intermediates and final byte. A truncated line lacks the final byte. */
 const CSI = /\[([0-?]*)([ -/]*)([@-~]?)/y;
-/** Parameters with `<`, `=`, `>` or `?` are a terminal maker's own: such a sequence that ends with `m` sets no colour. */
+/** Parameters with `<`, `=`, `>` or `?` are vendor-specific. Such a sequence sets no colour, even if it ends with `m`. */
 const SGR_PARAMETERS = /^[0-9:;]*$/;
-/** BEL or ST. */
+/** Matches a string terminator: BEL or ST. */
 const STRING_END = new RegExp(`\u0007|${ESC}\\\\`, 'g');
-/** The other escape sequences that end by themselves. */
+/** Matches the remaining escape sequences, which need no terminator. */
 const SHORT = /[ -/]*[0-~]/y;
 
 /**
- * What of a line may be shown, for every client: its text and its colours. Every other escape sequence is left out whole, so that
- * nothing that a container writes moves a cursor or reaches a title. Other control characters stay in the text.
+ * Splits a log line into the parts that clients may display: text and colours. All other escape sequences are removed, so that
+ * container output cannot move the cursor or set the window title. Other control characters stay in the text.
  */
 export function partsOf(line: string): readonly LinePart[] {
   const parts: LinePart[] = [];
@@ -30,7 +30,7 @@ export function partsOf(line: string): readonly LinePart[] {
   return parts;
 }
 
-/** Where the text goes on after an escape sequence, and the parameters of one that sets colours. */
+/** Returns the index after an escape sequence, and its parameters if it sets colours. */
 function escapeAt(line: string, start: number): { readonly end: number; readonly sgr?: string } {
   CSI.lastIndex = start;
   const control = CSI.exec(line);
@@ -39,9 +39,9 @@ function escapeAt(line: string, start: number): { readonly end: number; readonly
     const isSgr = final === 'm' && intermediates === '' && SGR_PARAMETERS.test(parameters);
     return { end: CSI.lastIndex, ...(isSgr ? { sgr: parameters } : {}) };
   }
-  // OSC, DCS, SOS, PM and APC hold a text that ends with ST, OSC also with BEL.
+  // OSC, DCS, SOS, PM and APC contain a string that ends with ST. OSC may also end with BEL.
   if (/[\]PX^_]/.test(line[start] ?? '')) {
-    // The nearest end alone is looked for: a line may be full of these.
+    // Search only for the nearest terminator, so that a line full of these sequences stays cheap to parse.
     STRING_END.lastIndex = start;
     return { end: STRING_END.test(line) ? STRING_END.lastIndex : line.length };
   }

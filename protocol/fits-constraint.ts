@@ -1,8 +1,8 @@
 import type { Constraint } from './schemas/common.ts';
 
 /**
- * Whether a host's labels fit a rule. `==` and `in` need the label to have one of the values; `!=` also fits a host without
- * the label; a comparison needs a number.
+ * Checks whether a host's labels match a constraint. `==` and `in` require the label to have one of the values. `!=` also
+ * matches a host without the label. A comparison requires a numeric value.
  */
 export function fitsConstraint(labels: Readonly<Record<string, string>>, { label, op, values }: Constraint): boolean {
   const value = Object.hasOwn(labels, label) ? labels[label] : undefined;

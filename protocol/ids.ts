@@ -1,21 +1,21 @@
-/** A string that the type checker keeps apart from other strings. */
+/** A string type that the compiler treats as distinct from other strings. */
 export type Brand<Name extends string> = string & { readonly __brand: Name };
 
-/** libp2p peer id (Ed25519, base58) of a host's agent; the host's only identity. */
+/** The libp2p peer id (Ed25519, base58) of a host's agent. It is the host's only identity. */
 export type HostId = Brand<'HostId'>;
-/** Names one mesh; part of every protocol name, so two meshes can't talk by accident. */
+/** Identifies a mesh. It is part of every libp2p protocol name, so agents of different meshes cannot connect by accident. */
 export type MeshId = Brand<'MeshId'>;
-/** `op_` + 26 characters, sortable by time. */
+/** Identifies an operation: `op_` and a ULID, so it sorts by time. */
 export type OperationId = Brand<'OperationId'>;
-/** `ct_` + 26 characters; one wanted container on one host. Never reused. */
+/** Identifies one container on one host: `ct_` and a ULID. It is never reused. */
 export type ContainerId = Brand<'ContainerId'>;
-/** `rs_` + 26 characters; a host's short-lived promise in an auction. */
+/** Identifies a host's short-lived reservation in an auction: `rs_` and a ULID. */
 export type ReservationId = Brand<'ReservationId'>;
 
 const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
 /**
- * A 26-character ULID: 48 bits of milliseconds, then 80 random bits, Crockford base32.
+ * Creates a 26-character ULID: 48 bits of milliseconds, then 80 random bits, in Crockford base32.
  *
  * @param nowMs milliseconds since the Unix epoch
  * @param random returns a number in [0, 1)
@@ -29,7 +29,7 @@ export function ulid(nowMs: number, random: () => number): string {
   return time + tail;
 }
 
-/** Prefixes of our ids by what they name. */
+/** The prefix of each kind of id. */
 export const idPrefix = {
   operation: 'op_',
   container: 'ct_',
@@ -39,7 +39,7 @@ export const idPrefix = {
   app: 'ap_',
 } as const;
 
-/** Makes a prefixed, time-sortable id. */
+/** Creates a prefixed id that sorts by time. */
 export function newId<T extends string>(kind: keyof typeof idPrefix, nowMs: number, random: () => number): T {
   return (idPrefix[kind] + ulid(nowMs, random)) as T;
 }

@@ -9,21 +9,21 @@ const digest = '[a-z0-9]+(?:[+._-][a-z0-9]+)*:[0-9a-f]{32,128}';
 const reference = new RegExp(`^((?:${registry}/)?${component}(?:/${component})*)(?::(${tag}))?(?:@(${digest}))?$`);
 const repository = new RegExp(`^(?:${registry}/)?${component}(?:/${component})*$`);
 
-/** The engine takes 255 characters, what it puts before a short name (`docker.io/library/`) included. */
+/** Docker allows 255 characters, including the `docker.io/library/` that it adds to a short name. */
 const NAME_LENGTH_MAX = 255 - 'docker.io/library/'.length;
 const LENGTH_MAX = 512;
-/** Of a repository of the mesh or of an upstream, the registry's host included: a tag's catalog key has to hold it. */
+/** The longest repository name, including the host of an upstream registry. The name must fit in the catalog key of a tag. */
 export const REPOSITORY_LENGTH_MAX = 180;
 export const DOCKER_HUB = 'docker.io';
 
-/** `/` separates components, so a repository is safe as part of a path and of a catalog key. */
+/** Matches a repository name. `/` only separates non-empty components, so a name is safe in a path and in a catalog key. */
 export const REPOSITORY_PATTERN = repository.source;
 export const TAG_PATTERN = `^${tag}$`;
 
 /**
- * Whether a text is an image reference: registry, name, tag and digest, by the grammar of
- * https://github.com/distribution/reference. What is none must not reach the engine as part of a path: `a//b` or `a/../b`
- * make it another path. Only a registry's host may have capitals.
+ * Checks that a string is an image reference (registry, name, tag and digest) by the grammar of
+ * https://github.com/distribution/reference. An invalid reference must never be put into a Docker API path, where `a//b` or
+ * `a/../b` would address another resource. Only the registry host may contain capital letters.
  */
 export function isImageReference(text: string): boolean {
   const name = text.length <= LENGTH_MAX ? reference.exec(text)?.[1] : undefined;
@@ -36,26 +36,29 @@ export const isRepository = (text: string): boolean => text.length <= REPOSITORY
 export const isTag = (text: string): boolean => tagWhole.test(text);
 const tagWhole = new RegExp(TAG_PATTERN);
 
-/** `repository@digest` of the mesh's registry: an image that stands for one thing only. */
+/** Builds an immutable reference, `repository@digest`, to an image in the mesh's registry. */
 export const resolvedImage = (repositoryName: string, of: Digest): string => `${repositoryName}@${of}`;
 export const RESOLVED_IMAGE_PATTERN = `${repository.source.slice(0, -1)}@(?:sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$`;
 
-/** Undefined for what is none. */
+/** Parses `repository@digest`. Returns undefined if the string is not valid. */
 export function parseResolvedImage(text: string): { readonly repository: string; readonly digest: Digest } | undefined {
   const at = text.lastIndexOf('@');
   const [name, digestText] = [text.slice(0, Math.max(0, at)), text.slice(at + 1)];
   return isRepository(name) && isDigest(digestText) ? { repository: name, digest: digestText } : undefined;
 }
 
-/** An image reference taken apart, as it was written. */
+/** The parts of an image reference, without normalization. */
 export interface ImageReference {
-  /** With its registry when one was written. */
+  /** Includes the registry if the reference has one. */
   readonly name: string;
   readonly tag: string | undefined;
   readonly digest: Digest | undefined;
 }
 
-/** Undefined for what is no reference, names a digest of an unknown algorithm, or is an engine's ID of an image: others don't know that. */
+/**
+ * Parses an image reference. Returns undefined if it is invalid, if its digest has an unknown algorithm, or if it is a Docker
+ * image ID, which has no meaning on other hosts.
+ */
 export function parseImageReference(text: string): ImageReference | undefined {
   const match = isImageReference(text) && !isDigest(text) ? reference.exec(text) : null;
   const [, name, tagText, digestText] = match ?? [];
@@ -64,17 +67,18 @@ export function parseImageReference(text: string): ImageReference | undefined {
   return isDigest(digestText) ? { name, tag: tagText, digest: digestText } : undefined;
 }
 
-/** A repository of another registry. */
+/** A repository in an upstream registry. */
 export interface UpstreamName {
-  /** `HOST` or `HOST:PORT`, `docker.io` for Docker Hub. */
+  /** `HOST` or `HOST:PORT`. Docker Hub is `docker.io`. */
   readonly host: string;
-  /** As that registry knows it. */
+  /** The name of the repository in that registry. */
   readonly repository: string;
 }
 
 /**
- * The upstream that a repository name begins with, as Docker tells a registry from a path component: it has a dot or a
- * port, or is `localhost`. A port may be written as in `nameInPath`. Undefined for a repository of the mesh's own.
+ * Returns the upstream registry that a repository name starts with, or undefined for one of the mesh's own repositories. As in
+ * Docker, the first component is a registry if it has a dot or a port, or is `localhost`. The port may be escaped as in
+ * `nameInPath`.
  */
 export function upstreamOf(name: string): UpstreamName | undefined {
   const slash = name.indexOf('/');
@@ -86,18 +90,21 @@ export function upstreamOf(name: string): UpstreamName | undefined {
   return { host: DOCKER_HUB, repository: path.includes('/') ? path : `library/${path}` };
 }
 
-/** Clients allow a port in the first component of a name only, and that is the address of this host's registry. */
+/** Clients allow a port only in the first component of a name, which is taken by the address of the local registry. */
 const ESCAPED_PORT = /__([0-9]{1,5})$/;
 
-/** A repository's name behind the address of the mesh's registry: `registry.corp__5000/a/b` for `registry.corp:5000/a/b`. */
+/**
+ * Escapes a repository name for use after the address of the mesh's registry: `registry.corp:5000/a/b` becomes
+ * `registry.corp__5000/a/b`.
+ */
 export const nameInPath = (name: string): string => name.replace(/^([^/:]+):([0-9]{1,5})\//, '$1__$2/');
 
-/** How the mesh's registry calls an upstream repository: `docker.io/library/nginx`. */
+/** Returns the name of an upstream repository in the mesh's registry, for example `docker.io/library/nginx`. */
 export const nameOfUpstream = ({ host, repository }: UpstreamName): string => `${host}/${repository}`;
 
-/** `nginx` as Docker understands it: `docker.io/library/nginx`. A name with a registry stays as it is, in its full form. */
+/** Normalizes a name as Docker does: `nginx` becomes `docker.io/library/nginx`. A name with a registry keeps that registry. */
 export const fullName = (name: string): string =>
   nameOfUpstream(upstreamOf(name) ?? upstreamOf(`${DOCKER_HUB}/${name}`) ?? { host: DOCKER_HUB, repository: name });
 
-/** The namespace that a repository of the mesh belongs to; those without one share `default`. */
+/** Returns the namespace of one of the mesh's repositories: its first component, or `default` if it has only one. */
 export const namespaceOf = (name: string): string => (name.includes('/') ? (name.split('/')[0] ?? '') : 'default');

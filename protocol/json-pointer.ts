@@ -1,7 +1,7 @@
-/** A key as a part of a JSON pointer (RFC 6901). */
+/** Escapes a key for use in a JSON pointer (RFC 6901). */
 export const pointerPart = (key: string): string => key.replaceAll('~', '~0').replaceAll('/', '~1');
 
-/** The keys of a JSON pointer. */
+/** Splits a JSON pointer into its unescaped keys. */
 export const pointerKeys = (pointer: string): string[] =>
   pointer
     .split('/')

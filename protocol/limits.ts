@@ -4,75 +4,75 @@ const GiB = 1024 * MiB;
 const TiB = MiB * MiB;
 
 /**
- * Bounds that cross a wire or hold in more than one place; a bound of one part alone stands in that part. Sizes in bytes,
- * times in milliseconds. Members of two versions judge the same records by them, so who changes one changes the protocol.
+ * Limits that are part of the protocol or that several modules share. A limit of one module belongs in that module. Agents of
+ * different versions validate the same records against these values, so changing one is a protocol change.
  */
 export const limits = {
   // API
-  /** Body of a request. A larger one is answered 413. */
+  /** The body of a request. A larger one gets a 413 response. */
   apiBodyBytes: 1 * MiB,
-  /** Path and query of a request. A longer one is answered 413. */
+  /** The path and query of a request. A longer one gets a 413 response. */
   apiUrlBytes: 4 * KiB,
-  /** Unsent bytes of one event stream (SSE); a client that lags further behind is cut off. */
+  /** Unsent data of one event stream (SSE). A client that falls further behind is disconnected. */
   apiStreamQueueBytes: 1 * MiB,
-  /** Event streams (SSE) of one member open at once. */
+  /** Concurrent event streams (SSE) on one member. */
   apiStreams: 256,
-  /** Connections to the API of one member; more are closed at once. */
+  /** Concurrent API connections to one member. Further connections are closed immediately. */
   apiConnections: 1_024,
-  /** Failed authentications of one address in a minute; more are answered 429. */
+  /** Failed authentications per address and minute. Further requests get a 429 response. */
   apiFailedLogins: 20,
-  /** A command gives up after this long; its outcome is then unknown to the client. */
+  /** The timeout of a command. After a timeout, the client does not know whether the command was applied. */
   apiCommandMs: 30_000,
-  /** Items of one page. */
+  /** Items in one page of a list. */
   pageItems: 500,
-  /** How long an Idempotency-Key is remembered. */
+  /** How long an Idempotency-Key is stored. */
   idempotencyMs: 24 * 3_600_000,
-  /** The same for a request without one: only its own retries ask, for seconds, but clocks may differ by `clockAheadMs`. */
+  /** The same for a request without a key. Its internal retries take only seconds, but clocks may differ by `clockAheadMs`. */
   retryMs: 30 * 60_000,
 
   // Between agents
   /** One frame on a gossip stream. A larger one closes the stream. */
   gossipFrameBytes: 1 * MiB,
-  /** Outgoing gossip bytes waiting for one peer; the oldest are dropped beyond it. */
+  /** Outgoing gossip queued for one peer. Above this size, the oldest messages are dropped. */
   gossipQueueBytes: 4 * MiB,
-  /** The same without a link: what is old by the time there is one again, anti-entropy brings. */
+  /** The same for a disconnected peer. It is small because anti-entropy catches the peer up after it reconnects. */
   gossipOfflineQueueBytes: 256 * KiB,
-  /** Body of one call or its answer. */
+  /** The body of one call or its response. */
   callBodyBytes: 4 * MiB,
-  /** Calls served at once for one peer. */
+  /** Concurrent calls served for one peer. */
   callsPerPeer: 64,
-  /** One join request or answer. */
+  /** One join request or response. */
   joinBodyBytes: 256 * KiB,
-  /** Connections of strangers held open at once while a join token is usable. */
+  /** Concurrent connections from non-members, which are accepted only while a join token is valid. */
   nonMemberConnections: 16,
-  /** A stranger has this long to finish its join. */
+  /** The time within which a non-member must complete its join. */
   nonMemberTimeoutMs: 10_000,
-  /** Members of one mesh, and so hosts. */
+  /** Members (hosts) in one mesh. */
   members: 1_000,
-  /** Catalog records stamped further ahead than this are quarantined. */
+  /** Catalog records with a timestamp further in the future than this are quarantined. */
   clockAheadMs: 15 * 60_000,
 
   // Records
-  /** Addresses that a member tells of itself. */
+  /** Addresses that one member advertises. */
   addresses: 16,
-  /** Records of the catalog, tombstones and history included; more are quarantined. */
+  /** Records in the catalog, including tombstones and history. Further records are quarantined. */
   catalogRecords: 250_000,
   /** One catalog record's value. */
   recordBytes: 256 * KiB,
   /** A signed host record's payload. */
   hostRecordBytes: 768 * KiB,
-  /** Records that could not be taken in, remembered so that people see them; the oldest go first. */
+  /** Rejected records that are kept for users to inspect. The oldest are dropped first. */
   quarantine: 256,
-  /** A deletion is remembered this long, and the newest so many of them. A member that was away for longer has to join anew. */
+  /** How long tombstones are kept, and how many. A member that was offline for longer must join again. */
   tombstoneMs: 30 * 24 * 3_600_000,
   tombstones: 75_000,
-  /** Events are kept this long, and the newest so many of them. */
+  /** How long events are kept, and how many. */
   eventRetentionMs: 7 * 24 * 3_600_000,
   events: 10_000,
-  /** Operations are kept this long after their end. */
+  /** How long an operation is kept after it ends. */
   operationRetentionMs: 7 * 24 * 3_600_000,
 
-  // What people make
+  // Resources that users create
   groups: 1_000,
   appsPerGroup: 1_000,
   clusters: 256,
@@ -80,18 +80,18 @@ export const limits = {
   credentials: 1_000,
   versionsPerApp: 1_000,
   deploymentsPerApp: 16,
-  /** Of one deployment. */
+  /** Replicas in one deployment. */
   replicas: 1_000,
-  /** Containers of an app named as about to go when replicas are placed. More are counted where they are. */
+  /** Containers that an auction can list as about to be removed. Any further ones count as staying. */
   leavingContainers: 2_000,
   containersPerHost: 1_000,
-  /** Versions that a deployment remembers to have reached. */
+  /** Versions in a deployment's rollback history. */
   reachedVersions: 16,
-  /** Containers that one operation moves, or names. */
+  /** Containers that one operation moves or lists. */
   moves: 500,
 
   // Images
-  /** A manifest (the distribution-spec asks for at least 4 MiB). */
+  /** One manifest. The OCI distribution spec requires at least 4 MiB. */
   manifestBytes: 4 * MiB,
   layersPerManifest: 256,
   manifestsPerIndex: 128,
@@ -99,51 +99,51 @@ export const limits = {
   tagHistory: 16,
   tagsPerRepository: 10_000,
   upstreams: 256,
-  /** One blob, and one upload. */
+  /** One blob or upload. */
   blobBytes: 256 * GiB,
   /** Pieces of one blob. */
   pieces: 16_384,
-  /** Image operations that run at once. */
+  /** Concurrent image operations. */
   imageOperations: 32,
-  /** Parts of image operations in one host's record: of those that run, and of those whose end it has not seen. */
+  /** Image operation tasks in one host's record. A task stays there until the host sees that its operation has ended. */
   tasksPerHost: 64,
 
-  // Streams of a container
-  /** One line of a log; a longer one is cut and marked. */
+  // Logs and shells
+  /** One log line. A longer line is truncated and marked. */
   logLineBytes: 16 * KiB,
-  /** Newest lines of a container that can be asked for. */
+  /** The largest `tail` of one container's log. */
   logTailLines: 100_000,
-  /** Log streams that one member serves of its own containers at once. */
+  /** Concurrent log streams that one member serves from its own containers. */
   logStreams: 128,
-  /** Streams that one member serves at once for one peer. */
+  /** Concurrent streams that one member serves for one peer. */
   streamsPerPeer: 256,
-  /** What opens a stream between members. */
+  /** The header that opens a stream between members. */
   streamHeaderBytes: 64 * KiB,
-  /** Shell sessions of one host. */
+  /** Shell sessions on one host. */
   shells: 128,
-  /** Of one session. */
+  /** Viewers of one session. */
   shellViewers: 8,
-  /** Output of a session that can be shown again. */
+  /** Output of a session that is kept for replay. */
   shellReplayBytes: 1 * MiB,
-  /** Output sent to a viewer ahead of what it says it has shown. */
+  /** Unacknowledged output sent to one viewer. */
   shellWindowBytes: 512 * KiB,
-  /** Input ahead of what the process took. */
+  /** Input that the process has not read yet. */
   shellInputBytes: 256 * KiB,
-  /** One recording of a shell; what comes after it is not recorded. */
+  /** One shell recording. Output beyond this size is not recorded. */
   recordingBytes: 8 * MiB,
-  /** All recordings of a host; the oldest go. */
+  /** All recordings on one host. The oldest are deleted first. */
   recordingsBytes: 256 * MiB,
   recordings: 1_000,
-  /** The last output of a container that was removed. */
+  /** The last output kept of one removed container. */
   lastOutputBytes: 1 * MiB,
-  /** That of all of a host; the oldest goes. */
+  /** The last output of all removed containers on one host. The oldest is deleted first. */
   lastOutputsBytes: 64 * MiB,
-  /** How long it is kept. */
+  /** How long the last output is kept. */
   lastOutputMs: 3_600_000,
-  /** Points of one history of usage. */
+  /** Samples in one usage history. */
   usagePoints: 1_000,
 
-  // A version
+  // The spec of a version
   envEntries: 256,
   labels: 64,
   ports: 64,
@@ -153,13 +153,13 @@ export const limits = {
   spreads: 4,
   /** Configuration files. */
   files: 64,
-  /** One of them: as base64 it fits a record. */
+  /** One configuration file. It must fit in a record as base64. */
   fileBytes: 128 * KiB,
-  /** All of them: as base64 they fit a request. */
+  /** All configuration files of a version. They must fit in a request as base64. */
   versionFileBytes: 512 * KiB,
-  /** Different contents of all versions of one app: every member keeps them in memory. */
+  /** All distinct file contents of an app's versions. Every member keeps them in memory. */
   appFileBytes: 16 * MiB,
-  /** Words of a command, an entrypoint or a health check. */
+  /** Arguments of a command, an entrypoint or a health check. */
   commandWords: 128,
   /** Docker refuses less than 6 MiB. */
   memoryBytesMin: 6 * MiB,

@@ -1,12 +1,12 @@
-/** Input of a shell that may not have arrived yet: after a broken connection it is sent again. */
+/** Buffers shell input until the session acknowledges it, so that it can be sent again after a broken connection. */
 export class PendingInput {
   #chunks: Uint8Array[] = [];
   #start = 0;
   #heldBytes = 0;
-  /** There will be no more. */
+  /** True once stdin has ended. */
   isEnded = false;
 
-  /** How much has not arrived, as far as is known. */
+  /** The number of bytes that have not been acknowledged. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
@@ -16,7 +16,7 @@ export class PendingInput {
     this.#heldBytes += bytes.length;
   }
 
-  /** All before `offset` is there. */
+  /** Drops all input before `offset`, which the session has acknowledged. */
   arrived(offset: number): void {
     while (this.#start < offset) {
       const first = this.#chunks[0];

@@ -2,7 +2,7 @@ import { type ErrorCode, errors, type FieldError, isErrorCode, ShoalError } from
 import { type MessageOrText, msg, toDetail } from './messages/message.ts';
 import type { Problem } from './schemas/common.ts';
 
-/** Builds an RFC 9457 problem document; `instance` is the id of the request or operation it belongs to. */
+/** Builds an RFC 9457 problem document. `instance` is the id of the request or operation that failed. */
 export function problemOf(
   code: string,
   message: MessageOrText,
@@ -25,7 +25,7 @@ export function problemOf(
   };
 }
 
-/** The problem of a thrown error; what is not a ShoalError says nothing about its inside. */
+/** Builds the problem document of a thrown error. The details of errors other than ShoalError are not exposed. */
 export function problemOfError(error: unknown, instance?: string): Problem {
   if (error instanceof ShoalError) return problemOf(error.code, error.codedMessage, instance, error.fieldErrors);
   return problemOf('internal', msg('common.unexpected-error'), instance);

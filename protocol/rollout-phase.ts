@@ -1,9 +1,9 @@
 import type { Rollout, RolloutPhase } from './schemas/rollout.ts';
 
-/** Whether a rollout opens no more replicas until somebody says `continue`; those that are open may still have to prove themselves. */
+/** Checks whether a rollout waits for `continue` before it updates more replicas. Updated replicas may still be starting. */
 export const isHeld = ({ holdAt, open }: Rollout): boolean => holdAt !== undefined && open >= holdAt;
 
-/** What a rollout is doing, for people. */
+/** Returns the phase of a rollout that is shown to users. */
 export function phaseOf(rollout: Rollout): RolloutPhase {
   if (rollout.paused !== undefined) return 'paused';
   if (rollout.reverting !== undefined) return 'reverting';

@@ -1,31 +1,31 @@
 /**
- * First byte of each binary WebSocket message; the rest is its payload. Numbers are big endian. Offsets count the bytes of
- * output (stdout and stderr) since the session began.
+ * The frame types of a shell's WebSocket. The type is the first byte of each binary message, and the rest is the payload.
+ * Numbers are big-endian. Output offsets count the bytes of stdout and stderr since the session started.
  */
 const shellFrames = {
-  /** From the session: bytes of the terminal, or of stdout. None, every 20 s: the connection lives. */
+  /** Session to client: terminal output or stdout. An empty frame is sent every 20 s as a heartbeat. */
   output: 0,
-  /** To the session: bytes for stdin. */
+  /** Client to session: bytes for stdin. */
   input: 1,
-  /** u16 columns, u16 rows. To the session: what the viewer has room for. From the session: what it is drawn for, the smallest of all. */
+  /** u16 columns, u16 rows. A client sends its own size. The session sends the terminal's size, which is the smallest of all viewers. */
   resize: 2,
-  /** To the session: u64 offset up to which output was shown. At most 512 KiB are sent ahead of it. */
+  /** Client to session: the u64 offset up to which output was displayed. The session sends at most 512 KiB beyond it. */
   ack: 3,
-  /** From the session: i32 exit code. It is over. */
+  /** Session to client: the i32 exit code. The session has ended. */
   exit: 4,
-  /** From the session, before output: u64 offset of the next byte. Higher than expected: what lies between is lost. */
+  /** Session to client, before any output: the u64 offset of the next byte. If it is higher than expected, output was lost. */
   attached: 5,
-  /** To the session: stdin is at its end. */
+  /** Client to session: end of stdin. */
   inputEnd: 6,
-  /** From the session: bytes of stderr (without a terminal only). */
+  /** Session to client: stderr. Sent only if the session has no terminal. */
   errorOutput: 7,
-  /** From the session: u64 bytes of input that the process took. Keep at most 256 KiB ahead of it. */
+  /** Session to client: the u64 count of input bytes that the process has read. A client may send at most 256 KiB beyond it. */
   inputAck: 8,
-  /** From the session: a problem document in JSON. Then it closes. */
+  /** Session to client: a problem document as JSON. The session then closes the connection. */
   problem: 9,
 } as const;
 
-/** A message of a shell's WebSocket, taken apart. */
+/** A decoded message of a shell's WebSocket. */
 export type ShellFrame =
   | { readonly type: 'output' | 'errorOutput' | 'input'; readonly bytes: Uint8Array }
   | { readonly type: 'resize'; readonly cols: number; readonly rows: number }
@@ -34,7 +34,7 @@ export type ShellFrame =
   | { readonly type: 'problem'; readonly text: string }
   | { readonly type: 'inputEnd' };
 
-/** A frame as bytes. */
+/** Encodes a frame as a WebSocket message. */
 export function encodeShellFrame(frame: ShellFrame): Uint8Array<ArrayBuffer> {
   const type = shellFrames[frame.type];
   switch (frame.type) {
@@ -60,7 +60,7 @@ export function encodeShellFrame(frame: ShellFrame): Uint8Array<ArrayBuffer> {
   }
 }
 
-/** undefined for anything that is no frame. Bytes are a window into `bytes`. */
+/** Decodes a WebSocket message, or returns undefined if it is not a valid frame. Payload bytes are a view into `bytes`, not a copy. */
 export function decodeShellFrame(bytes: Uint8Array): ShellFrame | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const rest = bytes.subarray(1);

@@ -1,27 +1,27 @@
 import { limits } from './limits.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from './shell-frames.ts';
 
-/** Shown output is acknowledged in steps of this. */
+/** Displayed output is acknowledged once per this many bytes. */
 const ACK_BYTES = limits.shellWindowBytes / 8;
 
 /**
- * Members send an empty piece of output every 20 s: after this long without it the connection is dead, whatever TCP thinks. Those of
- * earlier builds send none, and may be quiet. Milliseconds.
+ * The connection is considered dead after this long without a frame, even if TCP still reports it as open. Members send a
+ * heartbeat every 20 s. Older agents send none, so the timeout is lifted when a connection's frames have included no heartbeat.
  */
 const SILENCE_MS = 50_000;
 const CHECK_INTERVAL_MS = 1_000;
 
-/** What a shell says to whoever holds its link. */
+/** The callbacks through which a `ShellLink` reports to its owner. */
 export interface ShellEvents {
-  /** Called in order, without waiting. Resolves when it was shown: that is what is acknowledged. */
+  /** Displays output. Calls come in order and are not awaited. The output is acknowledged when the promise resolves. */
   output(bytes: Uint8Array, isError: boolean): Promise<void>;
-  /** How much input may still be sent has grown. */
+  /** Called when the session can accept more input. */
   inputDrained(): void;
-  /** What comes next is drawn for this size: the smallest of all who look. */
+  /** Reports the terminal size for the following output, which is the smallest size of all viewers. */
   resized?(cols: number, rows: number): void;
-  /** Output goes on at `offset`, which was to be `expected`: what lies between is no longer kept. */
+  /** Reports that output resumes at `offset` instead of `expected`. The output in between is no longer available. */
   attached?(offset: number, expected: number): void;
-  /** So much of this client's input has arrived, over all its connections. The first call: the connection is ready for more. */
+  /** Reports how much of this client's input has arrived, over all its connections. The first call means that input can be sent. */
   arrived?(offset: number): void;
 }
 
@@ -31,15 +31,15 @@ export type LinkEnd =
   | { readonly type: 'problem'; readonly text: string }
   | { readonly type: 'broken' };
 
-/** One connection to a shell, until it ends; the session may go on without it. */
+/** A client's connection to a shell session. The session can outlive the connection. */
 export class ShellLink {
   readonly #socket: WebSocket;
   readonly #events: ShellEvents;
   readonly #over = new AbortController();
   readonly ended: Promise<LinkEnd>;
-  /** The first byte of output that was not shown. */
+  /** The offset of the first output byte that has not been displayed. */
   offset: number;
-  /** The first byte that has not come. */
+  /** The offset of the first output byte that has not been received. */
   #next: number;
   #acked: number;
   #showing = Promise.resolve();
@@ -64,7 +64,7 @@ export class ShellLink {
       this.#deadAtMs = this.#hasHeartbeats ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;
       if (frame !== undefined) this.#take(frame);
     };
-    // By the clock, not by a long timer: a machine that slept finds out when it wakes.
+    // Poll the clock instead of setting one long timer, so that a machine that slept detects the timeout when it wakes.
     const watch = setInterval(() => {
       if (Date.now() > this.#deadAtMs) over.abort();
     }, CHECK_INTERVAL_MS);
@@ -80,7 +80,7 @@ export class ShellLink {
     });
   }
 
-  /** False when the process should take some of its input first. */
+  /** False while too much input is waiting for the process to read it. */
   get canSendInput(): boolean {
     return this.#sentInput - this.#takenInput < limits.shellInputBytes / 2;
   }
@@ -91,7 +91,7 @@ export class ShellLink {
     this.#socket.send(encodeShellFrame(frame));
   }
 
-  /** Resolves when it is open, or has ended. */
+  /** Resolves when the connection is open or has ended. */
   opened(): Promise<void> {
     return new Promise((resolve) => {
       this.#socket.addEventListener('open', () => resolve());
@@ -99,7 +99,7 @@ export class ShellLink {
     });
   }
 
-  /** Without waiting for the other side, which may be gone. */
+  /** Closes the connection without waiting for the peer, which may be gone. */
   close(): void {
     this.#over.abort();
   }
@@ -123,7 +123,7 @@ export class ShellLink {
         this.#events.resized?.(frame.cols, frame.rows);
         break;
       case 'inputAck':
-        // What earlier connections of this client sent counts too.
+        // The offset includes input that this client sent over earlier connections.
         this.#sentInput = Math.max(this.#sentInput, frame.offset);
         this.#takenInput = Math.max(this.#takenInput, frame.offset);
         this.#events.arrived?.(frame.offset);
@@ -141,9 +141,9 @@ export class ShellLink {
   }
 
   /**
-   * Acknowledgements go in order, and the end of the link comes after the last of them. Not each key's echo has one: a small packet
-   * that is not answered makes the network stack hold the next one back (RFC 896) until the other side's delayed acknowledgement, 40 ms
-   * later.
+   * Acknowledges output in order once it has been displayed. The link ends only after the last acknowledgement. Echoed
+   * keystrokes are not acknowledged one by one: after a small packet with no response, Nagle's algorithm (RFC 896) would hold
+   * back the next keystroke until the peer's delayed ACK, 40 ms later.
    */
   #afterShown(shown: Promise<void>, end: number): void {
     this.#showing = this.#showing

@@ -1,44 +1,44 @@
 import { ShoalError } from './errors.ts';
 import { shoal } from './generated/wire.js';
 import type { MeshId } from './ids.ts';
+import { type Message, msg } from './messages/message.ts';
 
 const PREFIX = 'shoal1.';
 const TEXT_MAX = 8_192;
 const ADDRESSES_MAX = 64;
 const TOKEN_SECRET_BYTES = 32;
 
-/** What a join token says: which mesh, where its members are, and the secret that one of them will check. */
+/** The contents of a join token: the mesh, the addresses of its members, and the secret that a member checks. */
 export interface JoinToken {
   readonly meshId: MeshId;
   readonly tokenId: string;
   /** 32 bytes. */
   readonly secret: Uint8Array;
-  /** Multiaddrs with `/p2p/<host id>`, so that the secret goes to no one else. */
+  /** Multiaddrs that end with `/p2p/<host id>`, so that the secret is sent only to an authenticated member. */
   readonly addresses: readonly string[];
   /** Milliseconds since the Unix epoch. */
   readonly expiresAtMs: number;
 }
 
-/** The token as people copy it: `shoal1.` and base64url. */
+/** Encodes a token as the string that users copy: `shoal1.` followed by base64url. */
 export function encodeJoinToken(token: JoinToken): string {
   const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses] }).finish();
   return PREFIX + Buffer.from(bytes).toString('base64url');
 }
 
 /**
- * Reads a token from anywhere; white space around it is fine. Says nothing about whether the mesh will accept it.
+ * Parses an untrusted token, ignoring surrounding whitespace. It does not check whether the mesh will accept the token.
  *
  * @throws ShoalError token-invalid
  */
 export function parseJoinToken(text: string): JoinToken {
   const trimmed = text.trim();
-  if (!trimmed.startsWith(PREFIX)) throw invalid(`A join token begins with ${PREFIX}`);
+  if (!trimmed.startsWith(PREFIX)) throw invalid(msg('common.join-token-prefix', { prefix: PREFIX }));
   const encoded = trimmed.slice(PREFIX.length);
-  if (encoded.length > TEXT_MAX || !/^[\w-]+$/.test(encoded))
-    throw invalid('The join token has characters that do not belong there.');
+  if (encoded.length > TEXT_MAX || !/^[\w-]+$/.test(encoded)) throw invalid(msg('common.join-token-characters'));
   const token = decode(Buffer.from(encoded, 'base64url'));
   const { meshId, tokenId, secret, addresses, expiresAtMs } = token;
-  const isWhole =
+  const isComplete =
     /^[\w-]{1,64}$/.test(meshId) &&
     /^tk_[0-9A-HJKMNP-TV-Z]{26}$/.test(tokenId) &&
     secret.length === TOKEN_SECRET_BYTES &&
@@ -46,7 +46,7 @@ export function parseJoinToken(text: string): JoinToken {
     addresses.length <= ADDRESSES_MAX &&
     addresses.every((address) => /^\/[\x21-\x7e]{1,255}\/p2p\/[1-9A-HJ-NP-Za-km-z]{20,80}$/.test(address)) &&
     Number.isSafeInteger(expiresAtMs);
-  if (!isWhole) throw invalid('The join token is not complete.');
+  if (!isComplete) throw invalid(msg('common.join-token-incomplete'));
   return { meshId: meshId as MeshId, tokenId, secret: new Uint8Array(secret), addresses: [...addresses], expiresAtMs };
 }
 
@@ -54,8 +54,8 @@ function decode(bytes: Uint8Array) {
   try {
     return shoal.join.JoinToken.decode(bytes);
   } catch (cause) {
-    throw invalid('The join token is damaged.', cause);
+    throw invalid(msg('common.join-token-corrupt'), cause);
   }
 }
 
-const invalid = (detail: string, cause?: unknown): ShoalError => new ShoalError('token-invalid', detail, { cause });
+const invalid = (message: Message, cause?: unknown): ShoalError => new ShoalError('token-invalid', message, { cause });

@@ -1,13 +1,13 @@
 import type { MeshId } from './ids.ts';
 
-/** Version of everything that crosses a wire between agents. Version N also talks to N-1. */
+/** The version of the protocol between agents. Version N is also compatible with N-1. */
 export const PROTOCOL_VERSION = 1;
-/** Oldest version this agent still talks to. */
+/** The oldest version that this agent supports. */
 export const PROTOCOL_VERSION_MIN = 1;
 
-/** The protocols an agent speaks. */
+/** The libp2p protocols that an agent supports. */
 export type ProtocolName = 'gossip' | 'call' | 'stream' | 'join';
 
-/** libp2p protocol string: `/shoal/<mesh>/<name>/<version>`. */
+/** Builds a libp2p protocol string: `/shoal/<mesh>/<name>/<version>`. */
 export const protocolString = (mesh: MeshId, name: ProtocolName, version = PROTOCOL_VERSION): string =>
   `/shoal/${mesh}/${name}/${version}`;

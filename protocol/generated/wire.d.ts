@@ -1439,7 +1439,7 @@ export namespace shoal {
             detail: string;
 
             /** CallError faults. */
-            faults: shoal.call.Fault.$Properties[];
+            faults: shoal.call.FieldError.$Properties[];
 
             /** CallError codedDetail. */
             codedDetail: string;
@@ -1475,7 +1475,7 @@ export namespace shoal {
                 detail?: (string|null);
 
                 /** CallError faults */
-                faults?: (shoal.call.Fault.$Properties[]|null);
+                faults?: (shoal.call.FieldError.$Properties[]|null);
 
                 /** CallError codedDetail */
                 codedDetail?: (string|null);
@@ -1489,72 +1489,72 @@ export namespace shoal {
         }
 
         /**
-         * Properties of a Fault.
-         * @deprecated Use shoal.call.Fault.$Properties instead.
+         * Properties of a FieldError.
+         * @deprecated Use shoal.call.FieldError.$Properties instead.
          */
-        interface IFault extends shoal.call.Fault.$Properties {
+        interface IFieldError extends shoal.call.FieldError.$Properties {
         }
 
-        /** Represents a Fault. */
-        class Fault {
+        /** Represents a FieldError. */
+        class FieldError {
 
             /**
-             * Constructs a new Fault.
+             * Constructs a new FieldError.
              * @param [properties] Properties to set
              */
-            constructor(properties?: shoal.call.Fault.$Properties);
+            constructor(properties?: shoal.call.FieldError.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Fault pointer. */
+            /** FieldError pointer. */
             pointer: string;
 
-            /** Fault detail. */
+            /** FieldError detail. */
             detail: string;
 
-            /** Fault codedDetail. */
+            /** FieldError codedDetail. */
             codedDetail: string;
 
             /**
-             * Encodes the specified Fault message. Does not implicitly {@link shoal.call.Fault.verify|verify} messages.
-             * @param message Fault message or plain object to encode
+             * Encodes the specified FieldError message. Does not implicitly {@link shoal.call.FieldError.verify|verify} messages.
+             * @param message FieldError message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: shoal.call.Fault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: shoal.call.FieldError.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Fault message from the specified reader or buffer.
+             * Decodes a FieldError message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {shoal.call.Fault & shoal.call.Fault.$Shape} Fault
+             * @returns {shoal.call.FieldError & shoal.call.FieldError.$Shape} FieldError
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.call.Fault & shoal.call.Fault.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.call.FieldError & shoal.call.FieldError.$Shape;
         }
 
-        namespace Fault {
+        namespace FieldError {
 
-            /** Properties of a Fault. */
+            /** Properties of a FieldError. */
             interface $Properties {
 
-                /** Fault pointer */
+                /** FieldError pointer */
                 pointer?: (string|null);
 
-                /** Fault detail */
+                /** FieldError detail */
                 detail?: (string|null);
 
-                /** Fault codedDetail */
+                /** FieldError codedDetail */
                 codedDetail?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Fault. */
-            type $Shape = shoal.call.Fault.$Properties;
+            /** Shape of a FieldError. */
+            type $Shape = shoal.call.FieldError.$Properties;
         }
     }
 

@@ -2367,7 +2367,7 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(18).string(message.detail);
                 if (message.faults != null && message.faults.length)
                     for (let i = 0; i < message.faults.length; ++i)
-                        $root.shoal.call.Fault.encode(message.faults[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                        $root.shoal.call.FieldError.encode(message.faults[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.codedDetail != null && $Object.hasOwnProperty.call(message, "codedDetail") && message.codedDetail !== "")
                     writer.uint32(34).string(message.codedDetail);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -2426,7 +2426,7 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             if (!(message.faults && message.faults.length))
                                 message.faults = [];
-                            message.faults.push($root.shoal.call.Fault.decode(reader, reader.size(), $undefined, _depth + 1));
+                            message.faults.push($root.shoal.call.FieldError.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 4: {
@@ -2458,20 +2458,20 @@ export const shoal = $root.shoal = (() => {
             return CallError;
         })();
 
-        call.Fault = (function() {
+        call.FieldError = (function() {
 
-            const Fault = function (properties) {
+            const FieldError = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             };
 
-            Fault.prototype.pointer = "";
-            Fault.prototype.detail = "";
-            Fault.prototype.codedDetail = "";
+            FieldError.prototype.pointer = "";
+            FieldError.prototype.detail = "";
+            FieldError.prototype.codedDetail = "";
 
-            Fault.encode = function (message, writer, _depth) {
+            FieldError.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -2490,7 +2490,7 @@ export const shoal = $root.shoal = (() => {
                 return writer;
             };
 
-            Fault.decode = function (reader, length, _end, _depth, _target) {
+            FieldError.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -2507,7 +2507,7 @@ export const shoal = $root.shoal = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.shoal.call.Fault();
+                message = _target || new $root.shoal.call.FieldError();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -2561,7 +2561,7 @@ export const shoal = $root.shoal = (() => {
                 return message;
             };
 
-            return Fault;
+            return FieldError;
         })();
 
         return call;

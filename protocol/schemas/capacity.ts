@@ -4,7 +4,7 @@ import { Bytes, CpuMilli, HostIdSchema, memoryLimit, Name } from './common.ts';
 import { codedDetail } from './message.ts';
 import { RefusalRule } from './operation.ts';
 
-/** How large a replica is: by numbers, or by an app's latest version. */
+/** The size of one replica, given either as numbers or as an app. */
 export const CapacityRequest = Type.Object(
   {
     memoryBytes: Type.Optional(memoryLimit()),
@@ -13,7 +13,8 @@ export const CapacityRequest = Type.Object(
     app: Type.Optional(
       Type.String({
         pattern: '^[a-z0-9][a-z0-9-]{0,62}/[a-z0-9][a-z0-9-]{0,62}$',
-        description: 'GROUP/APP: its latest version with all its rules, instead of numbers',
+        description:
+          "GROUP/APP. Uses the size and placement rules of the app's latest version instead of `memoryBytes` and `cpuMilli`.",
       }),
     ),
   },
@@ -21,7 +22,7 @@ export const CapacityRequest = Type.Object(
 );
 export type CapacityRequest = Type.Static<typeof CapacityRequest>;
 
-/** How many more replicas fit, by host with the rule that limits it, as the answering member sees the mesh. */
+/** How many more replicas fit on each host, and the rule that limits each host, as seen by the responding member. */
 export const CapacityResponse = Type.Object(
   {
     memoryBytes: Bytes,

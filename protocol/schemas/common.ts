@@ -3,33 +3,32 @@ import type { ContainerId, HostId, OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
 import { codedDetail } from './message.ts';
 
-/** A string schema whose static type is a branded id. */
+/** Creates a string schema whose static type is a branded id. */
 export const id = <T extends string>(pattern: string, description: string) =>
   Type.Unsafe<T>(Type.String({ pattern, maxLength: 128, description }));
 
 const ULID = '[0-9A-HJKMNP-TV-Z]{26}';
-export const OperationIdSchema = id<OperationId>(`^op_${ULID}$`, 'operation id');
-export const ContainerIdSchema = id<ContainerId>(`^ct_${ULID}$`, 'container id');
-export const HostIdSchema = id<HostId>('^[1-9A-HJ-NP-Za-km-z]{20,80}$', 'libp2p peer id of a host');
-export const EventIdSchema = id<string>(`^ev_${ULID}$`, 'event id');
-export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'join token id');
+export const OperationIdSchema = id<OperationId>(`^op_${ULID}$`, 'Operation id.');
+export const ContainerIdSchema = id<ContainerId>(`^ct_${ULID}$`, 'Container id.');
+export const HostIdSchema = id<HostId>('^[1-9A-HJ-NP-Za-km-z]{20,80}$', 'The libp2p peer id of a host.');
+export const EventIdSchema = id<string>(`^ev_${ULID}$`, 'Event id.');
+export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'Join token id.');
 
-/** Name of a group, app, cluster or host: lower-case letters, digits and inner dashes. */
+/** Matches the name of a group, app, cluster or host: lowercase letters, digits and dashes, with no dash at either end. */
 export const NAME_PATTERN = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$';
 export const Name = Type.String({ pattern: NAME_PATTERN, maxLength: 63 });
 export const Description = Type.String({ maxLength: 2_048 });
-/** RFC 3339 UTC. */
 export const Timestamp = Type.String({ maxLength: 40, description: 'RFC 3339 UTC' });
 export const Bytes = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-/** Memory that a container may use at most. */
-export const memoryLimit = (description = 'bytes') =>
+/** Creates the schema of a container's memory limit. */
+export const memoryLimit = (description = 'Memory limit in bytes.') =>
   Type.Integer({ minimum: limits.memoryBytesMin, maximum: limits.memoryBytesMax, description });
-export const CpuMilli = Type.Integer({ minimum: 0, maximum: 4_096_000, description: 'thousandths of a core' });
+export const CpuMilli = Type.Integer({ minimum: 0, maximum: 4_096_000, description: 'Thousandths of a core.' });
 
 /** A password or other secret, encrypted with the mesh key and encoded as base64. */
 export const EncryptedSecret = Type.String({ minLength: 1, maxLength: 8_192 });
 
-/** A signal as `kill -l` names it, with or without `SIG`. */
+/** Creates the schema of a signal name as listed by `kill -l`, with or without `SIG`. */
 export const signal = (description: string) => Type.String({ pattern: '^(SIG)?[A-Z0-9+-]{1,16}$', description });
 
 const labelKey = '^[a-zA-Z0-9]([a-zA-Z0-9._/-]{0,126}[a-zA-Z0-9])?$';
@@ -38,7 +37,7 @@ export const Labels = Type.Record(Type.String({ pattern: labelKey }), Type.Strin
   additionalProperties: false,
 });
 
-/** Labels to set; `null` takes one away (RFC 7396). */
+/** The labels to set. A null value removes the label (RFC 7396). */
 export const LabelChanges = Type.Record(
   Type.String({ pattern: labelKey }),
   Type.Union([Type.String({ maxLength: 1_024 }), Type.Null()]),
@@ -46,8 +45,8 @@ export const LabelChanges = Type.Record(
 );
 
 /**
- * One rule over a host's labels. `==` and `in`: the label has one of the values; `!=`: none of them; the others compare numbers,
- * with one value.
+ * A condition on a host label. `==` and `in` match if the label has one of the values, and `!=` matches if it has none of them.
+ * The other operators take one value and compare numbers.
  */
 export const Constraint = Type.Object(
   {
@@ -67,7 +66,7 @@ export const Constraint = Type.Object(
 );
 export type Constraint = Type.Static<typeof Constraint>;
 
-/** RFC 9457 problem document. `instance` is the request or operation id. */
+/** An RFC 9457 problem document. `instance` is the id of the request or operation. */
 export const Problem = Type.Object(
   {
     type: Type.String(),

@@ -4,42 +4,45 @@ import { Name } from './common.ts';
 
 const closed = { additionalProperties: false } as const;
 const BASE64 = '^[A-Za-z0-9+/]*={0,2}$';
-/** Characters of base64 for so many bytes. */
+/** Returns the length of `bytes` bytes in base64. */
 const base64Length = (bytes: number): number => 4 * Math.ceil(bytes / 3);
-/** -1 means "unchanged" to the kernel. */
+/** A uid or gid. The maximum excludes -1, which means "unchanged" to the kernel. */
 const owner = Type.Integer({ minimum: 0, maximum: 4_294_967_294 });
 
-/** SHA-256 of a file's content: 64 hex digits. */
-export const FileDigest = Type.String({ pattern: '^[0-9a-f]{64}$', description: 'SHA-256 of the content' });
+/** The SHA-256 of a file's content, as 64 hex digits. */
+export const FileDigest = Type.String({ pattern: '^[0-9a-f]{64}$', description: 'The SHA-256 of the content.' });
 
 const where = {
   path: Type.String({
     pattern: '^/[^\\u0000-\\u001f\\u007f]*$',
     maxLength: 512,
-    description: 'absolute path in the container, without "..", "." and empty parts',
+    description: 'An absolute path in the container, without `..`, `.` or empty components.',
   }),
-  mode: Type.Optional(Type.String({ pattern: '^0[0-7]{3}$', description: 'octal; default "0444"' })),
+  mode: Type.Optional(Type.String({ pattern: '^0[0-7]{3}$', description: 'Octal permissions. Default: 0444.' })),
   uid: Type.Optional(owner),
   gid: Type.Optional(owner),
 };
 
-/** A configuration file of a version as people write it, mounted read-only. */
+/** A configuration file as users submit it. It is mounted read-only in the container. */
 export const FileSpec = Type.Object(
   {
     ...where,
-    content: Type.Optional(Type.String({ maxLength: limits.fileBytes, description: 'text, kept as UTF-8' })),
+    content: Type.Optional(
+      Type.String({ maxLength: limits.fileBytes, description: 'The content as text. It is stored as UTF-8.' }),
+    ),
     contentBase64: Type.Optional(Type.String({ pattern: BASE64, maxLength: base64Length(limits.fileBytes) })),
     sha256: Type.Optional(FileDigest),
-    sizeBytes: Type.Optional(Type.Integer({ minimum: 0, description: 'only read; the content says it' })),
+    sizeBytes: Type.Optional(Type.Integer({ minimum: 0, description: 'Read-only. It is computed from the content.' })),
   },
   {
     ...closed,
-    description: 'One of content, contentBase64, and sha256 of a content that a version of the app has already.',
+    description:
+      'Give exactly one of `content`, `contentBase64` and `sha256`. `sha256` reuses a file from an existing version of the app.',
   },
 );
 export type FileSpec = Type.Static<typeof FileSpec>;
 
-/** A configuration file as a version keeps it. Its content is a record of its own. */
+/** A configuration file as stored in a version. Its content is in a separate `FileRecord`. */
 export const StoredFile = Type.Object(
   {
     ...where,
@@ -51,7 +54,7 @@ export const StoredFile = Type.Object(
 );
 export type StoredFile = Type.Static<typeof StoredFile>;
 
-/** The content of files of an app, kept once for all of its versions. */
+/** The content of a configuration file. It is stored once for all versions of an app. */
 export const FileRecord = Type.Object({
   group: Name,
   app: Name,

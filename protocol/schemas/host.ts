@@ -16,7 +16,7 @@ import { BlobUsage, ResolvedImageName } from './image.ts';
 import { codedDetail } from './message.ts';
 import { command, force, requestBody } from './request.ts';
 
-/** Where a container is in its life on its host. */
+/** The lifecycle phase of a container on its host. */
 export const ContainerPhase = Type.Union([
   Type.Literal('claimed'),
   Type.Literal('pulling'),
@@ -39,23 +39,23 @@ export const PublishedPort = Type.Object({
 });
 export type PublishedPort = Type.Static<typeof PublishedPort>;
 
-/** How far a pull is. */
+/** The progress of an image pull. */
 export const PullProgress = Type.Object({
   bytes: Bytes,
   /** 0 while unknown. */
   totalBytes: Bytes,
-  /** Hosts that it takes from now; absent for a pull that the engine does by itself. */
+  /** The number of hosts that it is downloading from. Absent if Docker pulls the image directly. */
   peers: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 export type PullProgress = Type.Static<typeof PullProgress>;
 
-/** A managed container as its host reports it. The only writer is the host. */
+/** A managed container, as reported by its host. Only that host writes it. */
 export const ContainerState = Type.Object(
   {
     id: ContainerIdSchema,
-    /** Docker's id once created. */
+    /** The Docker container id. Absent until the container is created. */
     engineId: Type.Optional(Type.String({ maxLength: 64 })),
-    /** `group-app-replica-xxxx`, also its name in Docker. */
+    /** `group-app-replica-xxxx`. This is also the container's name in Docker. */
     name: Type.String({ maxLength: 200 }),
     group: Name,
     app: Name,
@@ -66,13 +66,13 @@ export const ContainerState = Type.Object(
     specHash: Type.String({ maxLength: 64 }),
     operationId: Type.String({ maxLength: 64 }),
     image: Type.String({ maxLength: 512 }),
-    /** What the image stood for when its version was made. */
+    /** The digest that the image resolved to when the version was created. */
     resolvedImage: Type.Optional(ResolvedImageName),
     memoryBytes: Bytes,
     cpuMilli: CpuMilli,
     ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
     phase: ContainerPhase,
-    /** What people want of it: `stopped` after a stop, until a start. */
+    /** The desired state. It is `stopped` from a user's stop until the next start. */
     wanted: Type.Union([Type.Literal('running'), Type.Literal('stopped')]),
     health: Type.Union([
       Type.Literal('none'),
@@ -80,15 +80,15 @@ export const ContainerState = Type.Object(
       Type.Literal('healthy'),
       Type.Literal('unhealthy'),
     ]),
-    /** Counts as a replica that works: healthy, or without a health check up for a second. */
+    /** True if the container is healthy or, without a health check, has been running for one second. */
     ready: Type.Boolean(),
     restarts: Type.Integer({ minimum: 0 }),
     exitCode: Type.Optional(Type.Integer()),
-    /** Why it is not running: a code of the error table and one sentence. */
+    /** Why the container is not running: an error code and an explanation. */
     reason: Type.Optional(
       Type.Object({ code: Type.String({ maxLength: 64 }), detail: Type.String({ maxLength: 4_096 }), codedDetail }),
     ),
-    /** While pulling. */
+    /** Present while the image is being pulled. */
     pull: Type.Optional(PullProgress),
     createdAt: Timestamp,
     startedAt: Type.Optional(Timestamp),
@@ -97,57 +97,57 @@ export const ContainerState = Type.Object(
 );
 export type ContainerState = Type.Static<typeof ContainerState>;
 
-/** A container on the host that Shoal did not make. */
+/** A container on the host that Shoal did not create. */
 export const UnmanagedContainer = Type.Object({
   engineId: Type.String({ maxLength: 64 }),
   name: Type.String({ maxLength: 200 }),
   image: Type.String({ maxLength: 512 }),
   running: Type.Boolean(),
-  /** Its memory limit; 0 when it has none. */
+  /** Its memory limit, or 0 if it has none. */
   memoryBytes: Bytes,
 });
 export type UnmanagedContainer = Type.Static<typeof UnmanagedContainer>;
 
-/** Memory and CPU of a host. allocatable = total - reserve - unmanaged. */
+/** The memory and CPU of a host. Allocatable memory is total - reserve - unmanaged. */
 export const Capacity = Type.Object({
   memoryBytes: Bytes,
   reserveBytes: Bytes,
   unmanagedBytes: Bytes,
   allocatableBytes: Bytes,
-  /** Sum of the limits of containers and claims. Never above allocatable. */
+  /** The memory reserved by containers and claims: the sum of their limits. */
   promisedBytes: Bytes,
-  /** Held by open reservations. */
+  /** The memory held by open auction reservations. */
   heldBytes: Bytes,
   cpuMilli: CpuMilli,
   promisedCpuMilli: Type.Integer({ minimum: 0 }),
 });
 export type Capacity = Type.Static<typeof Capacity>;
 
-/** A host's part of an image operation that runs or has just ended. */
+/** A host's part of an image operation that is running or has just ended. */
 export const HostTask = Type.Object({
   operationId: OperationIdSchema,
   state: Type.Union([Type.Literal('running'), Type.Literal('done'), Type.Literal('failed')]),
-  /** Brought, checked or freed so far. */
+  /** The bytes downloaded, verified or freed so far. */
   bytes: Bytes,
   /** 0 while unknown. */
   totalBytes: Bytes,
-  /** Hosts that it takes from now. */
+  /** The number of hosts that it is downloading from. */
   peers: Type.Integer({ minimum: 0 }),
-  /** Why it failed, or what it found; empty when there is nothing to say. */
+  /** The error or the findings. Empty if there is nothing to report. */
   detail: Type.String({ maxLength: 1_024 }),
   codedDetail,
 });
 export type HostTask = Type.Static<typeof HostTask>;
 
-/** A host's store of blobs, and where it serves them. */
+/** The usage of a host's blob store, and the port on which it serves blobs. */
 export const HostBlobs = Type.Object({
-  /** TCP port for pieces. */
+  /** The TCP port for piece transfers. */
   port: Type.Integer({ minimum: 1, maximum: 65_535 }),
   usedBytes: BlobUsage.properties.usedBytes,
   pinnedBytes: BlobUsage.properties.pinnedBytes,
   quotaBytes: BlobUsage.properties.quotaBytes,
   diskFreeBytes: BlobUsage.properties.diskFreeBytes,
-  /** While the host is drained: pinned bytes that the hosts which are to keep them do not keep yet. */
+  /** Present during a drain: the pinned bytes that have not yet been replicated to other hosts. */
   leftBytes: Type.Optional(Bytes),
 });
 export type HostBlobs = Type.Static<typeof HostBlobs>;
@@ -156,22 +156,22 @@ export const API_ADDRESS_PATTERN = '^(\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9.-]+):[0-9]
 const apiAddress = Type.String({
   pattern: API_ADDRESS_PATTERN,
   maxLength: 256,
-  description: 'where its API listens; a loopback address: for that host alone',
+  description: "The address of the host's API. A loopback address is reachable only from that host.",
 });
 
-/** What a host says of itself: whole, versioned, signed, written by nobody else. */
+/** The state that a host publishes about itself. It is replaced as a whole, versioned and signed, and only that host writes it. */
 export const HostRecord = Type.Object(
   {
     hostId: HostIdSchema,
     name: Name,
-    /** Multiaddrs to reach its agent, without the peer id. */
+    /** The multiaddrs of its agent, without the peer id. */
     addresses: Type.Array(Type.String({ maxLength: 256 }), { maxItems: limits.addresses }),
-    /** `ADDRESS:PORT` of its HTTP API, a loopback address when it listens on no other; earlier agents don't say. */
+    /** The `ADDRESS:PORT` of its HTTP API. This is a loopback address if the API listens on no other. Older agents omit it. */
     api: Type.Optional(apiAddress),
     agentVersion: Type.String({ maxLength: 64 }),
     protocolVersion: Type.Integer({ minimum: 1 }),
     zone: Type.String({ maxLength: 128 }),
-    /** Facts and start-up labels: arch, os, cores, engine ... Operators' labels come on top (HostIntent). */
+    /** Detected labels (arch, os, cores, engine and others) and startup labels. Labels from `HostIntent` are applied on top. */
     labels: Labels,
     engine: Type.Object({
       state: Type.Union([Type.Literal('ready'), Type.Literal('unreachable')]),
@@ -180,7 +180,7 @@ export const HostRecord = Type.Object(
     capacity: Capacity,
     containers: Type.Array(ContainerState, { maxItems: limits.containersPerHost }),
     unmanaged: Type.Array(UnmanagedContainer, { maxItems: limits.containersPerHost }),
-    /** Image references and digests on the engine's disk, sorted; newest 200. */
+    /** The references and digests of the newest 200 images in Docker, sorted. */
     images: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 200 }),
     tasks: Type.Optional(Type.Array(HostTask, { maxItems: limits.tasksPerHost })),
     blobs: Type.Optional(HostBlobs),
@@ -198,7 +198,7 @@ export const Liveness = Type.Union([
 ]);
 export type Liveness = Type.Static<typeof Liveness>;
 
-/** A host as the API shows it: its record, what operators want of it, and how this member sees it. */
+/** A host as returned by the API. It combines the host's record, the operators' settings and its status as seen by this member. */
 export const Host = Type.Object(
   {
     id: HostIdSchema,
@@ -209,12 +209,12 @@ export const Host = Type.Object(
     incarnation: Type.Integer({ minimum: 0 }),
     isSelf: Type.Boolean(),
     cordoned: Type.Boolean(),
-    /** The operation that empties it. */
+    /** The operation that is draining the host. */
     drainedBy: Type.Optional(OperationIdSchema),
-    /** It was emptied and may leave. */
+    /** When the drain ended. The host may now leave the mesh. */
     drainedAt: Type.Optional(Timestamp),
     zone: Type.String(),
-    /** Facts, start-up labels and operators' labels merged. */
+    /** Detected labels, startup labels and labels set by operators, merged. */
     labels: Labels,
     addresses: Type.Array(Type.String()),
     api: Type.Optional(apiAddress),
@@ -226,7 +226,8 @@ export const Host = Type.Object(
     inventory: Type.Optional(HostInventory),
     images: Type.Optional(
       Type.Array(Type.String(), {
-        description: 'references and digests of the images on its engine, at most 200; in the answer for one host only',
+        description:
+          'The references and digests of up to 200 images in Docker. Returned only when a single host is requested.',
       }),
     ),
   },
@@ -234,7 +235,7 @@ export const Host = Type.Object(
 );
 export type Host = Type.Static<typeof Host>;
 
-/** A container as the API shows it: the host's report plus where it is and whether that host is alive. */
+/** A container as returned by the API. It adds the host and the host's status to the container's reported state. */
 export const Container = Type.Object(
   {
     ...ContainerState.properties,
@@ -242,7 +243,10 @@ export const Container = Type.Object(
     hostName: Name,
     hostStatus: Liveness,
     hostEngine: Type.Optional(
-      Type.Literal('unreachable', { description: 'only then: the rest is what its engine said last' }),
+      Type.Literal('unreachable', {
+        description:
+          "Present if the host's Docker engine is unreachable. The other fields then show the last known state.",
+      }),
     ),
   },
   { $id: 'Container' },

@@ -7,9 +7,9 @@ import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } fr
 export const DigestSchema = Type.Unsafe<Digest>(
   Type.String({ pattern: DIGEST_PATTERN, maxLength: DIGEST_LENGTH_MAX, description: 'sha256:… or sha512:…' }),
 );
-/** `team/app` of the mesh, `docker.io/library/nginx` of an upstream. */
+/** A repository name: `team/app` in the mesh, or `docker.io/library/nginx` for an upstream. */
 export const RepositoryName = Type.String({ pattern: REPOSITORY_PATTERN, maxLength: REPOSITORY_LENGTH_MAX });
-/** What an image stood for when its version was made: `team/app@sha256:…`. Hosts run that. */
+/** The digest that an image resolved to when its version was created, such as `team/app@sha256:…`. Hosts run this exact image. */
 export const ResolvedImageName = Type.String({
   pattern: RESOLVED_IMAGE_PATTERN,
   maxLength: REPOSITORY_LENGTH_MAX + 1 + DIGEST_LENGTH_MAX,
@@ -18,47 +18,47 @@ export const TagName = Type.String({ pattern: TAG_PATTERN, maxLength: 128 });
 const MediaType = Type.String({ maxLength: 256 });
 const actor = Type.String({ maxLength: 128 });
 
-/** A part of an image (OCI image-spec, descriptor). */
+/** A reference to one blob of an image (OCI image-spec, descriptor). */
 export const Descriptor = Type.Object(
   { digest: DigestSchema, sizeBytes: Bytes, mediaType: MediaType },
   { $id: 'Descriptor' },
 );
 export type Descriptor = Type.Static<typeof Descriptor>;
 
-/** An image of an index. */
+/** One entry of an image index. */
 export const PlatformDescriptor = Type.Object({
   ...Descriptor.properties,
-  /** `linux/amd64`, `linux/arm/v7`; absent for what is no image of a platform. */
+  /** For example `linux/amd64` or `linux/arm/v7`. Absent if the entry is not an image for a platform. */
   platform: Type.Optional(Type.String({ maxLength: 128 })),
 });
 export type PlatformDescriptor = Type.Static<typeof PlatformDescriptor>;
 
-/** What the catalog says of one manifest of a repository; its bytes are a blob like any other. */
+/** The catalog record of one manifest in a repository. The manifest's bytes are stored as an ordinary blob. */
 export const ManifestRecord = Type.Object(
   {
     repository: RepositoryName,
     digest: DigestSchema,
     mediaType: MediaType,
-    /** Of the manifest itself. */
+    /** The size of the manifest itself. */
     sizeBytes: Bytes,
     /** Absent for an index. */
     config: Type.Optional(Descriptor),
     layers: Type.Array(Descriptor, { maxItems: limits.layersPerManifest }),
-    /** Of an index. */
+    /** The entries of an index. */
     manifests: Type.Array(PlatformDescriptor, { maxItems: limits.manifestsPerIndex }),
-    /** The manifest that this one says something about (OCI 1.1). */
+    /** The manifest that this one refers to, for example as a signature (OCI 1.1). */
     subject: Type.Optional(DigestSchema),
     artifactType: Type.Optional(MediaType),
     annotations: Type.Optional(
       Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 2_048 }), { maxProperties: 32 }),
     ),
-    /** Git commit, from the annotation or label `org.opencontainers.image.revision`. */
+    /** The Git commit, from the annotation or label `org.opencontainers.image.revision`. */
     revision: Type.Optional(Type.String({ maxLength: 128 })),
     pushedAt: Timestamp,
     pushedBy: actor,
-    /** Host whose agent took it, or fetched it from the upstream. */
+    /** The host that received the push or fetched the manifest from the upstream. */
     pushedTo: HostIdSchema,
-    /** Garbage collection found then that nothing needs it; it goes when that has been so for a while. */
+    /** When garbage collection first found the manifest unreferenced. It is deleted after a grace period. */
     unneededSince: Type.Optional(Timestamp),
   },
   { $id: 'ManifestRecord' },
@@ -73,11 +73,11 @@ const {
   unneededSince: _since,
   ...factProperties
 } = ManifestRecord.properties;
-/** What the bytes of a manifest say, wherever and by whomever it was pushed. */
+/** The fields of a manifest record that come from the manifest's bytes, and not from the push. */
 export const ManifestFacts = Type.Object(factProperties, { $id: 'ManifestFacts' });
 export type ManifestFacts = Type.Static<typeof ManifestFacts>;
 
-/** A tag: the only thing of an image that can change. */
+/** A tag. It is the only mutable part of an image. */
 export const TagRecord = Type.Object(
   {
     repository: RepositoryName,
@@ -86,7 +86,7 @@ export const TagRecord = Type.Object(
     pushedAt: Timestamp,
     pushedBy: actor,
     pushedTo: HostIdSchema,
-    /** What it was before, newest first. */
+    /** The digests that the tag pointed to before, newest first. */
     history: Type.Array(Type.Object({ digest: DigestSchema, pushedAt: Timestamp, pushedBy: actor }), {
       maxItems: limits.tagHistory,
     }),
@@ -95,22 +95,22 @@ export const TagRecord = Type.Object(
 );
 export type TagRecord = Type.Static<typeof TagRecord>;
 
-/** A tag, `*` stands for any characters. */
+/** A tag pattern in which `*` matches any characters. */
 const TagGlob = Type.String({ pattern: '^[a-zA-Z0-9_.*-]+$', maxLength: 128 });
 
-/** Which tags of a repository stay; what no rule keeps is deleted. Absent: all. */
+/** The tags to keep in a repository. Tags that no rule keeps are deleted. Without a retention policy, all tags are kept. */
 export const Retention = Type.Object(
   {
-    /** The newest so many tags. */
+    /** Keeps this many of the newest tags. */
     keepLast: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000 })),
-    /** Tags that match one of these stay in any case. */
+    /** Keeps all tags that match one of these patterns. */
     keepTags: Type.Optional(Type.Array(TagGlob, { maxItems: 32 })),
   },
   { additionalProperties: false },
 );
 export type Retention = Type.Static<typeof Retention>;
 
-/** What people want of a repository. One without a record has no rules. */
+/** The settings of a repository. A repository without this record has no retention policy. */
 export const RepositoryRecord = Type.Object(
   {
     name: RepositoryName,
@@ -122,12 +122,12 @@ export const RepositoryRecord = Type.Object(
 );
 export type RepositoryRecord = Type.Static<typeof RepositoryRecord>;
 
-/** First component of a repository's name. */
+/** The first component of a repository name. */
 export const NamespaceName = Type.String({ pattern: '^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$', maxLength: 128 });
 export const NamespaceRecord = Type.Object(
   {
     name: NamespaceName,
-    /** Bytes of all different blobs that its repositories reach; absent: no bound. */
+    /** The limit on the total size of the distinct blobs that its repositories reference. If absent, there is no limit. */
     quotaBytes: Type.Optional(Bytes),
     updatedAt: Timestamp,
   },
@@ -135,7 +135,7 @@ export const NamespaceRecord = Type.Object(
 );
 export type NamespaceRecord = Type.Static<typeof NamespaceRecord>;
 
-/** `HOST` or `HOST:PORT` of a registry. */
+/** The `HOST` or `HOST:PORT` of a registry. */
 export const RegistryHost = Type.String({
   pattern: '^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$',
   maxLength: 128,
@@ -144,11 +144,11 @@ export const RegistryHost = Type.String({
 export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+$', maxLength: 256 });
 export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
 
-/** How to reach a registry, and a login for it. The password is sealed with the mesh's key; only members can open it. */
+/** The address and login of an upstream registry. The password is encrypted with the mesh key, so only members can read it. */
 export const UpstreamRecord = Type.Object(
   {
     host: RegistryHost,
-    /** `http://10.0.0.5:5000`; absent: HTTPS at `host`. */
+    /** For example `http://10.0.0.5:5000`. If absent, `host` is reached over HTTPS. */
     url: Type.Optional(UpstreamUrl),
     username: Type.Optional(UpstreamUser),
     sealedPassword: Type.Optional(EncryptedSecret),
@@ -162,35 +162,35 @@ export type UpstreamRecord = Type.Static<typeof UpstreamRecord>;
 const rate = (description: string) =>
   Type.Integer({ minimum: 64 * 1024, maximum: Number.MAX_SAFE_INTEGER, description });
 export const imageRates = {
-  uploadBytesPerS: rate('to other hosts'),
-  downloadBytesPerS: rate('from other hosts'),
-  originBytesPerS: rate('from other registries'),
+  uploadBytesPerS: rate('Upload limit to other hosts.'),
+  downloadBytesPerS: rate('Download limit from other hosts.'),
+  originBytesPerS: rate('Download limit from upstream registries.'),
 };
-/** Bounds for moving layers, for each host; absent: none. */
+/** The per-host bandwidth limits for layer transfers. An absent field means no limit. */
 export const ImageSettings = Type.Object(
   {
     uploadBytesPerS: Type.Optional(imageRates.uploadBytesPerS),
     downloadBytesPerS: Type.Optional(imageRates.downloadBytesPerS),
     originBytesPerS: Type.Optional(imageRates.originBytesPerS),
-    /** Missing when nobody has set any. */
+    /** Absent if the settings have never been changed. */
     updatedAt: Type.Optional(Timestamp),
   },
   { $id: 'ImageSettings' },
 );
 export type ImageSettings = Type.Static<typeof ImageSettings>;
 
-// As the API shows them
+// API responses
 
 export const Repository = Type.Object(
   {
     name: RepositoryName,
-    /** `mesh`, or the registry that it mirrors. */
+    /** `mesh`, or the upstream registry that the repository mirrors. */
     origin: Type.String(),
     description: Type.Optional(Description),
     retention: Type.Optional(Retention),
     tags: Type.Integer({ minimum: 0 }),
     manifests: Type.Integer({ minimum: 0 }),
-    /** Of all different blobs that its manifests reach. */
+    /** The total size of the distinct blobs that its manifests reference. */
     sizeBytes: Bytes,
     pushedAt: Type.Optional(Timestamp),
   },
@@ -198,14 +198,14 @@ export const Repository = Type.Object(
 );
 export type Repository = Type.Static<typeof Repository>;
 
-/** A tag or an untagged manifest of a repository, with its size. */
+/** A manifest of a repository, with its tags (if any) and its size. */
 export const Image = Type.Object(
   {
     repository: RepositoryName,
     tags: Type.Array(TagName),
     digest: DigestSchema,
     mediaType: MediaType,
-    /** Of all different blobs that it reaches, manifests included. */
+    /** The total size of the distinct blobs that it references, including manifests. */
     sizeBytes: Bytes,
     platforms: Type.Array(Type.String()),
     layers: Type.Integer({ minimum: 0 }),
@@ -218,12 +218,12 @@ export const Image = Type.Object(
 );
 export type Image = Type.Static<typeof Image>;
 
-/** An image with all that it consists of. */
+/** An image with its manifest, child manifests and tag history. */
 export const ImageDetail = Type.Object(
   {
     ...Image.properties,
     manifest: ManifestRecord,
-    /** Images of an index that the mesh knows. */
+    /** For an index, the child manifests that the mesh has. */
     children: Type.Array(ManifestRecord),
     history: TagRecord.properties.history,
   },
@@ -231,19 +231,19 @@ export const ImageDetail = Type.Object(
 );
 export type ImageDetail = Type.Static<typeof ImageDetail>;
 
-/** Who holds a blob of an image. */
+/** The hosts that store one blob of an image. */
 export const BlobLocation = Type.Object(
   {
     ...Descriptor.properties,
     holders: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, isPinned: Type.Boolean() })),
-    /** Copies that the mesh keeps of it; 0 for one that is only cached. */
+    /** The number of replicas that the mesh maintains. It is 0 for a blob that is only cached. */
     wantedCopies: Type.Integer({ minimum: 0 }),
   },
   { $id: 'BlobLocation' },
 );
 export type BlobLocation = Type.Static<typeof BlobLocation>;
 
-/** A blob that is on its way to a host. */
+/** A blob download in progress on a host. */
 export const Transfer = Type.Object(
   {
     hostId: HostIdSchema,
@@ -252,28 +252,27 @@ export const Transfer = Type.Object(
     sizeBytes: Bytes,
     doneBytes: Bytes,
     bytesPerS: Type.Integer({ minimum: 0 }),
-    /** Members it takes pieces from now. */
+    /** The members that it is downloading pieces from. */
     peers: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, doneBytes: Bytes })),
-    /** Bytes that came from the upstream registry, on the host that fetches for all. */
+    /** The bytes downloaded from the upstream registry. Only the host that fetches the blob for the mesh has any. */
     originBytes: Bytes,
   },
   { $id: 'Transfer' },
 );
 export type Transfer = Type.Static<typeof Transfer>;
 
-/** What a host keeps for the mesh takes this part of its store at most: it can't be evicted, so beyond that the cache would be emptied again and again. */
+/** The largest share of a host's blob quota that pinned blobs may use. They cannot be evicted, so a larger share would thrash the cache. */
 export const PINNED_SHARE_MAX = 0.6;
 
-/** The blob store of one host. */
+/** The usage of one host's blob store. */
 export const BlobUsage = Type.Object(
   {
-    /** Complete and partial blobs. */
+    /** The number of complete and partial blobs. */
     blobs: Type.Integer({ minimum: 0 }),
     usedBytes: Bytes,
-    /** Kept for the mesh, never evicted. */
+    /** The size of the replicas that the host keeps for the mesh. They are never evicted. */
     pinnedBytes: Bytes,
     quotaBytes: Bytes,
-    /** Left on the disk. */
     diskFreeBytes: Bytes,
   },
   { $id: 'BlobUsage' },
@@ -281,18 +280,18 @@ export const BlobUsage = Type.Object(
 export type BlobUsage = Type.Static<typeof BlobUsage>;
 
 const { blobs: _counted, ...usageProperties } = BlobUsage.properties;
-/** The blob store of one host, as that host last said. */
+/** The usage of one host's blob store, as last reported by that host. */
 export const HostImageUsage = Type.Object(
   { hostId: HostIdSchema, hostName: Name, ...usageProperties },
   { $id: 'HostImageUsage' },
 );
 export type HostImageUsage = Type.Static<typeof HostImageUsage>;
 
-/** A namespace with what its repositories take. */
+/** A namespace and the storage that its repositories use. */
 export const Namespace = Type.Object(
   {
     name: NamespaceName,
-    /** Absent: no bound. */
+    /** If absent, there is no limit. */
     quotaBytes: Type.Optional(Bytes),
     usedBytes: Bytes,
     repositories: Type.Integer({ minimum: 0 }),
@@ -302,6 +301,6 @@ export const Namespace = Type.Object(
 export type Namespace = Type.Static<typeof Namespace>;
 
 const { sealedPassword: _hidden, ...upstreamProperties } = UpstreamRecord.properties;
-/** Another registry as people see it: without the password. */
+/** An upstream registry as returned by the API, without its password. */
 export const Upstream = Type.Object({ ...upstreamProperties, hasLogin: Type.Boolean() }, { $id: 'Upstream' });
 export type Upstream = Type.Static<typeof Upstream>;

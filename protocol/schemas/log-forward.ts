@@ -10,51 +10,51 @@ export const logForwardLimits = {
   spoolBytes: 64 * 1024 * 1024,
 } as const;
 
-/** Where lines go: `syslog+tcp://` and `syslog+tls://` speak RFC 5424, `http://` and `https://` take JSON lines by POST. */
+/** The collector's URL. `syslog+tcp://` and `syslog+tls://` use RFC 5424. `http://` and `https://` POST JSON lines. */
 export const ForwardUrl = Type.String({
   pattern: '^(syslog\\+(tcp|tls)://[^/?#@\\s]+|https?://[^#@\\s]+)$',
   maxLength: 1_024,
   description: 'syslog+tcp://HOST:PORT, syslog+tls://HOST:PORT, http://… or https://…',
 });
 export const HeaderName = Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', maxLength: 64 });
-/** Certificates in PEM that are trusted, besides those that this machine trusts. */
+/** PEM certificates to trust in addition to the host's own CA certificates. */
 export const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 });
 
-/** Whose logs: of one app, of a group, or all. */
+/** Selects the logs to forward: those of one app, of one group, or (if empty) of all containers. */
 export const ForwardScope = Type.Object(
   { group: Type.Optional(Name), app: Type.Optional(Name) },
   { additionalProperties: false },
 );
 export type ForwardScope = Type.Static<typeof ForwardScope>;
 
-const shown = {
+const publicFields = {
   name: Name,
   url: ForwardUrl,
   scope: ForwardScope,
-  /** HTTP: a header with a secret, such as `Authorization`. */
+  /** HTTP only: the name of a header that carries a secret, such as `Authorization`. */
   headerName: Type.Optional(HeaderName),
   caPem: Type.Optional(CaPem),
-  /** Whether the collector has to prove who it is, with TLS. */
+  /** Whether to verify the collector's TLS certificate. */
   verify: Type.Boolean(),
   updatedAt: Timestamp,
   updatedBy: Type.String({ maxLength: 128 }),
 };
 
-/** Where logs are forwarded to, as stored: the header's value is sealed with the mesh's key. */
+/** A log forward as stored in the catalog. The header's value is encrypted with the mesh key. */
 export const LogForwardRecord = Type.Object(
-  { ...shown, sealedHeader: Type.Optional(EncryptedSecret) },
+  { ...publicFields, sealedHeader: Type.Optional(EncryptedSecret) },
   { $id: 'LogForwardRecord' },
 );
 export type LogForwardRecord = Type.Static<typeof LogForwardRecord>;
 
-/** How far one host is with its containers' lines. Counts begin with its agent. */
+/** The progress of a log forward on one host. The counters restart when the agent restarts. */
 export const LogForwardState = Type.Object(
   {
     hostId: HostIdSchema,
     hostName: Name,
     /**
-     * `connected`: the collector takes what comes; `idle`: nothing was sent yet, so nobody knows; `behind`: lines wait; `dropped`: some
-     * were lost within the last ten minutes.
+     * `connected`: the collector is accepting lines. `idle`: nothing has been sent yet. `behind`: lines are waiting to be sent.
+     * `dropped`: lines were lost in the last ten minutes.
      */
     state: Type.Union([
       Type.Literal('connected'),
@@ -64,9 +64,9 @@ export const LogForwardState = Type.Object(
     ]),
     sentLines: Type.Integer({ minimum: 0 }),
     droppedLines: Type.Integer({ minimum: 0 }),
-    /** Waiting on the disk of the host. */
+    /** The size of the unsent lines on the host's disk. */
     waitingBytes: Type.Integer({ minimum: 0 }),
-    /** Why the last try failed; empty when it did not. */
+    /** The error of the last attempt. Empty if it succeeded. */
     detail: Type.String({ maxLength: 1_024 }),
     codedDetail,
   },
@@ -74,13 +74,13 @@ export const LogForwardState = Type.Object(
 );
 export type LogForwardState = Type.Static<typeof LogForwardState>;
 
-/** Where logs are forwarded to, and how far each host is. */
+/** A log forward as returned by the API, with its progress on each host. */
 export const LogForward = Type.Object(
   {
-    ...shown,
+    ...publicFields,
     hasSecret: Type.Boolean(),
     hosts: Type.Array(LogForwardState),
-    /** Hosts that do not answer: their lines wait there. */
+    /** The hosts that did not respond. They keep their unsent lines. */
     missing: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, code: Type.String({ maxLength: 64 }) })),
   },
   { $id: 'LogForward' },

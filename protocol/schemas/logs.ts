@@ -8,23 +8,23 @@ export const LogLine = Type.Object(
   {
     type: Type.Literal('line'),
     containerId: ContainerIdSchema,
-    /** Name of the container. */
+    /** The name of the container. */
     container: Type.String({ maxLength: 200 }),
     hostName: Name,
     replica: Type.Integer({ minimum: 0 }),
-    /** When the engine got it: RFC 3339 UTC with nanoseconds. */
+    /** When Docker received the line, in RFC 3339 UTC with nanoseconds. */
     at: Timestamp,
     stream: Type.Union([Type.Literal('stdout'), Type.Literal('stderr')]),
-    /** Without its line end. Bytes that are no UTF-8 stand as U+FFFD; escape sequences are kept, never trust them. */
+    /** The line without its line ending. Invalid UTF-8 becomes U+FFFD. Escape sequences are kept, so clients must sanitize them. */
     text: Type.String({ maxLength: limits.logLineBytes }),
-    /** The line was longer: these are its first bytes. */
+    /** True if the line was too long and `text` has only its beginning. */
     isCut: Type.Optional(Type.Boolean()),
   },
   { $id: 'LogLine' },
 );
 export type LogLine = Type.Static<typeof LogLine>;
 
-/** A container whose lines are missing from the answer, and why. */
+/** Reports that a container's lines are missing from the response, and why. */
 export const LogMissing = Type.Object(
   {
     type: Type.Literal('missing'),
@@ -41,60 +41,72 @@ export const LogMissing = Type.Object(
 );
 export type LogMissing = Type.Static<typeof LogMissing>;
 
-/** What a log answer is made of: one JSON object a line, or the `data` of one server-sent event named by `type`. */
+/** One entry of a log response. It is sent as a line of JSON, or as the `data` of a server-sent event named after `type`. */
 export const LogEntry = Type.Union([LogLine, LogMissing], { $id: 'LogEntry' });
 export type LogEntry = Type.Static<typeof LogEntry>;
 
-/** A moment, or how long ago it was: `2026-01-31T12:00:00Z` or `10m`. */
-const Moment = Type.String({
+/** A timestamp, or a duration before now: `2026-01-31T12:00:00Z` or `10m`. */
+const TimeOrAgo = Type.String({
   pattern: '^(\\d{1,9}(ms|s|m|h|d)|\\d{4}-\\d{2}-\\d{2}T\\d{2}:\\d{2}:\\d{2}(\\.\\d{1,9})?Z)$',
   maxLength: 40,
-  description: 'RFC 3339 UTC, or a duration ago: 10m',
+  description: 'An RFC 3339 UTC timestamp, or a duration before now such as 10m.',
 });
 
-/** Query of both log routes. */
+/** The query parameters of both log routes. */
 export const logQuery = {
   follow: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')])),
-  since: Type.Optional(Moment),
-  until: Type.Optional(Moment),
+  since: Type.Optional(TimeOrAgo),
+  until: Type.Optional(TimeOrAgo),
   tail: Type.Optional(
-    Type.Integer({ minimum: 0, maximum: limits.logTailLines, description: 'newest lines of each container' }),
+    Type.Integer({
+      minimum: 0,
+      maximum: limits.logTailLines,
+      description: 'Return only this many of the newest lines of each container.',
+    }),
   ),
   stream: Type.Optional(Type.Union([Type.Literal('stdout'), Type.Literal('stderr')])),
   previous: Type.Optional(
     Type.Union([Type.Literal('true'), Type.Literal('false')], {
-      description: 'of containers that were removed within the last hour; does not go with `follow`',
+      description:
+        'Return the logs of containers that were removed in the last hour. Cannot be combined with `follow`.',
     }),
   ),
   grep: Type.Optional(
-    Type.String({ minLength: 1, maxLength: 256, description: 'only lines that contain this text; case matters' }),
+    Type.String({
+      minLength: 1,
+      maxLength: 256,
+      description: 'Return only lines that contain this text (case-sensitive).',
+    }),
   ),
 };
 
-/** What a host is asked for. Times are RFC 3339 UTC. */
+/** A request to a container's host for its log. Times are RFC 3339 UTC. */
 export const LogRequest = Type.Object({
   containerId: ContainerIdSchema,
   follow: Type.Boolean(),
   since: Type.Optional(Timestamp),
-  /** Instead of `since`, by the clock of the container's host: its lines have their times from there. Earlier builds go by `since`. */
+  /**
+   * Overrides `since` with a duration, which the host applies to its own clock, the clock of the line timestamps. Older agents
+   * use `since`.
+   */
   agoMs: Type.Optional(Type.Number({ minimum: 0 })),
-  /** As `since`, and the line of this very moment is known already. */
+  /** Like `since`, but excludes a line with exactly this timestamp. */
   after: Type.Optional(Timestamp),
   until: Type.Optional(Timestamp),
   tail: logQuery.tail,
   stream: logQuery.stream,
   grep: logQuery.grep,
-  /** What it wrote last before it was removed. */
+  /** Requests the last output of a container that was removed. */
   previous: Type.Optional(Type.Boolean()),
-  /** A guest reads: guests can't take all of a host's streams. */
+  /** True if the reader is a guest. Guests may use only a share of a host's log streams. */
   isGuest: Type.Optional(Type.Boolean()),
 });
 export type LogRequest = Type.Static<typeof LogRequest>;
 
-/** A container that was removed, and whose last output its host keeps for a while. */
+/** A removed container whose last output is still kept by its host. */
 export const LastOutput = Type.Object({
   containerId: ContainerIdSchema,
-  /** Name of the container. */
+  /** The name of the container. */
   container: Type.String({ maxLength: 200 }),
   group: Name,
   app: Name,
@@ -103,7 +115,7 @@ export const LastOutput = Type.Object({
 });
 export type LastOutput = Type.Static<typeof LastOutput>;
 
-/** One line as a host sends it, or word that what follows is written now. An empty object shows that the host is there. */
+/** One item of a host's log stream: a line, a marker that live output follows (`isLive`), or an empty object as a heartbeat. */
 export const LogRecord = Type.Object({
   at: Type.Optional(Timestamp),
   stream: logQuery.stream,

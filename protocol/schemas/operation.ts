@@ -6,7 +6,7 @@ import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
 import { RolloutView } from './rollout.ts';
 
-/** A rule that made a host refuse, or the filter leave it out. */
+/** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
   Type.Literal('not-alive'),
   Type.Literal('cordoned'),
@@ -30,7 +30,7 @@ export type RefusalRule = Type.Static<typeof RefusalRule>;
 /** The longest `detail` of a refusal. */
 export const REFUSAL_DETAIL_MAX = 1_024;
 
-/** Why a host took no (more) replicas: the rule, one sentence with the numbers, and the numbers themselves. */
+/** Explains why a host took no replicas, or no more: the rule, a text for users, and the numbers in that text. */
 export const Refusal = Type.Object(
   {
     hostId: HostIdSchema,
@@ -39,44 +39,44 @@ export const Refusal = Type.Object(
     detail: Type.String({ maxLength: REFUSAL_DETAIL_MAX }),
     codedDetail,
     numbers: Type.Record(Type.String({ maxLength: 64 }), Type.Number(), { maxProperties: 16 }),
-    /** Asking again soon may succeed: what is missing is held by other auctions' reservations, or the host did not answer. */
+    /** True if a retry may succeed soon, because other auctions hold the missing capacity or the host did not respond. */
     transient: Type.Boolean(),
   },
   { $id: 'Refusal' },
 );
 export type Refusal = Type.Static<typeof Refusal>;
 
-/** What a host offers in an auction. */
+/** A host's offer in an auction. */
 export const OfferView = Type.Object(
   {
     hostId: HostIdSchema,
     hostName: Type.String({ maxLength: 63 }),
     zone: Type.String({ maxLength: 128 }),
-    /** Replicas it can take now. */
+    /** The number of replicas that the host can take. */
     slots: Type.Integer({ minimum: 0 }),
-    /** Replicas of the app already there. */
+    /** The number of the app's replicas already on the host. */
     appReplicas: Type.Integer({ minimum: 0 }),
     memoryFreeBytes: Bytes,
     memoryAllocatableBytes: Bytes,
     imagePresent: Type.Boolean(),
     containers: Type.Integer({ minimum: 0 }),
-    /** Containers of apps that it is to be with, and of those that it is to be apart from, where that is not required. */
+    /** The host's containers that match a preferred affinity (`companions`) or a preferred anti-affinity (`rivals`). */
     companions: Type.Optional(Type.Integer({ minimum: 0 })),
     rivals: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Failures of this app on this host in the last five minutes. */
     recentFailures: Type.Integer({ minimum: 0 }),
-    /** Replicas awarded to it. */
+    /** The number of replicas awarded to the host. */
     awarded: Type.Integer({ minimum: 0 }),
   },
   { $id: 'OfferView' },
 );
 export type OfferView = Type.Static<typeof OfferView>;
 
-/** One auction round: who offered what, who refused why, who got what. */
+/** The record of one auction round: the offers, the refusals and the awards. */
 export const Decision = Type.Object(
   {
     at: Timestamp,
-    version: Type.Optional(Type.Integer({ minimum: 1, description: 'of the app, that was to be placed' })),
+    version: Type.Optional(Type.Integer({ minimum: 1, description: 'The app version that was being placed.' })),
     auctioneer: HostIdSchema,
     wanted: Type.Integer({ minimum: 0 }),
     offers: Type.Array(OfferView, { maxItems: limits.members }),
@@ -108,7 +108,7 @@ export const OperationState = Type.Union([
 ]);
 export type OperationState = Type.Static<typeof OperationState>;
 
-/** What all operations have. */
+/** The fields that all operations share. */
 const common = {
   id: OperationIdSchema,
   state: OperationState,
@@ -120,7 +120,7 @@ const common = {
   problem: Type.Optional(Problem),
 };
 
-/** An operation on an app as stored in the catalog. Progress of its containers is not here: hosts report that themselves. */
+/** An operation on an app, as stored in the catalog. It does not include the progress of containers, which hosts report themselves. */
 export const AppOperationRecord = Type.Object({
   ...common,
   kind: AppOperationKind,
@@ -130,17 +130,17 @@ export const AppOperationRecord = Type.Object({
   cluster: Type.Optional(Name),
   version: Type.Optional(Type.Integer({ minimum: 1 })),
   replicas: Type.Optional(Type.Integer({ minimum: 0 })),
-  /** What the deployment was before; restored when the operation fails. Absent: there was none. */
+  /** The deployment before this operation, which is restored if the operation fails. Absent if there was none. */
   previous: Type.Optional(
     Type.Object({ version: Type.Integer({ minimum: 1 }), replicas: Type.Integer({ minimum: 0 }) }),
   ),
-  /** What this operation made on its way; taken back when it fails. */
+  /** Whether this operation created the app or the version. If it fails, they are deleted again. */
   created: Type.Optional(Type.Object({ app: Type.Boolean(), version: Type.Boolean() })),
-  /** Containers it takes away, counted from what was wanted when it was accepted. Absent: none. */
+  /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
-  /** Newest last, at most 16. */
+  /** The latest auction rounds, newest last. */
   decisions: Type.Array(Decision, { maxItems: 16 }),
-  /** Containers that failed, newest last, at most 32. */
+  /** The containers that failed, newest last. */
   failures: Type.Array(
     Type.Object({
       containerId: ContainerIdSchema,
@@ -156,38 +156,38 @@ export const AppOperationRecord = Type.Object({
 });
 export type AppOperationRecord = Type.Static<typeof AppOperationRecord>;
 
-/** What one host made of its part of an image operation. */
+/** The result of one host's part of an image operation. */
 export const HostResult = Type.Object({
   hostId: HostIdSchema,
   ok: Type.Boolean(),
-  /** Why it failed, or what it found; empty when there is nothing to say. */
+  /** The error or the findings. Empty if there is nothing to report. */
   detail: Type.String({ maxLength: 1_024 }),
   codedDetail,
-  /** Brought, checked or freed. */
+  /** The bytes downloaded, verified or freed. */
   bytes: Bytes,
 });
 export type HostResult = Type.Static<typeof HostResult>;
 
 /**
- * Work on images that several hosts do, each its part: bring an image (`preheat`), check stored blobs (`verify`), drop what
- * nothing needs (`collect`). Progress is not here: hosts report that themselves.
+ * An operation that several hosts perform on their images: pull an image (`preheat`), check stored blobs (`verify`), or
+ * garbage-collect (`collect`). It does not include progress, which hosts report themselves.
  */
 export const ImageOperationRecord = Type.Object({
   ...common,
   kind: ImageOperationKind,
-  /** What to bring: as it was written, and what that was resolved to. Only of `preheat`. */
+  /** `preheat` only: the image reference as given, and the repository and digest that it resolved to. */
   image: Type.Optional(
     Type.Object({ reference: Type.String({ maxLength: 512 }), repository: RepositoryName, digest: DigestSchema }),
   ),
-  /** Younger content stays, in milliseconds. Only of `collect`; absent: the usual. */
+  /** `collect` only: content younger than this is kept. If absent, the default grace period applies. */
   graceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 * 86_400_000 })),
   hosts: Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members }),
-  /** One per host once it has ended; none before. */
+  /** One result per host. Empty until the operation ends. */
   results: Type.Array(HostResult, { maxItems: limits.members }),
 });
 export type ImageOperationRecord = Type.Static<typeof ImageOperationRecord>;
 
-/** A container that has to go elsewhere. */
+/** A container that must move to another host. */
 export const Move = Type.Object(
   {
     containerId: ContainerIdSchema,
@@ -195,9 +195,9 @@ export const Move = Type.Object(
     app: Name,
     cluster: Name,
     replica: Type.Integer({ minimum: 0 }),
-    /** Where it is. */
+    /** The host that it is moving from. */
     hostId: HostIdSchema,
-    /** Why, for people. */
+    /** The reason for the move, for users. */
     why: Type.Optional(Type.String({ maxLength: 256 })),
     /** Present in a rebalance plan only. An operation does not store it, so that its record stays within the size limit. */
     codedWhy: Type.Optional(CodedMessage),
@@ -206,31 +206,31 @@ export const Move = Type.Object(
 );
 export type Move = Type.Static<typeof Move>;
 
-/** What became of a move when its operation ended; the others were moved. */
+/** A container that had not moved when its operation ended. */
 const UnmovedContainer = Type.Object({
   containerId: ContainerIdSchema,
-  /** `lost`: stopped before another worked in its place. `stayed`: where it was. */
+  /** `lost`: it was stopped before a replacement was ready. `stayed`: it is still on its host. */
   outcome: Type.Union([Type.Literal('lost'), Type.Literal('stayed')]),
   detail: Type.String({ maxLength: 1_024 }),
   codedDetail,
 });
 
 /**
- * Containers that go to other hosts: all of one (`drain`), or some so that hosts are evenly used (`rebalance`). The stewards
- * of their apps move them; progress is not here.
+ * An operation that moves containers: all containers of one host (`drain`), or enough to balance the hosts (`rebalance`). The
+ * steward of each app moves its containers. The record does not include progress.
  */
 export const MoveOperationRecord = Type.Object({
   ...common,
   kind: MoveOperationKind,
-  /** The host that is drained. */
+  /** The host being drained. */
   hostId: Type.Optional(HostIdSchema),
-  /** Its name when that was asked for: it may leave the mesh afterwards. */
+  /** The host's name when the drain was requested. It is stored because the host may leave the mesh afterwards. */
   hostName: Type.Optional(Name),
-  /** Of a drain: what has not moved by then is stopped. */
+  /** `drain` only: containers that have not moved by this time are stopped. */
   deadlineAt: Type.Optional(Timestamp),
-  /** The containers that were there when it was asked for, the first of them when there were more. */
+  /** The containers to move, as of the request. If there are more than `limits.moves`, only the first ones are listed. */
   moves: Type.Array(Move, { maxItems: limits.moves }),
-  /** Set when it has ended. */
+  /** Empty until the operation ends. */
   unmoved: Type.Array(UnmovedContainer, { maxItems: limits.moves }),
 });
 export type MoveOperationRecord = Type.Static<typeof MoveOperationRecord>;
@@ -241,7 +241,7 @@ export type OperationRecord = Type.Static<typeof OperationRecord>;
 type ImageKind = Type.Static<typeof ImageOperationKind>;
 const imageKinds: ReadonlySet<string> = new Set<ImageKind>(['preheat', 'verify', 'collect']);
 
-/** Whether an operation, stored or shown, is work on images; the others are about an app. */
+/** Checks whether an operation, or its record, is an image operation. */
 export const isImageOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: ImageKind }> => imageKinds.has(operation.kind);
@@ -249,26 +249,26 @@ export const isImageOperation = <T extends Pick<OperationRecord, 'kind'>>(
 type MoveKind = Type.Static<typeof MoveOperationKind>;
 const moveKinds: ReadonlySet<string> = new Set<MoveKind>(['drain', 'rebalance']);
 
-/** Whether an operation moves containers between hosts. */
+/** Checks whether an operation moves containers between hosts. */
 export const isMoveOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: MoveKind }> => moveKinds.has(operation.kind);
 
-/** Whether an operation is about one app. */
+/** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Exclude<T, { kind: ImageKind | MoveKind }> =>
   !isImageOperation(operation) && !isMoveOperation(operation);
 
-/** One replica's line of a running operation. */
+/** The progress of one replica in a running operation. */
 export const OperationStep = Type.Object({
   replica: Type.Integer({ minimum: 0 }),
   containerId: Type.Optional(ContainerIdSchema),
   hostId: Type.Optional(HostIdSchema),
   hostName: Type.Optional(Name),
   /**
-   * `waiting` while its old container goes on, until its turn; `auction` until placed, `reserved` once claimed, then the container's phase; `healthy` when ready;
-   * `removed` when gone.
+   * `waiting` while its old container runs and its turn has not come, `auction` until it is placed, and `reserved` once it is
+   * claimed. It then follows the container's phase, and ends as `healthy` or `removed`.
    */
   step: Type.Union([
     Type.Literal('waiting'),
@@ -290,31 +290,31 @@ export const OperationStep = Type.Object({
 });
 export type OperationStep = Type.Static<typeof OperationStep>;
 
-/** What the API adds to every operation's record. */
-const shown = {
+/** The fields that the API adds to every operation record. */
+const apiFields = {
   steward: Type.Optional(HostIdSchema),
-  done: Type.Integer({ minimum: 0, description: 'steps that reached their goal' }),
+  done: Type.Integer({ minimum: 0, description: 'The number of completed steps.' }),
   total: Type.Integer({ minimum: 0 }),
 };
 
-/** An operation on an app as the API shows it: the record plus live steps composed from the hosts' own reports. */
+/** An operation on an app, as returned by the API. It adds live steps, built from the hosts' reports, to the record. */
 export const AppOperation = Type.Object(
   {
     ...AppOperationRecord.properties,
-    ...shown,
+    ...apiFields,
     steps: Type.Array(OperationStep, { maxItems: 2 * limits.replicas }),
-    /** While it rolls out. */
+    /** Present during a rollout. */
     rollout: Type.Optional(RolloutView),
   },
   { $id: 'AppOperation' },
 );
 export type AppOperation = Type.Static<typeof AppOperation>;
 
-/** One host's line of an image operation. */
+/** The progress of one host in an image operation. */
 export const ImageOperationStep = Type.Object({
   hostId: HostIdSchema,
   hostName: Type.String(),
-  /** `waiting` until the host has begun; `lost` while it is away. */
+  /** `waiting` until the host has started, and `lost` while the host is unreachable. */
   step: Type.Union([
     Type.Literal('waiting'),
     Type.Literal('running'),
@@ -322,11 +322,11 @@ export const ImageOperationStep = Type.Object({
     Type.Literal('failed'),
     Type.Literal('lost'),
   ]),
-  /** Brought, checked or freed so far. */
+  /** The bytes downloaded, verified or freed so far. */
   bytes: Bytes,
   /** 0 while unknown. */
   totalBytes: Bytes,
-  /** Hosts that it takes from now. */
+  /** The number of hosts that it is downloading from. */
   peers: Type.Integer({ minimum: 0 }),
   detail: Type.Optional(Type.String()),
   codedDetail,
@@ -336,14 +336,14 @@ export type ImageOperationStep = Type.Static<typeof ImageOperationStep>;
 export const ImageOperation = Type.Object(
   {
     ...ImageOperationRecord.properties,
-    ...shown,
+    ...apiFields,
     steps: Type.Array(ImageOperationStep, { maxItems: limits.members }),
   },
   { $id: 'ImageOperation' },
 );
 export type ImageOperation = Type.Static<typeof ImageOperation>;
 
-/** One container's line of an operation that moves containers. */
+/** The progress of one container in a drain or rebalance. */
 export const MoveStep = Type.Object({
   containerId: ContainerIdSchema,
   name: Type.String(),
@@ -351,9 +351,9 @@ export const MoveStep = Type.Object({
   app: Name,
   hostId: HostIdSchema,
   hostName: Type.String(),
-  /** Where its replacement is. */
+  /** The host of its replacement. */
   toHostName: Type.Optional(Type.String()),
-  /** `waiting` for its turn, `replacing` until another works in its place, `removing` after that, `blocked` says why. */
+  /** `waiting` for its turn, `replacing` until its replacement is ready, then `removing`. For `blocked`, `detail` has the reason. */
   step: Type.Union([
     Type.Literal('waiting'),
     Type.Literal('replacing'),
@@ -371,9 +371,9 @@ export type MoveStep = Type.Static<typeof MoveStep>;
 export const MoveOperation = Type.Object(
   {
     ...MoveOperationRecord.properties,
-    ...shown,
+    ...apiFields,
     steps: Type.Array(MoveStep, { maxItems: 2 * limits.containersPerHost }),
-    /** Pinned blobs of a drained host that other hosts do not keep yet. Bytes; absent: not known yet. */
+    /** The drained host's pinned bytes that have not yet been replicated to other hosts. Absent until it is known. */
     blobsLeftBytes: Type.Optional(Bytes),
   },
   { $id: 'MoveOperation' },

@@ -8,55 +8,56 @@ import { Rollout } from './rollout.ts';
 const replica = Type.Integer({ minimum: 0 });
 const replicas = Type.Array(replica, { maxItems: limits.replicas });
 
-/** What one auction would end with, by the word of the hosts themselves: they answered as to an auction, and held nothing. */
+/** The predicted result of one auction. It comes from a dry run, in which the hosts bid but reserve nothing. */
 export const PlannedAuction = Type.Object(
   {
     version: Type.Integer({ minimum: 1 }),
-    wanted: { ...replicas, description: 'replicas that are missing now' },
+    wanted: { ...replicas, description: 'The replicas that need to be placed.' },
     placed: Type.Array(Type.Object({ replica, hostId: HostIdSchema, hostName: Type.String() }), {
       maxItems: limits.replicas,
-      description: 'where each would go; none when all have to fit and do not',
+      description: 'The host that each replica would get. Empty if all replicas must fit and some do not.',
     }),
     offers: Type.Array(OfferView, { maxItems: limits.members }),
     refusals: Type.Array(Refusal, {
       maxItems: 2 * limits.members,
       description:
-        'why hosts take no replicas, or no more while some are missing; `lower-score`: how one that could compares with the one chosen last; ' +
-        '`no-answer`: it could not be asked',
+        'Why hosts would take no replicas, or no more while some are missing. `lower-score` compares a host with the one chosen last. ' +
+        '`no-answer` means that the host did not respond.',
     }),
   },
   { $id: 'PlannedAuction' },
 );
 export type PlannedAuction = Type.Static<typeof PlannedAuction>;
 
-/** How running replicas of another version would be exchanged. */
+/** The predicted rollout that would replace running replicas of another version. */
 export const PlannedRollout = Type.Object(
   {
     ...Type.Omit(Rollout, ['open', 'openedAt', 'proven', 'paused', 'reverting']).properties,
     batches: Type.Array(replicas, {
       maxItems: limits.replicas,
-      description: 'replicas in the order of their exchange',
+      description: 'The replicas of each batch, in the order in which they would be replaced.',
     }),
-    why: Type.Array(Type.String(), { description: 'the policy in words' }),
+    why: Type.Array(Type.String(), { description: 'A description of the rollout policy.' }),
     codedWhy: Type.Optional(Type.Array(CodedMessage, { description: 'One for each entry of `why`.' })),
   },
   { $id: 'PlannedRollout' },
 );
 export type PlannedRollout = Type.Static<typeof PlannedRollout>;
 
-/** What a deployment would do now. Nothing was changed, reserved or written for it. */
+/** A prediction of what a deployment would do now. Creating it changes and reserves nothing. */
 export const DeploymentPlan = Type.Object(
   {
     cluster: Name,
     version: Type.Integer({ minimum: 1 }),
-    isNewVersion: Type.Boolean({ description: 'the request would make this version' }),
+    isNewVersion: Type.Boolean({ description: 'True if the request would create this version.' }),
     replicas: Type.Integer({ minimum: 0, maximum: limits.replicas }),
-    fits: Type.Boolean({ description: 'whether every replica that is missing now would find a host' }),
+    fits: Type.Boolean({ description: 'True if every missing replica would be placed.' }),
     joins: Type.Optional(OperationIdSchema),
     supersedes: Type.Optional(OperationIdSchema),
     auctions: Type.Array(PlannedAuction, {
       maxItems: limits.replicas,
-      description: 'one for each version and, with volumes, each host that has them; each asked for by itself',
+      description:
+        'One auction per version and, for replicas with volumes, per host. Each is predicted independently of the others.',
     }),
     removals: Type.Array(
       Type.Object({
@@ -66,15 +67,15 @@ export const DeploymentPlan = Type.Object(
         hostName: Type.String(),
         why: Type.String(),
       }),
-      { maxItems: limits.replicas * 2, description: 'containers that would go at once' },
+      { maxItems: limits.replicas * 2, description: 'The containers that would be removed immediately.' },
     ),
     rollout: Type.Optional(PlannedRollout),
   },
   {
     $id: 'DeploymentPlan',
     description:
-      '`joins`: an operation under way that wants the same; `supersedes`: one that wants something else. With a `rollout` ' +
-      'the auctions are those of its first batch.',
+      '`joins` is a running operation with the same goal. `supersedes` is a running operation that would be replaced. With a `rollout`, ' +
+      '`auctions` covers only its first batch.',
   },
 );
 export type DeploymentPlan = Type.Static<typeof DeploymentPlan>;

@@ -6,10 +6,10 @@ import { ShellIdSchema } from './shell.ts';
 export const OnOff = Type.Union([Type.Literal('on'), Type.Literal('off')]);
 export type OnOff = Type.Static<typeof OnOff>;
 
-/** How shells are treated where their group says nothing else. */
+/** The mesh-wide shell settings. A group can override them. */
 export const ShellSettings = Type.Object(
   {
-    /** Whether what shells show is recorded. */
+    /** Whether shell output is recorded. */
     recordShells: OnOff,
     updatedAt: Type.Optional(Timestamp),
   },
@@ -17,10 +17,10 @@ export const ShellSettings = Type.Object(
 );
 export type ShellSettings = Type.Static<typeof ShellSettings>;
 
-/** What somebody saw in a shell, kept on the host of the container. */
+/** The recorded output of a shell session. It is stored on the container's host. */
 export const Recording = Type.Object(
   {
-    /** That of the shell session. */
+    /** The id of the shell session. */
     id: ShellIdSchema,
     containerId: ContainerIdSchema,
     container: Type.String({ maxLength: 200 }),
@@ -35,9 +35,9 @@ export const Recording = Type.Object(
     openedAt: Timestamp,
     endedAt: Type.Optional(Timestamp),
     exitCode: Type.Optional(Type.Integer()),
-    /** `broken-off`: the agent ended before the shell did. */
+    /** `broken-off` means that the agent stopped before the shell exited. */
     state: Type.Union([Type.Literal('running'), Type.Literal('ended'), Type.Literal('broken-off')]),
-    /** It was longer than a recording may be, or the disk took no more: the rest is missing. */
+    /** True if the recording was truncated, because it reached the size limit or the disk was full. */
     isCut: Type.Optional(Type.Boolean()),
     sizeBytes: Type.Integer({ minimum: 0 }),
   },

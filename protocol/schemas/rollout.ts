@@ -7,37 +7,43 @@ const closed = { additionalProperties: false } as const;
 const replicas = (minimum: number, description: string) =>
   Type.Integer({ minimum, maximum: limits.replicas, description });
 const ms = (maximum: number, description: string) =>
-  Type.Integer({ minimum: 0, maximum, description: `milliseconds; ${description}` });
+  Type.Integer({ minimum: 0, maximum, description: `${description} In milliseconds.` });
 
 const DAY_MS = 86_400_000;
 
-/** `rolling`: some replicas at a time. `blue-green`: all new ones beside all old ones, then the old ones go. */
+/** `rolling` replaces replicas in batches. `blue-green` starts all new containers beside the old ones, then removes the old ones. */
 const Strategy = Type.Union([Type.Literal('rolling'), Type.Literal('blue-green')]);
-/** `rollback`: what ran before is restored. `pause`: everything stays as it is until somebody decides. */
+/** `rollback` restores the previous version. `pause` leaves everything as it is until a user resumes or aborts the rollout. */
 const OnFailure = Type.Union([Type.Literal('rollback'), Type.Literal('pause')]);
 
-/** How containers of an app are exchanged for others: by a new version, and by a drain. Fields left out have defaults. */
+/** Controls how an app's containers are replaced, during both rollouts and drains. Omitted fields use their defaults. */
 export const RolloutPolicy = Type.Object(
   {
     strategy: Type.Optional(Strategy),
-    batch: Type.Optional(replicas(1, 'replicas exchanged at once; default: a quarter of all')),
+    batch: Type.Optional(replicas(1, 'Replicas replaced at a time. Default: a quarter of all replicas.')),
     maxUnavailable: Type.Optional(
-      replicas(0, 'replicas that may be missing at once; default: 0, and 1 when an old container has to stop first'),
+      replicas(0, 'Replicas that may be unavailable at a time. Default: 0, or 1 if old containers must stop first.'),
     ),
-    maxSurge: Type.Optional(replicas(0, 'replicas that may run in excess at once; default: as many as a batch')),
-    minHealthyMs: Type.Optional(ms(DAY_MS, 'a new replica must work this long to count; default 2 s')),
-    healthyDeadlineMs: Type.Optional(ms(DAY_MS, 'a batch must work by then; default 5 min')),
-    progressDeadlineMs: Type.Optional(ms(7 * DAY_MS, 'a replica must come to work within; default 10 min')),
+    maxSurge: Type.Optional(replicas(0, 'Extra replicas that may run at a time. Default: the batch size.')),
+    minHealthyMs: Type.Optional(
+      ms(DAY_MS, 'How long a new replica must stay ready to count as updated. Default: 2 s.'),
+    ),
+    healthyDeadlineMs: Type.Optional(
+      ms(DAY_MS, 'The time within which a batch must become ready. Default: 5 minutes.'),
+    ),
+    progressDeadlineMs: Type.Optional(
+      ms(7 * DAY_MS, 'The time within which the next replica must become ready. Default: 10 minutes.'),
+    ),
     onFailure: Type.Optional(OnFailure),
   },
   { ...closed, $id: 'RolloutPolicy' },
 );
 export type RolloutPolicy = Type.Static<typeof RolloutPolicy>;
 
-/** Which replicas get the new version first, and then wait for `continue`. */
+/** The replicas that get the new version first. The rollout then waits for `continue`. */
 export const Canary = Type.Object(
   {
-    count: Type.Optional(replicas(1, 'so many')),
+    count: Type.Optional(replicas(1, 'The number of canary replicas.')),
     replicas: Type.Optional(
       Type.Array(Type.Integer({ minimum: 0, maximum: 1_000_000 }), { minItems: 1, maxItems: limits.replicas }),
     ),
@@ -46,37 +52,38 @@ export const Canary = Type.Object(
 );
 export type Canary = Type.Static<typeof Canary>;
 
-/** What ran before a rollout: what closed replicas are healed with, and what a revert restores. */
+/** The deployment before a rollout. Replicas that have not been updated yet are healed with this version, and a revert restores it. */
 export const RolloutOrigin = Type.Object({
   version: Type.Integer({ minimum: 1 }),
-  replicas: replicas(0, 'wanted then'),
+  replicas: replicas(0, 'The replica count before the rollout.'),
 });
 export type RolloutOrigin = Type.Static<typeof RolloutOrigin>;
 
 /**
- * A change of version under way, part of its deployment: all that a new steward needs to go on.
+ * The state of a rollout in progress. It is stored in the deployment and contains everything that a new steward needs to
+ * continue.
  *
- * The replicas of an app have an order: those of `first`, then those that run the new version, then the others by number. The
- * first `open` of them are to run the new version, the others keep what they have.
+ * Replicas are ordered: those in `first`, then those that already run the new version, then the rest by number. The first `open`
+ * replicas in that order should run the new version, and the others keep their current version.
  */
 export const Rollout = Type.Object(
   {
     from: RolloutOrigin,
     strategy: Strategy,
-    batch: replicas(1, 'replicas opened at once'),
-    maxUnavailable: Type.Optional(replicas(0, 'as asked; absent: none, or one when old containers stop first')),
-    minHealthyMs: ms(DAY_MS, 'a replica must work this long to count'),
-    healthyDeadlineMs: ms(DAY_MS, 'for a batch'),
-    progressDeadlineMs: ms(7 * DAY_MS, 'for the next replica'),
+    batch: replicas(1, 'Replicas replaced at a time.'),
+    maxUnavailable: Type.Optional(replicas(0, 'The requested value. If absent: 0, or 1 if old containers stop first.')),
+    minHealthyMs: ms(DAY_MS, 'How long a new replica must stay ready to count as updated.'),
+    healthyDeadlineMs: ms(DAY_MS, 'The time within which a batch must become ready.'),
+    progressDeadlineMs: ms(7 * DAY_MS, 'The time within which the next replica must become ready.'),
     onFailure: OnFailure,
     first: Type.Array(Type.Integer({ minimum: 0 }), { maxItems: limits.replicas }),
-    open: replicas(0, 'replicas that are to run the new version'),
-    /** When `open` grew last. */
+    open: replicas(0, 'The number of replicas that should run the new version so far.'),
+    /** When `open` last increased. */
     openedAt: Timestamp,
-    /** Most replicas of the new version that worked long enough so far. */
-    proven: replicas(0, 'replicas'),
-    /** Stops when so many are open (canary) or before the old ones go (blue-green), until somebody says `continue`. */
-    holdAt: Type.Optional(replicas(1, 'replicas')),
+    /** The highest number of new-version replicas that have been ready for `minHealthyMs`. */
+    proven: replicas(0, 'Updated replicas that have been ready for `minHealthyMs`.'),
+    /** The rollout waits for `continue` when this many replicas are open (canary), or before it removes the old containers (blue-green). */
+    holdAt: Type.Optional(replicas(1, 'The number of updated replicas at which the rollout waits for `continue`.')),
     paused: Type.Optional(
       Type.Object({
         by: Type.Union([Type.Literal('operator'), Type.Literal('failure')]),
@@ -85,16 +92,16 @@ export const Rollout = Type.Object(
         at: Timestamp,
       }),
     ),
-    /** Old containers stop before their replacements start, because of this. Absent: replacements start first. */
+    /** The reason why old containers must stop before their replacements start. If absent, replacements start first. */
     stopFirst: Type.Optional(Type.String({ maxLength: 1_024 })),
-    /** It restores what ran before because of this; the operation ends with it. */
+    /** The problem that made the rollout revert to the previous version. The operation ends with this problem. */
     reverting: Type.Optional(Problem),
   },
   { $id: 'Rollout' },
 );
 export type Rollout = Type.Static<typeof Rollout>;
 
-/** What a rollout is doing, for people. */
+/** The phase of a rollout that is shown to users. */
 export const RolloutPhase = Type.Union([
   Type.Literal('rolling'),
   /** Waits for `continue`. */
@@ -104,7 +111,7 @@ export const RolloutPhase = Type.Union([
 ]);
 export type RolloutPhase = Type.Static<typeof RolloutPhase>;
 
-/** A rollout as an operation shows it. */
+/** A rollout as shown in an operation. */
 export const RolloutView = Type.Object(
   { ...Rollout.properties, phase: RolloutPhase, to: Type.Integer({ minimum: 1 }) },
   { $id: 'RolloutView' },

@@ -5,16 +5,16 @@ import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 const Size = Type.Integer({ minimum: 1, maximum: 1_000 });
 export const ShellIdSchema = Type.String({ pattern: '^sh_[0-9A-HJKMNP-TV-Z]{26}$', maxLength: 64 });
 
-/** `POST /v1/containers/:container/shells`. */
+/** The body of `POST /v1/containers/:container/shells`. */
 export const ShellRequest = Type.Object(
   {
-    /** Default: bash if there is one, else sh. */
+    /** Default: bash if the container has it, otherwise sh. */
     command: Type.Optional(
       Type.Array(Type.String({ maxLength: 4_096 }), { minItems: 1, maxItems: limits.commandWords }),
     ),
-    /** `name`, `uid` or `uid:gid`. Default: the user of the container. */
+    /** `name`, `uid` or `uid:gid`. Default: the container's user. */
     user: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9_][a-zA-Z0-9_.:-]{0,63}$' })),
-    /** A terminal; else pipes with stdout and stderr apart. */
+    /** Whether to allocate a terminal. Without one, stdout and stderr are separate pipes. */
     tty: Type.Optional(Type.Boolean({ default: true })),
     cols: Type.Optional(Size),
     rows: Type.Optional(Size),
@@ -23,10 +23,10 @@ export const ShellRequest = Type.Object(
 );
 export type ShellRequest = Type.Static<typeof ShellRequest>;
 
-/** A name that a client makes up and gives again when it comes back to a session. */
+/** An id that a client chooses and sends again when it reconnects to a session. */
 export const ShellClient = Type.String({ pattern: '^[A-Za-z0-9_-]{8,64}$', maxLength: 64 });
 
-/** A shell session: it lives on the container's host; viewers come and go. */
+/** A shell session. It runs on the container's host, and viewers can attach and detach. */
 export const ShellSession = Type.Object(
   {
     id: ShellIdSchema,
@@ -40,7 +40,7 @@ export const ShellSession = Type.Object(
     openedAt: Timestamp,
     openedBy: Type.String({ maxLength: 128 }),
     viewers: Type.Integer({ minimum: 0 }),
-    /** What it shows is written down. */
+    /** True if the session's output is recorded. */
     isRecorded: Type.Optional(Type.Boolean()),
     state: Type.Union([Type.Literal('open'), Type.Literal('ended')]),
     exitCode: Type.Optional(Type.Integer()),
@@ -50,17 +50,17 @@ export const ShellSession = Type.Object(
 export type ShellSession = Type.Static<typeof ShellSession>;
 
 /**
- * The right to attach to a session once, on any member: connect a WebSocket to `url` (a path) within 30 s. To come back with
- * replay, ask for another ticket and add `&offset=N`, the first byte of output that was not seen.
+ * A single-use ticket to attach to a session through any member. Open a WebSocket to the path in `url` within 30 s. To reconnect
+ * and replay missed output, request another ticket and append `&offset=N`, where N is the first output byte not yet seen.
  */
 export const ShellTicket = Type.Object(
   {
     sessionId: ShellIdSchema,
     ticket: Type.String({ maxLength: 64 }),
-    /** Path and query of the WebSocket. */
+    /** The path and query of the WebSocket. */
     url: Type.String(),
     expiresAt: Timestamp,
-    /** What the shell shows is written down: tell whoever opened it. */
+    /** True if the session's output is recorded. Clients must show this to the user. */
     isRecorded: Type.Optional(Type.Boolean()),
   },
   { $id: 'ShellTicket' },

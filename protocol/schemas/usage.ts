@@ -2,15 +2,14 @@ import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 
-/** What a host or a container uses at one moment. Rates are means since the moment before. */
+/** One sample of the resource usage of a host or container. Rates are averages since the previous sample. */
 export const UsagePoint = Type.Object(
   {
     at: Timestamp,
     /** Thousandths of a core. */
     cpuMilli: Type.Number({ minimum: 0 }),
-    /** Bytes in use, without what the kernel only caches. */
+    /** The memory in use, excluding the kernel's page cache. */
     memoryBytes: Type.Number({ minimum: 0 }),
-    /** Bytes a second. */
     receivedBytesPerS: Type.Number({ minimum: 0 }),
     sentBytesPerS: Type.Number({ minimum: 0 }),
     readBytesPerS: Type.Number({ minimum: 0 }),
@@ -20,17 +19,17 @@ export const UsagePoint = Type.Object(
 );
 export type UsagePoint = Type.Static<typeof UsagePoint>;
 
-/** How far back a history goes. Milliseconds. */
+/** How far back a usage history goes. */
 export const usageSpanMs = 24 * 3_600_000;
 
 const column = Type.Array(Type.Number({ minimum: 0 }), { maxItems: limits.usagePoints });
 
-/** A day of usage in columns of the same length, oldest first. */
+/** Up to a day of usage samples, as columns of equal length, oldest first. */
 export const UsageHistory = Type.Object(
   {
-    /** Milliseconds between points. */
+    /** The time between samples. */
     stepMs: Type.Integer({ minimum: 1 }),
-    /** Milliseconds since the epoch, by the clock of the host. */
+    /** Milliseconds since the Unix epoch, by the host's clock. */
     atMs: column,
     cpuMilli: column,
     memoryBytes: column,
@@ -43,14 +42,14 @@ export const UsageHistory = Type.Object(
 );
 export type UsageHistory = Type.Static<typeof UsageHistory>;
 
-/** Newest usage of a host. */
+/** The latest usage of a host. */
 export const HostUsage = Type.Object(
   { ...UsagePoint.properties, hostId: HostIdSchema, hostName: Name },
   { $id: 'HostUsage' },
 );
 export type HostUsage = Type.Static<typeof HostUsage>;
 
-/** Newest usage of a container. */
+/** The latest usage of a container. */
 export const ContainerUsage = Type.Object(
   {
     ...UsagePoint.properties,
@@ -60,14 +59,13 @@ export const ContainerUsage = Type.Object(
     app: Name,
     hostId: HostIdSchema,
     hostName: Name,
-    /** Its limit. Bytes. */
     memoryLimitBytes: Type.Number({ minimum: 0 }),
   },
   { $id: 'ContainerUsage' },
 );
 export type ContainerUsage = Type.Static<typeof ContainerUsage>;
 
-/** `GET /v1/usage`: the newest of all hosts and containers, and the hosts that did not answer. */
+/** The response of `GET /v1/usage`: the latest usage of all hosts and containers, and the hosts that did not respond. */
 export const Usage = Type.Object(
   {
     hosts: Type.Array(HostUsage),
@@ -78,8 +76,13 @@ export const Usage = Type.Object(
 );
 export type Usage = Type.Static<typeof Usage>;
 
-/** Steps that a history can be asked in: five seconds for ten minutes, half a minute for two hours, five minutes for a day. */
+/** The query parameters of a usage history. Steps of 5 s are kept for 10 minutes, 30 s for 2 hours, and 5 minutes for a day. */
 export const usageQuery = {
-  since: Type.Optional(Type.String({ pattern: '^\\d{1,6}(s|m|h)$', description: 'how far back: 10m, 2h, 24h' })),
+  since: Type.Optional(
+    Type.String({
+      pattern: '^\\d{1,6}(s|m|h)$',
+      description: 'How far back the history goes, for example 10m, 2h or 24h.',
+    }),
+  ),
   step: Type.Optional(Type.Union([Type.Literal('5s'), Type.Literal('30s'), Type.Literal('5m')])),
 };

@@ -1,25 +1,25 @@
 import Type from 'typebox';
 import { Name } from './common.ts';
 
-/** One difference between two versions. A side that has nothing there is left out. */
+/** One difference between two versions. `from` or `to` is omitted if that version has no value at the path. */
 export const VersionChange = Type.Object({
   path: Type.String({
     description:
-      'JSON pointer into the spec, to the field, the variable or the label; of a file: /files/ and its escaped path',
+      'A JSON pointer to the field, variable or label in the spec. For a file, it is /files/ followed by the escaped path.',
   }),
   from: Type.Optional(Type.Unknown()),
   to: Type.Optional(Type.Unknown()),
 });
 export type VersionChange = Type.Static<typeof VersionChange>;
 
-/** What differs between two versions of an app. */
+/** The differences between two versions of an app. */
 export const VersionDiff = Type.Object(
   {
     group: Name,
     app: Name,
     from: Type.Integer({ minimum: 1 }),
     to: Type.Integer({ minimum: 1 }),
-    changes: Type.Array(VersionChange, { description: 'in the order of paths; empty: they are the same' }),
+    changes: Type.Array(VersionChange, { description: 'Sorted by path. Empty if the versions are identical.' }),
   },
   { $id: 'VersionDiff' },
 );

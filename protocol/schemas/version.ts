@@ -6,12 +6,12 @@ import { ResolvedImageName } from './image.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
-/** A NUL ends a word for the kernel: no process can be given what stands behind it. */
+/** A string that is passed to a process. It must not contain NUL, which terminates strings for the kernel. */
 const word = (maxLength: number) => Type.String({ pattern: '^[^\\u0000]*$', maxLength });
 const words = Type.Array(word(32_768), { maxItems: limits.commandWords });
-const durationMs = Type.Integer({ minimum: 0, maximum: 3_600_000, description: 'milliseconds' });
+const durationMs = Type.Integer({ minimum: 0, maximum: 3_600_000, description: 'In milliseconds.' });
 
-/** A published port. Without `host` the host that runs the container picks a free one. */
+/** A published port. If `host` is omitted, the container's host picks a free port. */
 export const PortSpec = Type.Object(
   {
     container: port,
@@ -25,33 +25,48 @@ export type PortSpec = Type.Static<typeof PortSpec>;
 const VolumeSpec = Type.Object(
   {
     name: Name,
-    target: Type.String({ pattern: '^/[^\\u0000]*$', maxLength: 1_024, description: 'absolute path in the container' }),
+    target: Type.String({
+      pattern: '^/[^\\u0000]*$',
+      maxLength: 1_024,
+      description: 'An absolute path in the container.',
+    }),
     readOnly: Type.Optional(Type.Boolean()),
   },
   closed,
 );
 
-/** `GET` of the container: healthy when the status is wanted and the body, if that is asked for, holds a text. */
+/** An HTTP `GET` to the container. It passes if the status is expected and the body contains `bodyIncludes`, if that is set. */
 const HttpCheck = Type.Object(
   {
     port,
-    path: Type.Optional(Type.String({ pattern: '^/[\\x21-\\x7e]*$', maxLength: 1_024, description: 'default: /' })),
-    host: Type.Optional(Type.String({ pattern: '^[A-Za-z0-9.:-]{1,255}$', description: 'the Host header' })),
+    path: Type.Optional(Type.String({ pattern: '^/[\\x21-\\x7e]*$', maxLength: 1_024, description: 'Default: /.' })),
+    host: Type.Optional(
+      Type.String({ pattern: '^[A-Za-z0-9.:-]{1,255}$', description: 'The value of the Host header.' }),
+    ),
     status: Type.Optional(
       Type.Array(Type.Integer({ minimum: 100, maximum: 599 }), {
         minItems: 1,
         maxItems: 32,
-        description: 'default: 200 to 399',
+        description: 'The expected status codes. Default: 200 to 399.',
       }),
     ),
-    bodyIncludes: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024, description: 'in its first 64 KiB' })),
+    bodyIncludes: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 1_024,
+        description: 'Text that the first 64 KiB of the response body must contain.',
+      }),
+    ),
   },
   closed,
 );
 
 /**
- * How a container is checked, exactly one of: a command in it whose exit 0 is healthy (Docker runs it), an HTTP request, a TCP
- * connection (the host's agent makes them, to a port of the container), or nothing, not even what the image says.
+ * A container's health check. Set exactly one of:
+ *
+ * - `command`: Docker runs it in the container, and exit code 0 means healthy.
+ * - `http` or `tcp`: the host's agent connects to a port of the container.
+ * - `none`: disables all checks, including the image's own.
  */
 export const HealthSpec = Type.Object(
   {
@@ -69,7 +84,7 @@ export const HealthSpec = Type.Object(
 
 export type HealthSpec = Type.Static<typeof HealthSpec>;
 
-/** Another app, `name` of the same group or `group/name`, that replicas are to be with on a host, or apart from. */
+/** An affinity (`with`) or anti-affinity (`apart`) to another app, named as `group/name`, or as `name` within the same group. */
 export const Affinity = Type.Object(
   {
     app: Type.String({
@@ -77,13 +92,15 @@ export const Affinity = Type.Object(
       maxLength: 127,
     }),
     rule: Type.Union([Type.Literal('with'), Type.Literal('apart')]),
-    required: Type.Optional(Type.Boolean({ description: 'a host that does not fit is refused; else it comes later' })),
+    required: Type.Optional(
+      Type.Boolean({ description: 'If true, hosts that do not match are excluded. Otherwise they only rank lower.' }),
+    ),
   },
   closed,
 );
 export type Affinity = Type.Static<typeof Affinity>;
 
-/** A host label over whose values replicas are spread: evenly, or by weights; a value without a weight comes last then. */
+/** Spreads replicas over the values of a host label, evenly or by weights. With weights, a value without a weight is used last. */
 export const Spread = Type.Object(
   {
     label: Constraint.properties.label,
@@ -97,16 +114,16 @@ export const Spread = Type.Object(
 );
 export type Spread = Type.Static<typeof Spread>;
 
-/** What happens when the container exits by itself; `on-failure` means a non-zero exit code. */
+/** What happens when the container exits on its own. `on-failure` restarts it only after a non-zero exit code. */
 const RestartPolicy = Type.Union([Type.Literal('always'), Type.Literal('on-failure'), Type.Literal('never')]);
 
-/** Everything that makes a container what it is. Immutable once it is a version. */
+/** The complete configuration of an app's containers. It is immutable once it is stored as a version. */
 export const VersionSpec = Type.Object(
   {
     image: Type.String({
       pattern: '^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$',
       maxLength: 512,
-      description: 'image reference as people write it',
+      description: 'An image reference, such as nginx:1.27.',
     }),
     command: Type.Optional(words),
     entrypoint: Type.Optional(words),
@@ -117,14 +134,15 @@ export const VersionSpec = Type.Object(
       }),
     ),
     ports: Type.Optional(Type.Array(PortSpec, { maxItems: limits.ports })),
-    memoryBytes: Type.Optional(memoryLimit('bytes, a hard limit; may be left out when the group has a default')),
+    memoryBytes: Type.Optional(memoryLimit('A hard memory limit in bytes. Optional if the group has a default.')),
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
     restart: Type.Optional(RestartPolicy),
     init: Type.Optional(
       Type.Boolean({
-        description: 'default true: a small pid 1 passes signals on; false for images that bring their own',
+        description:
+          'Runs a small init process as PID 1 to forward signals. Default: true. Disable it for images with their own init.',
       }),
     ),
     health: Type.Optional(HealthSpec),
@@ -135,29 +153,35 @@ export const VersionSpec = Type.Object(
       Type.Array(Spread, {
         minItems: 1,
         maxItems: limits.spreads,
-        description: 'default: over the zones, then over hosts',
+        description: 'Default: spread over zones, then over hosts.',
       }),
     ),
     maxPerHost: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.replicas })),
-    stopSignal: Type.Optional(signal('default: what the image says, or SIGTERM')),
-    stopGraceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 600_000, description: 'default 10 s' })),
+    stopSignal: Type.Optional(signal("Default: the image's stop signal, or SIGTERM.")),
+    stopGraceMs: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: 600_000,
+        description: 'How long the container may take to stop before it is killed. Default: 10 s.',
+      }),
+    ),
     description: Type.Optional(Description),
   },
   { ...closed, $id: 'VersionSpec' },
 );
 export type VersionSpec = Type.Static<typeof VersionSpec>;
 
-/** A spec as it is kept: of its files the digests, in the order of their paths. It is a spec to make the next version from. */
+/** A spec as stored. Files are referenced by digest and sorted by path. It can be submitted again to create the next version. */
 export const StoredSpec = Type.Object(
   { ...VersionSpec.properties, files: Type.Optional(Type.Array(StoredFile, { maxItems: limits.files })) },
   { ...closed, $id: 'StoredSpec' },
 );
 export type StoredSpec = Type.Static<typeof StoredSpec>;
 
-/** What the image stood for when its version was made; hosts run that. Absent: whatever it stands for when it is pulled. */
+/** The digest that the image resolved to when the version was created. If absent, each host resolves the image when it pulls it. */
 const resolvedImage = Type.Optional(ResolvedImageName);
 
-/** A spec whose open choices are made: what a host runs. */
+/** The spec that a host runs, with the memory limit and the image resolved. */
 export const ResolvedSpec = Type.Object(
   { ...StoredSpec.properties, memoryBytes: memoryLimit(), resolvedImage },
   closed,
@@ -172,10 +196,10 @@ export const Version = Type.Object(
     appUid: Type.String({ maxLength: 64 }),
     number: Type.Integer({ minimum: 1 }),
     spec: StoredSpec,
-    /** `spec.memoryBytes`, or the group's default at the time. */
+    /** `spec.memoryBytes`, or the group's default when the version was created. */
     memoryBytes: Bytes,
     resolvedImage,
-    /** Short hash of the spec; containers carry it as a label. */
+    /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
