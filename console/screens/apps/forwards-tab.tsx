@@ -4,7 +4,7 @@ import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { route } from '../../store/router.ts';
-import { language, t } from '../../text/text.ts';
+import { detailText, language, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
@@ -168,5 +168,5 @@ const hostColumns = (): readonly Column<HostState>[] => [
   { label: t('forward.sentLines'), isNumber: true, cell: ({ sentLines }) => count(sentLines) },
   { label: t('forward.droppedLines'), isNumber: true, cell: ({ droppedLines }) => count(droppedLines) },
   { label: t('forward.waiting'), isNumber: true, cell: ({ waitingBytes }) => formatBytes(waitingBytes) },
-  { label: t('forward.error'), cell: ({ detail }) => <span class="wrap">{detail || '–'}</span> },
+  { label: t('forward.error'), cell: (state) => <span class="wrap">{detailText(state) || '–'}</span> },
 ];

@@ -117,7 +117,7 @@ function AboutContainer({ container }: { readonly container: Container }) {
           [t('column.image'), image],
           [t('column.ports'), writePublished(ports)],
           [t('container.exitCode'), exitCode ?? '–'],
-          [t('container.reason'), reason?.detail ?? '–'],
+          [t('container.reason'), reason === undefined ? '–' : detailText(reason)],
           [
             t('operation.one'),
             <a key="operation" href={linkTo(['operations', operationId])}>

@@ -6,7 +6,7 @@ import { isCount } from '../../format/name.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts, useOperations } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
-import { t } from '../../text/text.ts';
+import { apiText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Progress } from '../../ui/meter.tsx';
@@ -121,7 +121,10 @@ const columns = (hosts: readonly Host[]): readonly Column<Move>[] => [
       <a href={linkTo(['hosts', hostId])}>{hosts.find(({ id }) => id === hostId)?.name ?? hostId}</a>
     ),
   },
-  { label: t('rebalance.reason'), cell: ({ why }) => <span class="muted wrap">{why ?? ''}</span> },
+  {
+    label: t('rebalance.reason'),
+    cell: ({ why = '', codedWhy }) => <span class="muted wrap">{apiText(why, codedWhy)}</span>,
+  },
 ];
 
 const ConfirmRebalance = ({ moves, max }: { readonly moves: number; readonly max: number }) => (

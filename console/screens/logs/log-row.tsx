@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { LogLine, LogMissing } from '../../../protocol/schemas/logs.ts';
 import { formatDateTime } from '../../format/time.ts';
 import type { LogRow } from '../../store/log-buffer.ts';
-import { language, t } from '../../text/text.ts';
+import { detailText, language, t } from '../../text/text.ts';
 import { segmentsOf } from './ansi.ts';
 import { asJson, clockTime, looksLikeJson, replicaColour, rowPart } from './row-text.ts';
 
@@ -28,10 +28,10 @@ export function LogRowView(props: LogRowProps) {
   return <LineRow {...props} seq={row.seq} line={row.entry} />;
 }
 
-function MissingRow({ missing: { container, hostName, code, detail } }: { readonly missing: LogMissing }) {
+function MissingRow({ missing: { container, hostName, code, ...reason } }: { readonly missing: LogMissing }) {
   return (
     <div class="log-row note-row">
-      ⚠ {t('logs.missing', { container, host: hostName })} {detail} <code>{code}</code>
+      ⚠ {t('logs.missing', { container, host: hostName })} {detailText(reason)} <code>{code}</code>
     </div>
   );
 }
