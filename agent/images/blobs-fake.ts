@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, StoredBlob, StoreUsage } from './blob-store/blob-store.ts';
 import { readWhole } from './blob-store/read-whole.ts';
 import type { Blobs, FetchedPiece, FetchOrigin, FetchPiece, TransferCaps, TransferStats } from './blobs.ts';
@@ -147,7 +148,10 @@ export class FakeBlobs implements Blobs {
       if (whole === undefined || pieces[at - 1] !== piece - 1)
         whole = await this.upstream.openBlob(access, repository, digest, ended);
       if (whole.length !== sizeBytes)
-        throw new ShoalError('upstream-unavailable', `${access.url} has another size for ${digest}.`);
+        throw new ShoalError(
+          'upstream-unavailable',
+          msg('registry.upstream-blob-size', { resource: `${access.url}/${repository}@${digest}` }),
+        );
       const { start, end } = pieceRange(sizeBytes, piece);
       await this.upstream.send(access, end - start, this.#end.caps.originBytesPerS, ended);
       const bytes = whole.slice(start, end);

@@ -1,5 +1,6 @@
 import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Evictable } from '../core/eviction.ts';
@@ -62,7 +63,7 @@ export class BlobManager {
 
   /** Returns the error for a blob that is not in the index. */
   notFoundError(digest: Digest): Error {
-    return this.#mismatches.get(digest) ?? new ShoalError('not-found', 'There is no such blob on this host');
+    return this.#mismatches.get(digest) ?? new ShoalError('not-found', msg('registry.blob-not-found'));
   }
 
   /** Returns the blob, creating it as an empty partial blob if it does not exist. */
@@ -107,7 +108,7 @@ export class BlobManager {
       const isSame = known?.sizeBytes === sizeBytes;
       const blob = isSame ? known : DiskBlob.missing(digest, sizeBytes, this.#clock.nowMs());
       await writing(() => this.#files.commit(digest, { ...blob.metadata, pieces }, path));
-      if (!isSame) await this.#drop(known, new ShoalError('conflict', 'The blob turned out to have another size'));
+      if (!isSame) await this.#drop(known, new ShoalError('conflict', msg('registry.blob-size-wrong')));
       blob.setPieceHashes(pieces);
       blob.fileNumber++;
       this.index.add(blob);
@@ -130,7 +131,7 @@ export class BlobManager {
   }
 
   remove(digest: Digest): Promise<void> {
-    return this.lock.run(digest, () => this.#remove(this.index.get(digest), 'The blob was removed meanwhile'));
+    return this.lock.run(digest, () => this.#remove(this.index.get(digest), msg('registry.blob-removed')));
   }
 
   /** Resolves when the files are deleted. The blob leaves the index immediately, because evictable blobs are never locked. */
@@ -145,13 +146,13 @@ export class BlobManager {
     await this.lock.run(digest, async () => {
       if (this.index.get(digest) !== blob) return;
       this.#log.warn({ digest }, 'A blob is damaged on the disk and is removed');
-      await this.#remove(blob, 'The blob was damaged on the disk and is removed');
+      await this.#remove(blob, msg('registry.blob-damaged'));
     });
   }
 
   async close(): Promise<void> {
     for (const { progress, partial } of this.index) {
-      progress.end(new ShoalError('not-ready', 'The image store is closed'));
+      progress.end(new ShoalError('not-ready', msg('registry.store-closed')));
       await partial?.sync().catch((error: unknown) => this.#log.warn({ error }, 'A partial blob could not be synced'));
       await partial?.dispose();
     }
@@ -161,11 +162,11 @@ export class BlobManager {
   async #complete(blob: DiskBlob, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
     const { digest, partial } = blob;
     if (partial === undefined) return { ok: true };
-    if (!blob.progress.have.isFull) throw new ShoalError('conflict', 'Pieces of the blob are missing');
+    if (!blob.progress.have.isFull) throw new ShoalError('conflict', msg('registry.blob-incomplete'));
     this.#openPartials.used(partial);
     const whole = await this.#unlessBroken(blob, partial, () => partial.whole());
     if (whole !== undefined && whole !== digestParts(digest).hex) {
-      const error = mismatchError ?? new ShoalError('not-found', 'The pieces do not have the digest together');
+      const error = mismatchError ?? new ShoalError('not-found', msg('registry.blob-digest-mismatch'));
       const [oldest] = this.#mismatches.size >= MISMATCHES_MAX ? this.#mismatches.keys() : [];
       if (oldest !== undefined) this.#mismatches.delete(oldest);
       this.#mismatches.set(digest, error);
@@ -196,10 +197,10 @@ export class BlobManager {
   }
 
   /** The caller must hold the lock. */
-  async #remove(blob: DiskBlob | undefined, why: string): Promise<void> {
+  async #remove(blob: DiskBlob | undefined, reason: Message): Promise<void> {
     if (blob === undefined) return;
     this.#emit({ type: 'removed', digest: blob.digest });
-    await this.#drop(blob, new ShoalError('not-found', why));
+    await this.#drop(blob, new ShoalError('not-found', reason));
   }
 
   /** The caller must hold the lock. Readers and writers that still have the files open fail at their next step. */

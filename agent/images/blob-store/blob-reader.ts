@@ -1,6 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { type PieceSet, pieceRange } from '../core/pieces.ts';
 import type { BlobManager } from './blob-manager.ts';
 import type { DiskBlob } from './disk-blob.ts';
@@ -30,7 +31,7 @@ export class BlobReader {
     if (blob === undefined) throw this.#manager.notFoundError(digest);
     const isWhole = Number.isInteger(range.start) && Number.isInteger(range.end);
     if (!(isWhole && range.start >= 0 && range.start <= range.end && range.end <= blob.sizeBytes)) {
-      throw new ShoalError('invalid-request', `A blob of ${blob.sizeBytes} bytes has no such range`);
+      throw new ShoalError('invalid-request', msg('registry.invalid-range', { sizeBytes: blob.sizeBytes }));
     }
     this.#manager.used(blob);
     let file: FileHandle | undefined;
@@ -105,7 +106,7 @@ export class BlobReader {
   #openUnderLock(blob: DiskBlob): Promise<FileHandle> {
     const { lock, index } = this.#manager;
     return lock.run(blob.digest, async () => {
-      if (index.get(blob.digest) !== blob) throw new ShoalError('not-found', 'The blob was removed meanwhile');
+      if (index.get(blob.digest) !== blob) throw new ShoalError('not-found', msg('registry.blob-removed'));
       return open(blob.isComplete ? this.#layout.blob(blob.digest) : this.#layout.partialBlob(blob.digest), 'r');
     });
   }
@@ -123,10 +124,10 @@ export class BlobReader {
     } catch (error) {
       if (error instanceof TruncatedFile || isDamage(error)) {
         await this.#manager.removeDamaged(blob);
-        throw new ShoalError('not-found', 'The blob was damaged on the disk and is removed', { cause: error });
+        throw new ShoalError('not-found', msg('registry.blob-damaged'), { cause: error });
       }
       if (systemCodeOf(error) === undefined) throw error;
-      throw new ShoalError('internal', 'A blob could not be read from the disk', { cause: error });
+      throw new ShoalError('internal', msg('registry.blob-read-failed'), { cause: error });
     }
   }
 }

@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { humanBytes } from '../../lib/core/format.ts';
 import { chooseEvictions, type Evictable, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobProgress } from './blob-progress.ts';
@@ -83,14 +85,20 @@ export class FakeBlobStore implements BlobStore {
 
   async open(digest: Digest, sizeBytes: number): Promise<BlobPieces> {
     checkedDigest(digest);
-    if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0) throw new ShoalError('invalid-request', 'No size of a blob');
-    if (sizeBytes > limits.blobBytes) throw new ShoalError('too-large', 'The blob is too large');
+    if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0)
+      throw new ShoalError('invalid-request', msg('registry.invalid-blob-size'));
+    if (sizeBytes > limits.blobBytes)
+      throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
     if (!this.#blobs.has(digest)) {
       this.#ensureSpace(sizeBytes);
       this.#make(digest, sizeBytes);
     }
     const { progress, sha256 } = this.#get(digest);
-    if (progress.sizeBytes !== sizeBytes) throw new ShoalError('conflict', 'The blob has another size here');
+    if (progress.sizeBytes !== sizeBytes)
+      throw new ShoalError(
+        'conflict',
+        msg('registry.blob-size-conflict', { knownBytes: progress.sizeBytes, sizeBytes }),
+      );
     progress.clearFailure();
     this.touch([digest]);
     return { sizeBytes, isComplete: progress.isComplete, have: progress.have.bits.slice(), sha256: [...sha256] };
@@ -100,7 +108,7 @@ export class FakeBlobStore implements BlobStore {
     const blob = this.#get(digest);
     const { have, sizeBytes } = blob.progress;
     if (!Number.isInteger(piece) || piece < 0 || piece >= have.count) {
-      throw new ShoalError('invalid-request', 'The blob has no such piece');
+      throw new ShoalError('invalid-request', msg('registry.invalid-piece', { sizeBytes, count: have.count }));
     }
     if (have.has(piece)) return { ok: true };
     const { start, end } = pieceRange(sizeBytes, piece);
@@ -115,9 +123,9 @@ export class FakeBlobStore implements BlobStore {
   async complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
     const { bytes, progress } = this.#get(digest);
     if (progress.isComplete) return { ok: true };
-    if (!progress.have.isFull) throw new ShoalError('conflict', 'Pieces of the blob are missing');
+    if (!progress.have.isFull) throw new ShoalError('conflict', msg('registry.blob-incomplete'));
     if (!hasDigest(bytes, digest)) {
-      this.#drop(digest, mismatchError ?? new ShoalError('not-found', 'The pieces do not have the digest together'));
+      this.#drop(digest, mismatchError ?? new ShoalError('not-found', msg('registry.blob-digest-mismatch')));
       return { ok: false };
     }
     this.#store(digest, bytes);
@@ -136,7 +144,7 @@ export class FakeBlobStore implements BlobStore {
     const blob = this.#get(digest);
     const isWhole = Number.isInteger(range.start) && Number.isInteger(range.end);
     if (!(isWhole && range.start >= 0 && range.start <= range.end && range.end <= blob.progress.sizeBytes)) {
-      throw new ShoalError('invalid-request', 'The blob has no such range');
+      throw new ShoalError('invalid-request', msg('registry.invalid-range', { sizeBytes: blob.progress.sizeBytes }));
     }
     this.touch([digest]);
     const buffer = new Uint8Array(Math.min(CHUNK_BYTES, range.end - range.start));
@@ -173,7 +181,7 @@ export class FakeBlobStore implements BlobStore {
   }
 
   async remove(digests: readonly Digest[]): Promise<void> {
-    for (const digest of digests) this.#remove(digest, 'The blob was removed meanwhile');
+    for (const digest of digests) this.#remove(digest, msg('registry.blob-removed'));
   }
 
   async verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'> {
@@ -181,7 +189,7 @@ export class FakeBlobStore implements BlobStore {
     const blob = this.#blobs.get(digest);
     if (blob === undefined) return 'absent';
     if (isIntact(blob)) return 'intact';
-    this.#remove(digest, 'The blob was damaged on the disk and is removed');
+    this.#remove(digest, msg('registry.blob-damaged'));
     return 'damaged';
   }
 
@@ -193,7 +201,8 @@ export class FakeBlobStore implements BlobStore {
 
   async beginUpload(): Promise<Upload> {
     this.#endUploads(UPLOAD_IDLE_MS);
-    if (this.#uploads.size >= UPLOADS_MAX) throw new ShoalError('rate-limited', 'Too many pushes are under way');
+    if (this.#uploads.size >= UPLOADS_MAX)
+      throw new ShoalError('rate-limited', msg('registry.too-many-uploads', { count: UPLOADS_MAX }));
     const id = `00000000-0000-4000-8000-${String(++this.#uploadsBegun).padStart(12, '0')}`;
     this.#uploads.set(id, { id, bytes: new Uint8Array(), progressAtMs: this.#clock.nowMs(), isBusy: false });
     return { id, offsetBytes: 0 };
@@ -209,13 +218,14 @@ export class FakeBlobStore implements BlobStore {
     const upload = this.#uploadIfFree(id);
     const at = upload.bytes.length;
     if (offsetBytes !== undefined && offsetBytes !== at) {
-      throw new ShoalError('conflict', `The upload stands at ${at} bytes, not at ${offsetBytes}`);
+      throw new ShoalError('conflict', msg('registry.upload-wrong-offset', { currentBytes: at, offsetBytes }));
     }
     upload.isBusy = true;
     try {
       for await (const chunk of body) {
         if (this.#uploads.get(id) !== upload) throw unknownUpload();
-        if (upload.bytes.length + chunk.length > limits.blobBytes) throw new ShoalError('too-large', 'Too large');
+        if (upload.bytes.length + chunk.length > limits.blobBytes)
+          throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
         upload.progressAtMs = this.#clock.nowMs();
         this.#ensureSpace(chunk.length);
         upload.bytes = joined(upload.bytes, chunk);
@@ -231,7 +241,7 @@ export class FakeBlobStore implements BlobStore {
     const { bytes } = this.#uploadIfFree(id);
     this.#uploads.delete(id);
     if (!hasDigest(bytes, digest)) {
-      throw new ShoalError('invalid-request', `What was uploaded does not have the digest ${digest}`);
+      throw new ShoalError('invalid-request', msg('registry.upload-digest-mismatch', { digest }));
     }
     if (this.#blobs.get(digest)?.progress.isComplete) this.touch([digest]);
     else this.#store(digest, bytes);
@@ -244,7 +254,7 @@ export class FakeBlobStore implements BlobStore {
 
   #get(digest: Digest): FakeBlob {
     const blob = this.#blobs.get(digest);
-    if (blob === undefined) throw new ShoalError('not-found', 'There is no such blob on this host');
+    if (blob === undefined) throw new ShoalError('not-found', msg('registry.blob-not-found'));
     return blob;
   }
 
@@ -262,7 +272,7 @@ export class FakeBlobStore implements BlobStore {
   #store(digest: Digest, bytes: Uint8Array): void {
     const sizeBytes = bytes.length;
     if (this.#blobs.get(digest)?.progress.sizeBytes !== sizeBytes) {
-      this.#drop(digest, new ShoalError('not-found', 'The blob turned out to have another size'));
+      this.#drop(digest, new ShoalError('not-found', msg('registry.blob-size-wrong')));
     }
     const blob = this.#blobs.get(digest) ?? this.#make(digest, sizeBytes);
     blob.bytes = bytes;
@@ -275,10 +285,10 @@ export class FakeBlobStore implements BlobStore {
     this.#emit({ type: 'stored', digest, sizeBytes });
   }
 
-  #remove(digest: Digest, why: string): void {
+  #remove(digest: Digest, reason: Message): void {
     if (!this.#blobs.has(digest)) return;
     this.#emit({ type: 'removed', digest });
-    this.#drop(digest, new ShoalError('not-found', why));
+    this.#drop(digest, new ShoalError('not-found', reason));
   }
 
   #drop(digest: Digest, error: Error): void {
@@ -302,16 +312,15 @@ export class FakeBlobStore implements BlobStore {
       return;
     }
     const isFreeSoon = willBeFree(this.#evictables(), shortage, this.#clock.nowMs());
-    throw new ShoalError(
-      isFreeSoon ? 'not-ready' : 'not-stored',
-      `The image store has no room for ${neededBytes} bytes`,
-    );
+    if (isFreeSoon) throw new ShoalError('not-ready', msg('registry.store-busy'));
+    const [used, quota] = [humanBytes(this.#usedBytes()), humanBytes(this.#quotaBytes)];
+    throw new ShoalError('not-stored', msg('registry.store-full', { used, quota }));
   }
 
   /** Evicts blobs. Returns whether it freed the required amount. */
   #free(shortage: Shortage): boolean {
     const chosen = chooseEvictions(this.#evictables(), shortage, this.#clock.nowMs());
-    for (const digest of chosen ?? []) this.#remove(digest, 'The blob was evicted');
+    for (const digest of chosen ?? []) this.#remove(digest, msg('registry.blob-removed'));
     return chosen !== undefined;
   }
 
@@ -326,7 +335,7 @@ export class FakeBlobStore implements BlobStore {
     this.#endUploads(UPLOAD_IDLE_MS);
     const upload = this.#uploads.get(id);
     if (upload === undefined) throw unknownUpload();
-    if (upload.isBusy) throw new ShoalError('conflict', 'Another request of the same upload is under way');
+    if (upload.isBusy) throw new ShoalError('conflict', msg('registry.upload-busy'));
     return upload;
   }
 
@@ -354,7 +363,7 @@ function isIntact({ digest, bytes, sha256, progress }: FakeBlob): boolean {
 }
 
 function checkedDigest(text: string): Digest {
-  if (!isDigest(text)) throw new ShoalError('invalid-request', 'A digest is sha256: or sha512: and its hex digits');
+  if (!isDigest(text)) throw new ShoalError('invalid-request', msg('registry.invalid-digest'));
   return text;
 }
 
@@ -370,4 +379,4 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
   return both;
 }
 
-const unknownUpload = () => new ShoalError('not-found', 'There is no such upload');
+const unknownUpload = () => new ShoalError('not-found', msg('registry.upload-not-found'));

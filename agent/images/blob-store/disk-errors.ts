@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 
 /** Returns the errno code of a failed file operation, such as `ENOSPC`, or undefined for any other error. */
 export const systemCodeOf = (error: unknown): string | undefined =>
@@ -21,9 +22,7 @@ export async function writing<T>(action: () => Promise<T>): Promise<T> {
 function notStored(error: unknown): ShoalError {
   const code = systemCodeOf(error);
   const isFull = code === 'ENOSPC' || code === 'EDQUOT';
-  const detail = isFull
-    ? 'The disk of the image store is full. Free some space on it, or lower the quota of the store.'
-    : `The disk of the image store can not be written: ${reasonOf(error)}.`;
+  const detail = isFull ? msg('registry.disk-full') : msg('registry.disk-write-failed', { reason: reasonOf(error) });
   return new ShoalError('not-stored', detail, { cause: error });
 }
 

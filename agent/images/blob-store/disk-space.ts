@@ -1,5 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { humanBytes } from '../../lib/core/format.ts';
 import { chooseEvictions, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
@@ -81,12 +82,12 @@ export class DiskSpace {
       // Ignore other reservations: those blobs also become evictable after they are written and read.
       const shortage = quotaShortage(this.usedBytes, neededBytes, quotaBytes);
       if (willBeFree(manager.evictables(), shortage, clock.nowMs())) {
-        const detail = 'The image store of this host has no room until other layers have been read.';
+        const detail = msg('registry.store-busy');
         throw new ShoalError('not-ready', detail);
       }
       throw new ShoalError(
         'not-stored',
-        `The image store of this host has no room: ${humanBytes(usedBytes)} of its quota of ${humanBytes(quotaBytes)} are in use, and what is kept for the mesh or being read stays. Raise SHOAL_IMAGES_QUOTA there, or delete images.`,
+        msg('registry.store-full', { used: humanBytes(usedBytes), quota: humanBytes(quotaBytes) }),
       );
     }
     await this.#freeDisk(neededBytes);
@@ -102,7 +103,7 @@ export class DiskSpace {
     if (isFreed && (await lacking()) <= 0) return;
     throw new ShoalError(
       'not-stored',
-      `The disk of this host has no room for images: ${humanBytes(await this.diskFreeBytes())} are free, and ${humanBytes(minFreeBytes)} are to stay free. Free some space on it.`,
+      msg('registry.disk-low', { free: humanBytes(await this.diskFreeBytes()), minFree: humanBytes(minFreeBytes) }),
     );
   }
 

@@ -3,6 +3,7 @@ import { open, rm } from 'node:fs/promises';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { pieceCountOf, pieceRange } from '../core/pieces.ts';
@@ -116,7 +117,7 @@ export class DiskStore implements BlobStore {
       index.get(digest) ??
       (await this.#space.withReservation(sizeBytes, () => this.#manager.getOrCreate(digest, sizeBytes)));
     if (blob.sizeBytes !== sizeBytes) {
-      throw new ShoalError('conflict', `The blob has ${blob.sizeBytes} bytes here, not ${sizeBytes}`);
+      throw new ShoalError('conflict', msg('registry.blob-size-conflict', { knownBytes: blob.sizeBytes, sizeBytes }));
     }
     this.#manager.used(blob);
     blob.progress.clearFailure();
@@ -128,7 +129,7 @@ export class DiskStore implements BlobStore {
     const blob = this.#get(digest);
     const { have, sizeBytes } = blob.progress;
     if (!Number.isInteger(piece) || piece < 0 || piece >= have.count) {
-      throw new ShoalError('invalid-request', `A blob of ${sizeBytes} bytes has ${have.count} pieces`);
+      throw new ShoalError('invalid-request', msg('registry.invalid-piece', { sizeBytes, count: have.count }));
     }
     if (have.has(piece)) return { ok: true };
     const { start, end } = pieceRange(sizeBytes, piece);
@@ -222,27 +223,27 @@ export class DiskStore implements BlobStore {
 
   #get(digest: Digest): DiskBlob {
     const blob = this.#manager.index.get(digest);
-    if (blob === undefined) throw new ShoalError('not-found', 'There is no such blob on this host');
+    if (blob === undefined) throw new ShoalError('not-found', msg('registry.blob-not-found'));
     return blob;
   }
 
   #assertOpen(): void {
-    if (this.#isClosed) throw new ShoalError('not-ready', 'The image store is closed');
+    if (this.#isClosed) throw new ShoalError('not-ready', msg('registry.store-closed'));
   }
 }
 
 /** Digests are used as file names, so anything else must be rejected first. */
 function checkedDigest(text: string): Digest {
-  if (!isDigest(text)) throw new ShoalError('invalid-request', 'A digest is sha256: or sha512: and its hex digits');
+  if (!isDigest(text)) throw new ShoalError('invalid-request', msg('registry.invalid-digest'));
   return text;
 }
 
 function checkSize(sizeBytes: number): void {
   if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0) {
-    throw new ShoalError('invalid-request', 'The size of a blob is a number of bytes');
+    throw new ShoalError('invalid-request', msg('registry.invalid-blob-size'));
   }
   if (sizeBytes > limits.blobBytes) {
-    throw new ShoalError('too-large', `A blob has at most ${limits.blobBytes} bytes`);
+    throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
   }
 }
 

@@ -1,6 +1,7 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { pieceBytesOf, pieceRange } from '../core/pieces.ts';
 import type { BlobProgress } from './blob-progress.ts';
 import { isDamage } from './disk-errors.ts';
@@ -254,4 +255,4 @@ async function close(files: Promise<Files>): Promise<void> {
   await Promise.all([data.close(), journal.close()]);
 }
 
-const disposed = () => new ShoalError('not-found', 'The blob was removed meanwhile');
+const disposed = () => new ShoalError('not-found', msg('registry.blob-removed'));

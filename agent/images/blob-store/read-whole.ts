@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { BlobStore } from './blob-store.ts';
 import { hasDigest } from './has-digest.ts';
 
@@ -10,9 +11,9 @@ export async function readWhole(
   maxBytes: number,
 ): Promise<Uint8Array> {
   const stored = store.stat(digest);
-  if (stored?.isComplete !== true) throw new ShoalError('not-found', 'There is no such blob on this host.');
+  if (stored?.isComplete !== true) throw new ShoalError('not-found', msg('registry.blob-not-found'));
   const { sizeBytes } = stored;
-  if (sizeBytes > maxBytes) throw new ShoalError('too-large', `The blob has more than ${maxBytes} bytes.`);
+  if (sizeBytes > maxBytes) throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes }));
   const { signal } = new AbortController();
   const bytes = new Uint8Array(sizeBytes);
   let at = 0;
@@ -22,7 +23,7 @@ export async function readWhole(
   }
   if (!hasDigest(bytes, digest)) {
     await store.verify(digest, signal);
-    throw new ShoalError('not-found', 'The blob was damaged on the disk and is removed.');
+    throw new ShoalError('not-found', msg('registry.blob-damaged'));
   }
   return bytes;
 }

@@ -3,6 +3,7 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Upload } from './blob-store.ts';
 import { writing } from './disk-errors.ts';
@@ -64,7 +65,7 @@ export class Uploads {
   async begin(): Promise<Upload> {
     if (this.#uploads.size + this.#opening >= UPLOADS_MAX) await this.#sweep(STALLED_MS);
     if (this.#uploads.size + this.#opening >= UPLOADS_MAX) {
-      throw new ShoalError('rate-limited', `${UPLOADS_MAX} pushes are under way on this host. Try again later.`);
+      throw new ShoalError('rate-limited', msg('registry.too-many-uploads', { count: UPLOADS_MAX }));
     }
     const id = randomUUID();
     const path = this.#layout.upload(id);
@@ -93,7 +94,10 @@ export class Uploads {
   append(id: string, body: AsyncIterable<Uint8Array>, offsetBytes: number | undefined): Promise<Upload> {
     return this.#exclusively(id, async (upload) => {
       if (offsetBytes !== undefined && offsetBytes !== upload.offsetBytes) {
-        throw new ShoalError('conflict', `The upload stands at ${upload.offsetBytes} bytes, not at ${offsetBytes}`);
+        throw new ShoalError(
+          'conflict',
+          msg('registry.upload-wrong-offset', { currentBytes: upload.offsetBytes, offsetBytes }),
+        );
       }
       const waiting: Uint8Array[] = [];
       let waitingBytes = 0;
@@ -145,7 +149,7 @@ export class Uploads {
 
   async #write(upload: OpenUpload, bytes: Uint8Array): Promise<void> {
     if (upload.offsetBytes + bytes.length > limits.blobBytes) {
-      throw new ShoalError('too-large', `A blob has at most ${limits.blobBytes} bytes`);
+      throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
     }
     upload.progressAtMs = this.#clock.nowMs();
     await this.#space.withReservation(bytes.length, async () => {
@@ -174,7 +178,7 @@ export class Uploads {
   async #exclusively<T>(id: string, action: (upload: OpenUpload) => Promise<T>): Promise<T> {
     const upload = this.#uploads.get(id);
     if (upload === undefined) throw unknownUpload();
-    if (upload.isBusy) throw new ShoalError('conflict', 'Another request of the same upload is under way');
+    if (upload.isBusy) throw new ShoalError('conflict', msg('registry.upload-busy'));
     upload.isBusy = true;
     upload.progressAtMs = this.#clock.nowMs();
     try {
@@ -202,7 +206,7 @@ export class Uploads {
   }
 }
 
-const unknownUpload = () => new ShoalError('not-found', 'There is no such upload');
+const unknownUpload = () => new ShoalError('not-found', msg('registry.upload-not-found'));
 
 const wrongDigest = (digest: Digest) =>
-  new ShoalError('invalid-request', `What was uploaded does not have the digest ${digest}`);
+  new ShoalError('invalid-request', msg('registry.upload-digest-mismatch', { digest }));

@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse, S
 import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
 import { RegistryError } from './registry-error.ts';
 
@@ -87,7 +88,7 @@ function newServer(tls: Binding['tls']): Server {
   try {
     return createTlsServer({ ...options, ...tls, handshakeTimeout: HANDSHAKE_MS });
   } catch (cause) {
-    throw new ShoalError('invalid-request', "The registry's certificate or key cannot be used.", { cause });
+    throw new ShoalError('invalid-request', msg('registry.invalid-certificate'), { cause });
   }
 }
 
@@ -124,10 +125,10 @@ function badRequest(code: string | undefined): RegistryError {
 function listenError(cause: unknown, address: string, port: number): unknown {
   const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
   if (code === 'EADDRINUSE') {
-    return new ShoalError('conflict', `Port ${port} of ${address} is taken by another program.`, { cause });
+    return new ShoalError('conflict', msg('registry.address-in-use', { address, port }), { cause });
   }
   if (code === 'EADDRNOTAVAIL' || code === 'EACCES' || code === 'ENOTFOUND' || code === 'EINVAL') {
-    return new ShoalError('invalid-request', `The registry cannot listen on ${address}:${port}.`, { cause });
+    return new ShoalError('invalid-request', msg('registry.listen-failed', { address, port, reason: code }), { cause });
   }
   return cause;
 }

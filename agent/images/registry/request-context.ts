@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { writeOut } from '../../lib/write-out.ts';
 import { RegistryError } from './registry-error.ts';
@@ -145,7 +146,7 @@ export class RequestContext {
     } finally {
       cancel();
     }
-    if (sent !== sizeBytes) throw new ShoalError('internal', 'A blob gave another number of bytes than its size.');
+    if (sent !== sizeBytes) throw new ShoalError('internal', msg('registry.blob-size-wrong'));
     this.#finish();
   }
 
@@ -179,7 +180,7 @@ export class RequestContext {
 
   async #next(chunks: AsyncIterator<unknown>): Promise<Uint8Array | undefined> {
     const cancel = this.#clock.after(BODY_IDLE_MS, () =>
-      this.request.destroy(new ShoalError('timeout', 'The body stopped coming.')),
+      this.request.destroy(new ShoalError('timeout', msg('registry.body-timeout'))),
     );
     try {
       const { done, value } = await chunks.next();

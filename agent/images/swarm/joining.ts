@@ -1,5 +1,6 @@
 import { isErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { type Detail, fromDetail } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { type ImageCalls, PASSED_OVER_MAX, type RequestOf } from '../calls.ts';
@@ -146,11 +147,11 @@ export class Joining {
   }
 
   /** A tracker that can't store a blob can't fetch it for others either: the next in line does. */
-  #refused(want: Want, tracker: HostId, { code, detail }: { readonly code: string; readonly detail: string }): void {
+  #refused(want: Want, tracker: HostId, { code, ...detail }: { readonly code: string } & Detail): void {
     want.fullTrackers = [...want.fullTrackers, tracker];
     const isTrackersOwn = code === 'not-stored' && tracker !== this.#parts.peers.hostId;
     if (isTrackersOwn && want.fullTrackers.length <= PASSED_OVER_MAX) void this.join(want);
-    else this.#parts.onRefused(want, new ShoalError(isErrorCode(code) ? code : 'internal', detail));
+    else this.#parts.onRefused(want, new ShoalError(isErrorCode(code) ? code : 'internal', fromDetail(detail)));
   }
 
   #trackerOf({ blob: { digest }, fullTrackers }: Want): HostId {

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { toDetail } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { Limiter } from '../../runtime/limiter.ts';
@@ -159,7 +160,7 @@ export class Tracking {
   #failureOf(digest: Digest, error: unknown): OriginFailure {
     if (!(error instanceof ShoalError)) throw error;
     this.#parts.log.debug({ digest, error }, 'a blob could not be fetched from its registry');
-    return { code: error.code, detail: error.message };
+    return { code: error.code, ...toDetail(error.codedMessage, 2_048) };
   }
 }
 

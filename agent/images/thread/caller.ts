@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { packAs, type Reply, type Request, unpack } from './messages.ts';
 
 /** The limit on pending calls, including lasting calls whose signal is still active. */
@@ -71,7 +72,7 @@ class Caller {
   call(method: string, args: readonly unknown[]): Promise<unknown> {
     if (this.#isClosed) return Promise.reject(notReady());
     if (this.#open.size >= this.#maxCalls)
-      return Promise.reject(new ShoalError('rate-limited', 'Too many calls to the thread of images are open.'));
+      return Promise.reject(new ShoalError('rate-limited', msg('registry.thread-busy')));
     const id = this.#nextId++;
     const signal = args.find((arg) => arg instanceof AbortSignal);
     const callbacks = new Map([...args.entries()].filter(isCallback));
@@ -152,4 +153,4 @@ function requestOf(id: number, method: string, args: readonly unknown[], isLasti
 
 const isCallback = (entry: [number, unknown]): entry is [number, Callback] => typeof entry[1] === 'function';
 
-const notReady = () => new ShoalError('not-ready', 'The thread of images has ended.');
+const notReady = () => new ShoalError('not-ready', msg('registry.thread-stopped'));

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { ListenAt } from './image-thread-contract.ts';
 
 /**
@@ -13,11 +14,11 @@ export async function listeningAs<T>(setting: string, at: ListenAt, listen: (at:
     const isSystemError = cause instanceof Error && 'syscall' in cause && 'code' in cause;
     if (!(cause instanceof ShoalError) && !isSystemError) throw cause;
     const isTaken = cause instanceof ShoalError ? cause.code === 'conflict' : cause.code === 'EADDRINUSE';
-    const words = cause.message.replace(/\.$/, '');
-    throw new ShoalError(
-      isTaken ? 'conflict' : 'invalid-request',
-      `Cannot listen on ${at.address}:${at.port}: ${words}. ${setting} names another address.`,
-      { cause },
-    );
+    const problem =
+      cause instanceof ShoalError
+        ? cause.codedMessage
+        : msg('registry.listen-failed', { address: at.address, port: at.port, reason: cause.message });
+    const message = msg('registry.check-listen-setting', { problem, setting });
+    throw new ShoalError(isTaken ? 'conflict' : 'invalid-request', message, { cause });
   }
 }

@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
 import type { MethodOf } from './caller.ts';
 import { isShoalError, pack, type Reply, type Request, type SentError, unpack } from './messages.ts';
@@ -40,7 +41,8 @@ export function serve<T extends object>(port: MessagePort, target: T, methods: r
     else cancel(request.id, request.reason);
   });
   port.once('close', () => {
-    for (const controller of running.values()) controller.abort(new ShoalError('cancelled', 'The caller is gone.'));
+    for (const controller of running.values())
+      controller.abort(new ShoalError('cancelled', msg('registry.call-cancelled')));
     running.clear();
   });
 }
@@ -63,7 +65,7 @@ function invoke(
 /** Logs an unexpected error here, where its stack is available. The caller receives only `internal`. */
 function packOrLog(error: unknown, signal: AbortSignal, method: string, log: Log): SentError {
   if (isShoalError(error)) return pack(error);
-  if (signal.aborted) return pack(new ShoalError('cancelled', 'The call was cancelled.'));
+  if (signal.aborted) return pack(new ShoalError('cancelled', msg('registry.call-cancelled')));
   log.error({ error, method }, 'A call from the other thread failed');
-  return pack(new ShoalError('internal', `${method} failed; the log has the details.`));
+  return pack(new ShoalError('internal', msg('registry.call-failed', { method })));
 }

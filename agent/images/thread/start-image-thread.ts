@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Blobs } from '../blobs.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
@@ -177,7 +178,10 @@ function endProcess(error: Error, log: Log): void {
 
 async function within(timeoutMs: number, promise: Promise<void>): Promise<void> {
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(new ShoalError('timeout', `not done within ${timeoutMs} ms`)), timeoutMs);
+  const timer = setTimeout(
+    () => late.reject(new ShoalError('timeout', msg('registry.thread-timeout', { timeoutMs }))),
+    timeoutMs,
+  );
   try {
     await Promise.race([promise, late.promise]);
   } finally {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
 import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
@@ -82,7 +83,7 @@ export class AuthCache {
     if (service !== undefined) url.searchParams.set('service', service);
     url.searchParams.set('scope', wanted ?? scope);
     if (access.login !== undefined && !canSendCredentials(access.url, url))
-      throw invalidResponse(resource, 'the registry wants the login sent without encryption');
+      throw invalidResponse(msg('registry.upstream-insecure-login', { resource }));
     const authorization = access.login && basicOf(access, resource);
     const spec = { method: 'GET', url, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
     const askedAtMs = this.#clock.monotonicMs();
@@ -93,7 +94,7 @@ export class AuthCache {
     }
     const readLimits = { maxBytes: TOKEN_BODY_BYTES, timeoutMs: TOKEN_MS, resource };
     const token = tokenIn(await readBody(response, readLimits, this.#clock, signal));
-    if (token === undefined) throw invalidResponse(resource, 'the registry gives no token that can be read');
+    if (token === undefined) throw invalidResponse(msg('registry.upstream-invalid-token', { resource }));
     return { header: `Bearer ${token.text}`, untilMs: askedAtMs + token.expiresInS * 1_000 - MARGIN_MS };
   }
 }

@@ -1,5 +1,6 @@
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
 
@@ -84,7 +85,7 @@ export class HttpClient {
       // After leaving the origin, never send credentials again. Otherwise a third party could choose a path to use them on.
       isSameOrigin &&= url.origin === spec.url.origin;
     }
-    throw invalidResponse(spec.resource, 'the registry redirects too often');
+    throw invalidResponse(msg('registry.upstream-too-many-redirects', { resource: spec.resource }));
   }
 
   /**
@@ -168,7 +169,7 @@ function redirectOf(response: IncomingMessage, from: URL, resource: string): URL
   // Never downgrade from HTTPS to HTTP.
   const isAllowed =
     url !== null && (url.protocol === 'https:' || (url.protocol === 'http:' && from.protocol === 'http:'));
-  if (!isAllowed) throw invalidResponse(resource, 'the registry redirects to a place that is not fit');
+  if (!isAllowed) throw invalidResponse(msg('registry.upstream-invalid-redirect', { resource }));
   url.username = url.password = '';
   return url;
 }
@@ -198,7 +199,7 @@ export async function readBody(
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
       bytes += chunk.length;
-      if (bytes > maxBytes) throw invalidResponse(resource, `the answer has more than ${maxBytes} bytes`);
+      if (bytes > maxBytes) throw invalidResponse(msg('registry.upstream-response-too-large', { resource, maxBytes }));
       chunks.push(chunk);
     }
     return Buffer.concat(chunks);

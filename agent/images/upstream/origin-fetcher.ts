@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
@@ -114,7 +115,7 @@ export class OriginFetcher {
         }
         if (run.next > run.last) return;
       }
-      throw invalidResponse(resourceOf(request), 'the blob ends too early');
+      throw invalidResponse(msg('registry.upstream-blob-truncated', { resource: resourceOf(request) }));
     } finally {
       if (opened.body.complete) opened.body.resume();
       else opened.body.destroy();

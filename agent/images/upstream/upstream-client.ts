@@ -4,6 +4,7 @@ import { type Digest, digestParts, isDigest } from '../../../protocol/digest.ts'
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { AuthCache } from './auth-cache.ts';
 import { invalidResponse, statusFailure } from './failures.ts';
@@ -97,10 +98,10 @@ export class UpstreamClient implements Upstream {
     const readLimits = { maxBytes: limits.manifestBytes, timeoutMs: MANIFEST_MS, resource };
     const bytes = await readBody(response, readLimits, this.#clock, signal);
     const mediaType = (response.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
-    if (!MEDIA_TYPE.test(mediaType)) throw invalidResponse(resource, 'the manifest comes without a media type');
+    if (!MEDIA_TYPE.test(mediaType)) throw invalidResponse(msg('registry.upstream-no-media-type', { resource }));
     const declared = [reference, response.headers['docker-content-digest']].filter(isDigestText);
     if (declared.some((digest) => hashLike(digest, bytes) !== digest))
-      throw invalidResponse(resource, 'the manifest does not have the digest that it should');
+      throw invalidResponse(msg('registry.upstream-manifest-mismatch', { resource }));
     return { digest: declared[0] ?? hashLike(undefined, bytes), mediaType, bytes };
   }
 
@@ -146,7 +147,7 @@ export class UpstreamClient implements Upstream {
     const startsAt = body.statusCode === 206 ? start : 0;
     if (matchesRange(body, { digest, sizeBytes, start, end })) return { startsAt, body };
     body.destroy();
-    throw invalidResponse(resourceOf(access, repository, digest), 'the blob does not have the size that it should');
+    throw invalidResponse(msg('registry.upstream-blob-size', { resource: resourceOf(access, repository, digest) }));
   }
 
   async #ok(
@@ -172,10 +173,10 @@ export class UpstreamClient implements Upstream {
   ): Promise<IncomingMessage> {
     const resource = resourceOf(access, repository, reference);
     if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
-      throw new ShoalError('invalid-request', `${resource}: this is no name that a registry could know.`);
+      throw new ShoalError('invalid-request', msg('registry.upstream-invalid-name', { resource }));
     const url = URL.parse(`/v2/${repository}/${kind}/${reference}`, access.url);
     if (url === null || !/^https?:$/.test(url.protocol))
-      throw new ShoalError('invalid-request', `${resource}: this is no address of a registry.`);
+      throw new ShoalError('invalid-request', msg('registry.upstream-invalid-url', { resource }));
     url.search = query;
     const scope = `repository:${repository}:pull`;
     const send = (authorization: string | undefined) =>

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
@@ -97,7 +98,8 @@ export class FakeUpstream implements Upstream {
     const tags = [...this.#manifests.keys()]
       .filter((name) => name.startsWith(start))
       .map((name) => name.slice(start.length));
-    if (path !== 'tags/list' || tags.length === 0) throw new ShoalError('not-found', `${start}${path} is not there.`);
+    if (path !== 'tags/list' || tags.length === 0)
+      throw new ShoalError('not-found', msg('registry.upstream-status', { resource: `${start}${path}`, status: 404 }));
     return { bytes: new TextEncoder().encode(JSON.stringify({ name: repository, tags })), next: undefined };
   }
 
@@ -106,7 +108,10 @@ export class FakeUpstream implements Upstream {
     await this.#request('blob', access, repository, digest, signal);
     const bytes = this.#blobs.get(digest);
     if (bytes === undefined)
-      throw new ShoalError('not-found', `${nameOf(access.url, repository, digest)} is not there.`);
+      throw new ShoalError(
+        'not-found',
+        msg('registry.upstream-status', { resource: nameOf(access.url, repository, digest), status: 404 }),
+      );
     return bytes;
   }
 
@@ -131,7 +136,8 @@ export class FakeUpstream implements Upstream {
     await this.#request(kind, access, repository, reference, signal);
     const name = nameOf(access.url, repository, reference);
     const found = this.#manifests.get(name);
-    if (found === undefined) throw new ShoalError('not-found', `${name} is not there.`);
+    if (found === undefined)
+      throw new ShoalError('not-found', msg('registry.upstream-status', { resource: name, status: 404 }));
     return { ...found, bytes: found.bytes.slice() };
   }
 
@@ -149,11 +155,16 @@ export class FakeUpstream implements Upstream {
     const wanted = this.#logins.get(url);
     const isAuthorized =
       wanted === undefined || (login?.username === wanted.username && login.password === wanted.password);
-    if (!isAuthorized) throw new ShoalError('upstream-denied', `${url} refuses the login.`);
+    if (!isAuthorized)
+      throw new ShoalError('upstream-denied', msg('registry.upstream-status', { resource: url, status: 401 }));
   }
 
   #assertUp(url: string): void {
-    if (this.#down.has(url)) throw new ShoalError('upstream-unavailable', `${url} does not answer.`);
+    if (this.#down.has(url))
+      throw new ShoalError(
+        'upstream-unavailable',
+        msg('registry.upstream-unreachable', { resource: url, reason: 'ECONNREFUSED' }),
+      );
   }
 }
 
@@ -162,4 +173,4 @@ const nameOf = (url: string, repository: string, reference: string): string =>
 
 const sha256 = (bytes: Uint8Array): Digest => `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;
 
-const cancelled = () => new ShoalError('cancelled', 'The request was cancelled.');
+const cancelled = () => new ShoalError('cancelled', msg('registry.call-cancelled'));

@@ -150,7 +150,7 @@ describe('while all hosts pull one layer at the same time', () => {
     expect(new Set(pulls)).toEqual(new Set([idOf(image)]));
     const { exitCode, err } = await own;
     expect(exitCode).not.toBe(0);
-    expect(err).toMatch(/no room|space|full/i);
+    expect(err).toMatch(/space|full/i);
     await kill(victim);
     await victim.exec('umount', images);
     await start(victim);

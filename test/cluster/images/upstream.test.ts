@@ -79,7 +79,7 @@ describe('an upstream registry', () => {
   it('is named in the pull error when it is down', async () => {
     const { exitCode, err } = await docker(cluster, h1, 'pull', `${nameOf('x/never')}:1`);
     expect(exitCode).not.toBe(0);
-    expect(err).toMatch(/registry\.test:5000.*x\/never.*(cannot be reached|no answer)/);
+    expect(err).toMatch(/registry\.test:5000.*x\/never.*(cannot be reached|timed out)/);
   });
 
   it('that requires a login works once credentials are set, and the API never returns the password', async () => {
@@ -152,7 +152,7 @@ describe('a faulty upstream registry', () => {
     });
     const { exitCode, err } = await docker(cluster, h1, 'pull', name);
     expect(exitCode).not.toBe(0);
-    expect(err).toMatch(/app:1: the registry answers 500/);
+    expect(err).toMatch(/app:1: the registry returned HTTP 500/);
   });
 
   it('that denies a layer fails the pull with the reason', async () => {
@@ -165,7 +165,7 @@ describe('a faulty upstream registry', () => {
     });
     const { exitCode, err } = await docker(cluster, h1, 'pull', name);
     expect(exitCode).not.toBe(0);
-    expect(err).toMatch(/the registry answers 403/);
+    expect(err).toMatch(/the registry returned HTTP 403/);
   });
 
   it('that sends bytes with the wrong digest fails the pull on every host', async () => {

@@ -171,7 +171,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
     it('does not evict what is being pinned at the same time', async () => {
       const digest = await store.write(randomBytes(5 * MiB));
       const pinning = store.pin([digest], true);
-      await expect(store.open(digestOf(randomBytes(2)), 6 * MiB)).rejects.toThrow(/no room/);
+      await expect(store.open(digestOf(randomBytes(2)), 6 * MiB)).rejects.toThrow(/is full/);
       await pinning;
       expect(store.stat(digest)).toMatchObject({ isPinned: true, isComplete: true });
     });

@@ -180,7 +180,7 @@ describe('DiskStore after an end', () => {
     stores.push(store);
     await expect(store.open(digestOf(randomBytes(2)), MiB)).rejects.toMatchObject({
       code: 'not-stored',
-      message: expect.stringContaining('are to stay free'),
+      message: expect.stringContaining('must stay free'),
     });
     expect(store.list()).toEqual([]);
   });

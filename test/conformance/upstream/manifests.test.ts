@@ -129,7 +129,7 @@ describe('manifests of an upstream', () => {
     { status: 500, code: 'upstream-unavailable' },
   ])('answered with $status are the error $code, which names registry and status', async ({ status, code }) => {
     const sad = await registry((_request, response) => response.writeHead(status).end('secret text of the network'));
-    const expected = { code, message: `${sad.host}/a/b:c: the registry answers ${status}.` };
+    const expected = { code, message: `${sad.host}/a/b:c: the registry returned HTTP ${status}.` };
     await expect(client().manifest(at(sad), 'a/b', 'c', never)).rejects.toMatchObject(expected);
     await expect(client().resolve(at(sad), 'a/b', 'c', never)).rejects.toMatchObject(expected);
   });

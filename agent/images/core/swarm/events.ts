@@ -1,5 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { Detail } from '../../../../protocol/messages/message.ts';
 import type { PieceProof, SwarmMessage } from './messages.ts';
 
 /** The result of fetching one piece. It mirrors `FetchedPiece` without the byte count. */
@@ -119,9 +120,8 @@ export type TrackerEvent =
   | { readonly type: 'tick' };
 
 /** Why a blob cannot be fetched: an error code and a one-sentence message. */
-export interface OriginFailure {
+export interface OriginFailure extends Detail {
   readonly code: string;
-  readonly detail: string;
 }
 
 export type TrackerEffect =

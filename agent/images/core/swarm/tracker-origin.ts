@@ -1,3 +1,4 @@
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
 import { difference } from './choose.ts';
 import type { OriginFailure, TrackerEffect } from './events.ts';
@@ -118,5 +119,5 @@ export function failureOf(state: TrackerState, swarm: Swarm): OriginFailure | un
   if (swarm.failure !== undefined && nowMs < swarm.failure.untilMs) return swarm.failure.failure;
   const hasOrigin = [...swarm.participants.values()].some(({ origin }) => origin !== undefined);
   if (hasOrigin || nowMs - (swarm.missingSinceMs ?? nowMs) < trackerLimits.notFoundMs) return undefined;
-  return { code: 'not-found', detail: `No member has ${swarm.digest}, and it is not known where else to get it.` };
+  return { code: 'not-found', ...toDetail(msg('registry.blob-unavailable', { digest: swarm.digest })) };
 }

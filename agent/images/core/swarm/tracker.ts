@@ -1,5 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../../lib/core/context.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from './events.ts';
@@ -114,7 +115,7 @@ function onJoin(
   const swarm =
     known !== undefined && !hasWrongSize(known, sizeBytes) ? known : newSwarm(digest, sizeBytes, state.nowMs);
   const refusal = refusalOf(state, swarm, event);
-  if (refusal !== undefined) return [joined(event, swarm, [], { code: 'not-ready', detail: refusal })];
+  if (refusal !== undefined) return [joined(event, swarm, [], { code: 'not-ready', ...toDetail(refusal) })];
   state.swarms.set(digest, swarm);
   swarm.inCharge = event.inCharge;
   swarm.joinedAtMs = state.nowMs;
@@ -139,11 +140,12 @@ const hasWrongSize = (swarm: Swarm, sizeBytes: number): boolean =>
   [...swarm.participants.values()].every(({ have }) => have.size === 0);
 
 function refusalOf(state: TrackerState, swarm: Swarm, { from, sizeBytes }: { from: HostId; sizeBytes: number }) {
-  if (swarm.sizeBytes !== sizeBytes) return `Others say that it has ${swarm.sizeBytes} bytes, not ${sizeBytes}.`;
+  if (swarm.sizeBytes !== sizeBytes)
+    return msg('registry.swarm-size-conflict', { knownBytes: swarm.sizeBytes, sizeBytes });
   if (!state.swarms.has(swarm.digest) && state.swarms.size >= trackerLimits.swarms)
-    return 'Too many blobs are being exchanged.';
+    return msg('registry.too-many-swarms');
   const isFull = !swarm.participants.has(from) && swarm.participants.size >= trackerLimits.participants;
-  return isFull ? 'Too many members are exchanging this blob.' : undefined;
+  return isFull ? msg('registry.swarm-full') : undefined;
 }
 
 function enter(state: TrackerState, swarm: Swarm, event: Extract<TrackerEvent, { type: 'join' }>): Participant {
