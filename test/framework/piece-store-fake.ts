@@ -4,31 +4,31 @@ import { pieceCountOf, pieceRange } from '../../agent/images/core/pieces.ts';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 
-/** As much of a blob store as the exchange of pieces needs, in memory, with faults on demand. */
+/** The part of `BlobStore` that piece transfers need, in memory and with fault injection. */
 export class FakePieceStore implements Pick<BlobStore, 'stat' | 'readPiece' | 'putPiece'> {
   readonly #blobs = new Map<Digest, { readonly sizeBytes: number; readonly pieces: Map<number, Uint8Array> }>();
-  /** Nothing more can be written. */
+  /** Set this to make all writes fail. */
   isFull = false;
 
-  /** Makes room for a blob. */
+  /** Adds a blob with no pieces. */
   open(digest: Digest, sizeBytes: number): void {
     if (!this.#blobs.has(digest)) this.#blobs.set(digest, { sizeBytes, pieces: new Map() });
   }
 
-  /** A blob that is here whole. */
+  /** Adds a complete blob. */
   fill(digest: Digest, bytes: Uint8Array): void {
     this.open(digest, bytes.length);
     for (let piece = 0; piece < pieceCountOf(bytes.length); piece++) this.set(digest, piece, bytes);
   }
 
-  /** One piece, cut from the whole blob, unchecked. */
+  /** Stores one piece of `whole` without verifying it. */
   set(digest: Digest, piece: number, whole: Uint8Array): void {
     this.open(digest, whole.length);
     const { start, end } = pieceRange(whole.length, piece);
     this.#blobs.get(digest)?.pieces.set(piece, whole.subarray(start, end));
   }
 
-  /** What is there, in order of pieces. */
+  /** Returns the stored pieces, concatenated in order. */
   bytes(digest: Digest): Buffer {
     const pieces = [...(this.#blobs.get(digest)?.pieces ?? [])].sort(([a], [b]) => a - b);
     return Buffer.concat(pieces.map(([, bytes]) => bytes));

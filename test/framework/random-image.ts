@@ -6,7 +6,7 @@ const CHUNK_BYTES = 1024 ** 2;
 /** A header before the content, and two empty blocks at the end (POSIX.1-1988 ustar). */
 const FRAME_BYTES = 3 * BLOCK;
 
-/** Content of a registry: what it is called, and its bytes again and again. */
+/** A test blob whose data can be generated repeatedly. */
 export interface Blob {
   readonly digest: Digest;
   readonly sizeBytes: number;
@@ -22,13 +22,13 @@ export interface Image {
 
 export const IMAGE_TYPE = 'application/vnd.oci.image.manifest.v1+json';
 const CONFIG_TYPE = 'application/vnd.oci.image.config.v1+json';
-/** Not compressed: random bytes get no smaller, and an engine that unpacks them would be measured too. */
+/** Layers are not compressed: random data does not shrink, and decompression would distort measurements. */
 const LAYER_TYPE = 'application/vnd.oci.image.layer.v1.tar';
 
 /**
- * A layer with one file of incompressible bytes; the same seed is the same layer.
+ * Creates a layer with one file of incompressible data. The same seed always gives the same layer.
  *
- * @param sizeBytes of the whole blob, rounded up to a multiple of 512; at least 2048
+ * @param sizeBytes the size of the whole blob, rounded up to a multiple of 512 and at least 2048
  */
 export function randomLayer(seed: string, sizeBytes: number): Blob {
   const contentBytes = Math.max(1, Math.ceil(sizeBytes / BLOCK) - FRAME_BYTES / BLOCK) * BLOCK;
@@ -39,7 +39,7 @@ export function randomLayer(seed: string, sizeBytes: number): Blob {
   });
 }
 
-/** An image of uncompressed layers, bottom first, that runs `command`. */
+/** Creates an image that runs `command`. Its layers are uncompressed and listed bottom first. */
 export function imageOf(layers: readonly Blob[], command: readonly string[] = [], env: readonly string[] = []): Image {
   const config = json({
     architecture: { x64: 'amd64' }[process.arch as string] ?? process.arch,
@@ -59,7 +59,7 @@ export function imageOf(layers: readonly Blob[], command: readonly string[] = []
   return { manifest, config, layers };
 }
 
-/** Bytes of the image's config and layers, which is what a pull of nothing known moves. */
+/** Returns the size of the config and layers, which is what a cold pull transfers. */
 export const imageBytes = ({ config, layers }: Image): number =>
   layers.reduce((sum, layer) => sum + layer.sizeBytes, config.sizeBytes);
 
@@ -73,7 +73,7 @@ function blobOf(sizeBytes: number, chunks: () => Iterable<Buffer>): Blob {
   return { digest: `sha256:${hash.digest('hex')}` as Digest, sizeBytes, chunks };
 }
 
-/** The key stream of a cipher: random to whoever compresses it, made at memory speed. */
+/** Generates incompressible data quickly, using a cipher's key stream. */
 function* noise(seed: string, sizeBytes: number): Iterable<Buffer> {
   const key = createHash('sha256').update(seed).digest().subarray(0, 16);
   const cipher = createCipheriv('aes-128-ctr', key, Buffer.alloc(16));

@@ -13,13 +13,13 @@ interface Call {
   readonly blob?: Blob;
 }
 
-/** What was read of an image, every blob compared with its digest. */
+/** The result of a pull. Every blob was verified against its digest. */
 export interface Pulled {
   readonly digest: Digest;
   readonly blobs: ReadonlyMap<Digest, number>;
 }
 
-/** Pushes to and pulls from a registry behind a Unix socket, such as a tunnel into a host (OCI distribution-spec 1.1). */
+/** Pushes to and pulls from an OCI registry through a Unix socket, such as a tunnel into a host. */
 export class RegistryClient {
   readonly #socketPath: string;
   readonly #headers: Readonly<Record<string, string>>;
@@ -30,14 +30,14 @@ export class RegistryClient {
     this.#headers = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
   }
 
-  /** Pushes what the repository lacks of the image, then its manifest under the tag. */
+  /** Pushes the image's missing blobs and then its manifest under the tag. */
   async push(repository: string, tag: string, image: Image): Promise<void> {
     for (const blob of [...image.layers, image.config]) await this.#pushBlob(repository, blob);
     const put = { headers: { 'content-type': IMAGE_TYPE }, blob: image.manifest };
     await this.#expect(201, 'PUT', `/v2/${repository}/manifests/${tag}`, put);
   }
 
-  /** Reads an image with all its layers, at most three at once as an engine does, and keeps none of it. */
+  /** Downloads and discards an image, three blobs at a time like Docker. */
   async pull(repository: string, reference: string): Promise<Pulled> {
     const path = `/v2/${repository}/manifests/${reference}`;
     const body = await this.#expect(200, 'GET', path, { headers: { accept: IMAGE_TYPE } });
@@ -52,7 +52,7 @@ export class RegistryClient {
     return { digest: sha256(body), blobs };
   }
 
-  /** Reads a blob; the answer is its size in bytes. @throws Error when it is not what its digest says */
+  /** Downloads a blob and returns its size. @throws Error if it does not match its digest */
   async readBlob(repository: string, digest: Digest): Promise<number> {
     const response = await this.send('GET', `/v2/${repository}/blobs/${digest}`);
     const hash = createHash('sha256');
@@ -63,11 +63,11 @@ export class RegistryClient {
     }
     const read = `sha256:${hash.digest('hex')}`;
     if (response.statusCode !== 200 || read !== digest)
-      throw new Error(`${digest} is answered ${response.statusCode} with ${sizeBytes} bytes of ${read}`);
+      throw new Error(`${digest} returned ${response.statusCode} with ${sizeBytes} bytes of ${read}`);
     return sizeBytes;
   }
 
-  /** Whether the repository has this tag or manifest. */
+  /** Returns whether the repository has this tag or manifest. */
   async has(repository: string, reference: string): Promise<boolean> {
     const response = await this.send('HEAD', `/v2/${repository}/manifests/${reference}`);
     response.resume();
@@ -79,7 +79,7 @@ export class RegistryClient {
     await this.#expect(202, 'DELETE', `/v2/${repository}/manifests/${reference}`);
   }
 
-  /** One request; the caller reads the answer's body. */
+  /** Sends one request. The caller must read the response body. */
   send(method: string, path: string, { headers = {}, blob }: Call = {}): Promise<IncomingMessage> {
     const length = blob === undefined ? {} : { 'content-length': blob.sizeBytes };
     return new Promise((resolve, reject) => {
@@ -94,7 +94,7 @@ export class RegistryClient {
         },
         resolve,
       );
-      sent.on('timeout', () => sent.destroy(new Error(`${method} ${path} makes no progress`)));
+      sent.on('timeout', () => sent.destroy(new Error(`${method} ${path} timed out`)));
       sent.on('error', reject);
       if (blob === undefined) sent.end();
       else pipeline(Readable.from(blob.chunks()), sent).catch(reject);
@@ -108,7 +108,7 @@ export class RegistryClient {
     const begun = await this.send('POST', `/v2/${repository}/blobs/uploads/`);
     begun.resume();
     const location = new URL(begun.headers.location ?? '', 'http://registry');
-    if (begun.statusCode !== 202) throw new Error(`an upload to ${repository} is answered ${begun.statusCode}`);
+    if (begun.statusCode !== 202) throw new Error(`an upload to ${repository} returned ${begun.statusCode}`);
     location.searchParams.set('digest', blob.digest);
     const headers = { 'content-type': 'application/octet-stream' };
     await this.#expect(201, 'PUT', location.pathname + location.search, { headers, blob });
@@ -117,8 +117,7 @@ export class RegistryClient {
   async #expect(status: number, method: string, path: string, call: Call = {}): Promise<string> {
     const response = await this.send(method, path, call);
     const body = await text(response);
-    if (response.statusCode !== status)
-      throw new Error(`${method} ${path} is answered ${response.statusCode}: ${body}`);
+    if (response.statusCode !== status) throw new Error(`${method} ${path} returned ${response.statusCode}: ${body}`);
     return body;
   }
 }

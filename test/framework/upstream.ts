@@ -9,9 +9,9 @@ import { RegistryClient } from './registry-client.ts';
 const PORT = 5000;
 const MAX_LAYER_BYTES = 64 * 1024 ** 2;
 
-/** A request that the registry has answered. */
+/** A request from the registry's access log. */
 export interface UpstreamRequest {
-  /** Address of whoever asked. */
+  /** The client's IP address. */
   readonly from: string;
   readonly method: string;
   readonly path: string;
@@ -19,21 +19,21 @@ export interface UpstreamRequest {
   readonly bodyBytes: number;
 }
 
-/** What a registry sent of one blob. */
+/** The requests and bytes that a registry served for one blob. */
 export interface BlobTraffic {
   readonly gets: number;
   readonly bytes: number;
 }
 
-/** The cluster's registry that is not the mesh's (`scripts/cluster registry`). */
+/** The test cluster's upstream registry (`scripts/cluster registry`). */
 export class Upstream {
-  /** As references to it begin that go through the mesh: Docker allows a port at the beginning of a reference only. */
+  /** The prefix of references that go through the mesh. It has no port, because Docker allows one only at the start of a reference. */
   readonly host = 'registry.test';
-  /** As references begin that go straight to it. */
+  /** The prefix of references that go directly to the registry. */
   readonly address = `registry.test:${PORT}`;
-  /** Its machine, for faults and commands. */
+  /** The registry's machine, for injecting faults and running commands. */
   readonly machine: RealHost;
-  /** Straight to it, past its cable and its limit; its requests come from 127.0.0.1. */
+  /** A client that bypasses the registry's link and bandwidth limit. Its requests come from 127.0.0.1. */
   readonly client: RegistryClient;
   readonly #cluster: RealCluster;
 
@@ -43,37 +43,37 @@ export class Upstream {
     this.client = client;
   }
 
-  /** Starts it, or starts it again with another login. @param login `user:password` */
+  /** Starts the registry, or restarts it with a different login. @param login `user:password` */
   static async start(cluster: RealCluster, login?: string): Promise<Upstream> {
     await cluster.script('registry', ...(login === undefined ? [] : ['--login', login]));
     const machine = await RealHost.of('registry', (args) => cluster.script(...args));
     return new Upstream(cluster, machine, new RegistryClient(await machine.tunnel(PORT), login));
   }
 
-  /** Tells the mesh, through any host, how to reach it. */
+  /** Configures this registry as an upstream of the mesh, through any host. */
   async introduceTo(host: RealHost, login: { username?: string; password?: string } = {}): Promise<void> {
     const path = `/v1/upstreams/${encodeURIComponent(this.host)}`;
     const { status, body } = await host.api('PUT', path, { body: { url: `http://${this.address}`, ...login } });
-    if (status >= 300) throw new Error(`PUT ${path} is answered ${status} ${JSON.stringify(body)}`);
+    if (status >= 300) throw new Error(`PUT ${path} returned ${status} ${JSON.stringify(body)}`);
   }
 
-  /** All requests since it was made, oldest first. They are logged when their answer has ended. */
+  /** Returns all finished requests since the registry was created, oldest first. */
   async requests(): Promise<readonly UpstreamRequest[]> {
     return parseAccessLog(await this.#cluster.script('logs', 'registry', 'registry'));
   }
 
-  /** Switches it off; its content stays until the cluster is taken down. */
+  /** Stops the registry. Its content is kept until the cluster is removed. */
   async stop(): Promise<void> {
     await this.#cluster.script('registry', 'off');
   }
 
-  /** Releases what this process holds of it: `await using` does. */
+  /** Closes this process's connections to the registry. `await using` calls it. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.machine.close();
   }
 }
 
-/** The test image that serves its `version` on port 80, with more layers on top of its own. */
+/** Returns the test image that serves its `version` on port 80, with extra layers on top. */
 export async function runnableImage(version: 1 | 2 | 3, more: readonly Blob[] = []): Promise<Image> {
   const read = { encoding: 'buffer', maxBuffer: MAX_LAYER_BYTES } as const;
   const { stdout } = await promisify(execFile)('tar', ['-xOf', TEST_IMAGES, './layer.tar'], read);
@@ -88,7 +88,7 @@ function parseAccessLog(log: string): readonly UpstreamRequest[] {
   });
 }
 
-/** How often each blob was asked for by hosts, and what went out of it. */
+/** Counts the GET requests from hosts and the bytes sent, per blob. */
 export function blobTraffic(requests: readonly UpstreamRequest[]): ReadonlyMap<Digest, BlobTraffic> {
   const traffic = new Map<Digest, BlobTraffic>();
   for (const { from, method, path, bodyBytes } of requests) {

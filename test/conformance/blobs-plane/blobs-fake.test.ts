@@ -9,7 +9,7 @@ import { blobsSuite, type FixtureHost } from './blobs.suite.ts';
 const QUOTA_BYTES = 64 * 1_024 ** 2;
 const upstreamUrl = 'https://registry.example';
 
-blobsSuite('in-memory twin', async () => {
+blobsSuite('fake', async () => {
   const clock = new FakeClock();
   const network = new FakePieceNetwork({ clock });
   const upstream = new FakeUpstream({ clock });

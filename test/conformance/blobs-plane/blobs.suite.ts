@@ -17,25 +17,25 @@ export interface FixtureHost {
   readonly hostId: HostId;
   readonly blobs: Blobs;
   readonly source: PieceSource;
-  /** Its pieces can't be had any more. */
+  /** Stops the host, so that it no longer serves pieces. */
   stop(): Promise<void>;
 }
 
-/** Two hosts and a registry that is not theirs. */
+/** Two hosts and an upstream registry. */
 export interface Fixture {
   readonly hosts: readonly [FixtureHost, FixtureHost];
   readonly upstreamUrl: string;
-  /** Puts a blob there. */
+  /** Adds a blob to the upstream registry. */
   addBlob(bytes: Buffer): void;
   addManifest(repository: string, tag: string, bytes: Buffer, mediaType: string): void;
-  /** Requests for blobs that it got. */
+  /** The blob requests that the upstream registry received. */
   blobRequests(): number;
   dispose(): Promise<void>;
 }
 
-/** What every implementation of the Blobs port does. */
+/** The `Blobs` contract, run on each implementation. */
 export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
-  describe(`the bytes of images between hosts, ${name}`, () => {
+  describe(`Blobs: ${name}`, () => {
     let fixture: Fixture;
     let sender: FixtureHost;
     let receiver: FixtureHost;
@@ -70,7 +70,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       return { digest, sizeBytes, access, repository: 'library/nginx', pieces };
     };
 
-    it('keeps small blobs, reads them back, and says what is there', async () => {
+    it('stores, reads and lists small blobs', async () => {
       const bytes = Buffer.from('{"a":"manifest"}');
       const digest = await sender.blobs.write(bytes);
       expect(digest).toBe(digestOf(bytes));
@@ -83,7 +83,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(await sender.blobs.list()).toEqual([]);
     });
 
-    it('refuses to read what is absent, unfinished or larger than asked for', async () => {
+    it('refuses to read a blob that is missing, incomplete or over the size limit', async () => {
       const blob = blobOf(PIECE * 2);
       await expect(sender.blobs.readAll(blob.digest, 10)).rejects.toMatchObject({ code: 'not-found' });
       await sender.blobs.open(blob.digest, blob.sizeBytes);
@@ -93,7 +93,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       await expect(sender.blobs.readAll(digest, 99)).rejects.toMatchObject({ code: 'too-large' });
     });
 
-    it('brings a blob from host to host, piece by piece', async () => {
+    it('transfers a blob between hosts piece by piece', async () => {
       const blob = blobOf(5 * PIECE + 100);
       await sender.blobs.write(blob.bytes);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
@@ -106,7 +106,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(await sender.blobs.stats()).toMatchObject({ uploadedBytes: blob.sizeBytes, downloadedBytes: 0 });
     });
 
-    it('hands pieces on while the blob is still arriving', async () => {
+    it('serves pieces while the blob is still arriving', async () => {
       const blob = blobOf(3 * PIECE);
       fixture.addBlob(blob.bytes);
       await Promise.all(fixture.hosts.map(({ blobs }) => blobs.open(blob.digest, blob.sizeBytes)));
@@ -118,7 +118,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(sha256).toEqual(['', sha256OfPiece(blob, 1), '']);
     });
 
-    it('does not take a piece with another hash, and counts it as waste', async () => {
+    it('rejects a piece with a wrong hash and counts it as wasted', async () => {
       const blob = blobOf(2 * PIECE);
       await sender.blobs.write(blob.bytes);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
@@ -128,7 +128,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(await receiver.blobs.fetchPiece(ask(blob, 0), never)).toEqual({ ok: true, bytes: PIECE });
     });
 
-    it('gives nothing to a host that is no member, and takes nothing from one', async () => {
+    it('neither sends pieces to a non-member nor fetches from one', async () => {
       const blob = blobOf(PIECE);
       await sender.blobs.write(blob.bytes);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
@@ -140,7 +140,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(await receiver.blobs.fetchPiece(ask(blob, 0), never)).toEqual(unreachable);
     });
 
-    it('says so when the other host is gone, and when nobody waits any more', async () => {
+    it('reports an unreachable host and a cancelled fetch', async () => {
       const blob = blobOf(PIECE);
       await sender.blobs.write(blob.bytes);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
@@ -150,19 +150,19 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       expect(await receiver.blobs.fetchPiece(ask(blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
     });
 
-    it('brings neighbouring pieces from an upstream by one request, and tells each with its hash', async () => {
+    it('fetches consecutive pieces from an upstream in one request and reports each hash', async () => {
       const blob = blobOf(4 * PIECE);
       fixture.addBlob(blob.bytes);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
-      const told: [number, string][] = [];
-      await receiver.blobs.fetchOrigin(fromOrigin(blob, [0, 1, 2, 3]), (...piece) => told.push(piece), never);
-      expect(told).toEqual([0, 1, 2, 3].map((piece) => [piece, sha256OfPiece(blob, piece)]));
+      const reported: [number, string][] = [];
+      await receiver.blobs.fetchOrigin(fromOrigin(blob, [0, 1, 2, 3]), (...piece) => reported.push(piece), never);
+      expect(reported).toEqual([0, 1, 2, 3].map((piece) => [piece, sha256OfPiece(blob, piece)]));
       expect(fixture.blobRequests()).toBe(1);
       expect(await receiver.blobs.complete(blob.digest)).toEqual({ ok: true });
       expect(await receiver.blobs.stats()).toMatchObject({ originBytes: blob.sizeBytes, downloadedBytes: 0 });
     });
 
-    it('fails with the code of what is wrong with an upstream', async () => {
+    it('fails with the error code that matches the upstream failure', async () => {
       const blob = blobOf(PIECE);
       await receiver.blobs.open(blob.digest, blob.sizeBytes);
       const fetching = receiver.blobs.fetchOrigin(fromOrigin(blob, [0]), () => {}, never);
@@ -171,7 +171,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
     });
 
-    it('asks upstreams for tags and manifests', async () => {
+    it('resolves tags and fetches manifests from upstreams', async () => {
       const { upstream } = receiver.blobs;
       const access = { url: fixture.upstreamUrl, login: undefined };
       const bytes = Buffer.from('{"schemaVersion":2}');
@@ -185,18 +185,18 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       await expect(absent).rejects.toMatchObject({ code: 'not-found' });
     });
 
-    it('tells what came and went in that order, before it answers', async () => {
-      const told: string[] = [];
-      receiver.blobs.onEvent((event) => told.push(event.type));
+    it('emits store events in order, before the call returns', async () => {
+      const reported: string[] = [];
+      receiver.blobs.onEvent((event) => reported.push(event.type));
       const digest = await receiver.blobs.write(Buffer.from('small'));
-      expect(told).toEqual(['stored']);
+      expect(reported).toEqual(['stored']);
       const removing = receiver.blobs.remove([digest]);
       await Promise.all([removing, receiver.blobs.write(Buffer.from('small'))]);
-      expect(told).toEqual(['stored', 'removed', 'stored']);
+      expect(reported).toEqual(['stored', 'removed', 'stored']);
       expect(await receiver.blobs.list()).toMatchObject([{ digest, isComplete: true }]);
     });
 
-    it('tells of blobs that became complete', async () => {
+    it('emits an event when a blob becomes complete', async () => {
       const stored: Digest[] = [];
       const onEvent = (event: BlobStoreEvent) => {
         if (event.type === 'stored') stored.push(event.digest);

@@ -11,10 +11,10 @@ async function openStore(): Promise<OpenedStore> {
   return { store, clock, damage: async (digest, position) => store.damage(digest, position), dispose: async () => {} };
 }
 
-describe('MemoryBlobStore', () => {
+describe('FakeBlobStore', () => {
   blobStoreSuite('MemoryBlobStore', openStore);
 });
 
-describe('MemoryBlobStore that fills up', () => {
+describe('FakeBlobStore uploads and disk space', () => {
   diskSpaceSuite('MemoryBlobStore', openStore);
 });

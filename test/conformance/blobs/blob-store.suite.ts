@@ -10,7 +10,7 @@ import { bodyOf, chunksOf, cut, digestOf, fill, MiB, randomBytes, readAll, sha25
 export interface OpenedStore {
   readonly store: BlobStore;
   readonly clock: FakeClock;
-  /** Changes one byte behind the store's back. */
+  /** Corrupts one byte without the store noticing. */
   damage(digest: Digest, position: number): Promise<void>;
   dispose(): Promise<void>;
 }
@@ -18,7 +18,7 @@ export interface OpenedStore {
 const forever = new AbortController().signal;
 const all = (bytes: Uint8Array) => ({ start: 0, end: bytes.length });
 
-/** What every BlobStore keeps, run on each implementation, with a quota of 10 MiB; see also `room.suite.ts`. */
+/** The `BlobStore` contract, run on each implementation with a 10 MiB quota. See also `disk-space.suite.ts`. */
 export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStore>): void {
   let opened: OpenedStore;
   let store: BlobStore;
@@ -32,7 +32,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
   afterEach(() => opened.dispose());
 
   describe(`${name}: pieces`, () => {
-    it('makes a blob of pieces that come in any order', async () => {
+    it('assembles a blob from pieces that arrive in any order', async () => {
       const bytes = randomBytes(2 * MiB + 5);
       const digest = digestOf(bytes);
       expect(await store.open(digest, bytes.length)).toMatchObject({ isComplete: false, sizeBytes: bytes.length });
@@ -51,7 +51,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       { size: 1, algorithm: 'sha256' },
       { size: 256 * 1024, algorithm: 'sha512' },
       { size: 256 * 1024 + 1, algorithm: 'sha512' },
-    ] as const)('takes a blob of $size bytes with a $algorithm', async ({ size, algorithm }) => {
+    ] as const)('stores a blob of $size bytes with a $algorithm digest', async ({ size, algorithm }) => {
       const bytes = randomBytes(size);
       const digest = digestOf(bytes, algorithm);
       await fill(store, digest, bytes);
@@ -60,7 +60,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await store.verify(digest, forever)).toBe('intact');
     });
 
-    it('tells which pieces are there, with their hashes, and all of them once complete', async () => {
+    it('reports the stored pieces and their hashes', async () => {
       const bytes = randomBytes(3 * 256 * 1024);
       const digest = digestOf(bytes);
       const pieces = cut(bytes);
@@ -80,7 +80,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await holds(2)).toBe(true);
     });
 
-    it('refuses a piece with another hash or length, and is fine with one that is there', async () => {
+    it('rejects a piece with a wrong hash or length, and accepts a duplicate', async () => {
       const bytes = randomBytes(300_000);
       const digest = digestOf(bytes);
       const [first, second] = cut(bytes);
@@ -97,7 +97,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       });
     });
 
-    it('takes the same piece from several writers at once', async () => {
+    it('accepts concurrent writes of the same piece', async () => {
       const bytes = randomBytes(300_000);
       const digest = digestOf(bytes);
       const [first] = cut(bytes);
@@ -109,7 +109,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await store.complete(digest)).toEqual({ ok: true });
     });
 
-    it('drops what does not have its digest together', async () => {
+    it('deletes a blob whose pieces do not match its digest', async () => {
       const bytes = randomBytes(600_000);
       const digest = digestOf(randomBytes(5));
       await fill(store, digest, bytes);
@@ -119,7 +119,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(events).toEqual([]);
     });
 
-    it('says so when a blob has another size, lacks pieces, is not there or has a digest that is none', async () => {
+    it('rejects a different size, missing pieces, an unknown blob and an invalid digest', async () => {
       const bytes = randomBytes(600_000);
       const digest = digestOf(bytes);
       await fill(store, digest, bytes, [0]);
@@ -133,7 +133,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       await expect(store.open(absent, -1)).rejects.toMatchObject({ code: 'invalid-request' });
     });
 
-    it('gives each of several calls of complete the same answer', async () => {
+    it('returns the same result to concurrent calls of complete', async () => {
       const bytes = randomBytes(600_000);
       const digest = digestOf(bytes);
       await fill(store, digest, bytes);
@@ -143,7 +143,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
   });
 
   describe(`${name}: reading`, () => {
-    it('gives any range, in chunks of at most 1 MiB', async () => {
+    it('reads any range in chunks of at most 1 MiB', async () => {
       const bytes = randomBytes(3 * MiB + 17);
       const digest = await store.write(bytes);
       for (const [start, end] of [
@@ -171,7 +171,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await store.verify(digest, forever)).toBe('intact');
     });
 
-    it('waits for pieces, and holds the last one back until the whole was checked', async () => {
+    it('waits for pieces, and holds back the last one until the digest is verified', async () => {
       const bytes = randomBytes(3 * 256 * 1024);
       const digest = digestOf(bytes);
       await store.open(digest, bytes.length);
@@ -188,7 +188,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(got).toBe(bytes.length);
     });
 
-    it('ends readers that wait when the blob fails, keeps the pieces, and serves the next reader', async () => {
+    it('fails waiting readers when the blob fails, keeps the pieces, and serves the next reader', async () => {
       const bytes = randomBytes(600_000);
       const digest = digestOf(bytes);
       await fill(store, digest, bytes, [0]);
@@ -206,7 +206,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(Buffer.concat(await next).equals(bytes)).toBe(true);
     });
 
-    it('ends a reader with its signal, or when the blob is removed', async () => {
+    it('aborts a reader when its signal is aborted or the blob is removed', async () => {
       const bytes = randomBytes(600_000);
       const digest = digestOf(bytes);
       await store.open(digest, bytes.length);
@@ -225,7 +225,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       });
     });
 
-    it('goes on with the bytes of a push that brings the whole while a reader waits', async () => {
+    it('continues a waiting read when an upload completes the blob', async () => {
       const bytes = randomBytes(700_000);
       const digest = digestOf(bytes);
       await fill(store, digest, bytes, [0]);
@@ -238,7 +238,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect((await store.usage()).usedBytes).toBe(bytes.length);
     });
 
-    it('finds a damaged blob by reading it again, and removes it', async () => {
+    it('detects and removes a damaged blob on verify', async () => {
       const digest = await store.write(randomBytes(600_000));
       expect(await store.verify(digest, forever)).toBe('intact');
       await opened.damage(digest, 400_000);
@@ -248,7 +248,7 @@ export function blobStoreSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await store.verify(digest, forever)).toBe('absent');
     });
 
-    it('gives a small blob whole, and drops it instead when it is damaged', async () => {
+    it('reads a small blob into memory, and removes it if it is damaged', async () => {
       const bytes = randomBytes(5_000);
       const digest = await store.write(bytes);
       expect(Buffer.from(await readWhole(store, digest, 5_000)).equals(bytes)).toBe(true);

@@ -15,7 +15,7 @@ export function digestOf(bytes: Uint8Array, algorithm: 'sha256' | 'sha512' = 'sh
 
 export const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
-/** The pieces that all members cut these bytes into. */
+/** Splits data into pieces the same way every member does. */
 export function cut(bytes: Uint8Array): { piece: number; part: Uint8Array; sha256: string }[] {
   return Array.from({ length: pieceCountOf(bytes.length) }, (_, piece) => {
     const { start, end } = pieceRange(bytes.length, piece);
@@ -24,7 +24,7 @@ export function cut(bytes: Uint8Array): { piece: number; part: Uint8Array; sha25
   });
 }
 
-/** Opens the blob and puts all of its pieces, or those named. */
+/** Opens the blob and stores the given pieces, or all of them by default. */
 export async function fill(
   store: BlobStore,
   digest: Digest,
@@ -40,17 +40,17 @@ export async function fill(
   }
 }
 
-/** All bytes of a blob that is complete. */
+/** Reads a complete blob. */
 export async function readAll(store: BlobStore, digest: Digest): Promise<Buffer> {
   const end = store.stat(digest)?.sizeBytes ?? 0;
   return Buffer.concat(await chunksOf(store.read(digest, { start: 0, end }, new AbortController().signal)));
 }
 
-/** Copies: a chunk's memory is used again for the next one. */
+/** Collects copies of the chunks, because each chunk's buffer is reused. */
 export const chunksOf = (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array[]> =>
   Array.fromAsync(chunks, (chunk) => new Uint8Array(chunk));
 
-/** The body of a request, in chunks like those of a socket. */
+/** Yields a request body in socket-sized chunks. */
 export async function* bodyOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let start = 0; start < bytes.length; start += 65_536) yield bytes.subarray(start, start + 65_536);
 }

@@ -7,7 +7,7 @@ import { bodyOf, cut, digestOf, MiB, randomBytes, readAll } from './content.ts';
 
 const forever = new AbortController().signal;
 
-/** What every BlobStore keeps when images are pushed to it and when it fills up, with a quota of 10 MiB. */
+/** The `BlobStore` contract for uploads and eviction, with a 10 MiB quota. */
 export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStore>): void {
   let opened: OpenedStore;
   let store: BlobStore;
@@ -20,8 +20,8 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
   });
   afterEach(() => opened.dispose());
 
-  describe(`${name}: pushes`, () => {
-    it('stores what was pushed in several requests, and knows its pieces', async () => {
+  describe(`${name}: uploads`, () => {
+    it('stores a blob uploaded in several requests and computes its pieces', async () => {
       const bytes = randomBytes(2 * MiB + 3);
       const digest = digestOf(bytes);
       const { id } = await store.beginUpload();
@@ -37,7 +37,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
     });
 
     it.each(['sha256', 'sha512'] as const)(
-      'checks the %s, and an upload with another one is gone',
+      'verifies a %s digest and discards an upload that does not match',
       async (algorithm) => {
         const bytes = randomBytes(500_000);
         const good = await store.beginUpload();
@@ -52,7 +52,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       },
     );
 
-    it('takes an empty push', async () => {
+    it('accepts an empty upload', async () => {
       const { id } = await store.beginUpload();
       expect(await store.finishUpload(id, digestOf(new Uint8Array()))).toMatchObject({
         sizeBytes: 0,
@@ -60,7 +60,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       });
     });
 
-    it('refuses a body at another offset, and one beside another', async () => {
+    it('rejects an append at the wrong offset and a concurrent append', async () => {
       const { id } = await store.beginUpload();
       await store.append(id, bodyOf(randomBytes(10)), undefined);
       await expect(store.append(id, bodyOf(randomBytes(10)), 9)).rejects.toMatchObject({ code: 'conflict' });
@@ -78,7 +78,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(await slow).toEqual({ id, offsetBytes: 15 });
     });
 
-    it('keeps what came before a body broke, so that the client can go on from there', async () => {
+    it('keeps the data of an interrupted request so that the client can resume', async () => {
       const bytes = randomBytes(1_500_000);
       const { id } = await store.beginUpload();
       const broken = (async function* () {
@@ -93,7 +93,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect((await readAll(store, digestOf(bytes))).equals(bytes)).toBe(true);
     });
 
-    it('bounds the pushes under way, and ends those that stand still for ten minutes', async () => {
+    it('limits concurrent uploads and expires those that are idle for ten minutes', async () => {
       const first = await store.beginUpload();
       await store.append(first.id, bodyOf(randomBytes(1_000)), undefined);
       for (let n = 1; n < 64; n++) await store.beginUpload();
@@ -105,10 +105,10 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       const next = await store.beginUpload();
       await opened.clock.advance(11 * 60_000);
       await waitFor('the end of the push', () => store.upload(next.id) === undefined);
-      await waitFor('its room', async () => (await store.usage()).usedBytes === 0);
+      await waitFor('the space to be freed', async () => (await store.usage()).usedBytes === 0);
     });
 
-    it('forgets a cancelled push, also while its body comes', async () => {
+    it('discards a cancelled upload, even while its body is arriving', async () => {
       const { id } = await store.beginUpload();
       const body = (async function* () {
         yield randomBytes(1_000_000);
@@ -121,10 +121,10 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
     });
   });
 
-  describe(`${name}: room`, () => {
+  describe(`${name}: disk space`, () => {
     const ten = 10 * MiB;
 
-    it('evicts what was not used for longest, down to 70 % of the quota, when a write would exceed 90 %', async () => {
+    it('evicts the least recently used blobs down to 70 % of the quota when a write would exceed 90 %', async () => {
       const digests: Digest[] = [];
       for (let n = 0; n < 9; n++) {
         digests.push(await store.write(randomBytes(MiB)));
@@ -140,7 +140,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(removed.map((event) => event.digest)).toEqual(digests.slice(1, 4));
     });
 
-    it('spares what was used within the last minute as long as the quota lasts', async () => {
+    it('keeps blobs used in the last minute while the quota allows it', async () => {
       const digests: Digest[] = [];
       for (let n = 0; n < 10; n++) digests.push(await store.write(randomBytes(MiB)));
       expect(store.list()).toHaveLength(10);
@@ -149,7 +149,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(events.filter((event) => event.type === 'removed')).toHaveLength(1);
     });
 
-    it('never evicts what is pinned or being read, and says that there is no room yet', async () => {
+    it('never evicts blobs that are pinned or being read, and reports that it is temporarily full', async () => {
       const pinned = await store.write(randomBytes(5 * MiB));
       await store.pin([pinned, digestOf(randomBytes(1))], true);
       expect(await store.usage()).toMatchObject({ pinnedBytes: 5 * MiB });
@@ -158,9 +158,9 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       const chunks = store.read(read, { start: 0, end: 3 * MiB }, forever)[Symbol.asyncIterator]();
       await chunks.next();
       const refused = store.open(digestOf(randomBytes(2)), 3 * MiB);
-      await expect(refused).rejects.toMatchObject({ code: 'not-ready', message: expect.stringContaining('room') });
+      await expect(refused).rejects.toMatchObject({ code: 'not-ready', message: expect.stringContaining('is full') });
       const never = store.open(digestOf(randomBytes(2)), 6 * MiB);
-      await expect(never).rejects.toMatchObject({ code: 'not-stored', message: expect.stringContaining('room') });
+      await expect(never).rejects.toMatchObject({ code: 'not-stored', message: expect.stringContaining('is full') });
       expect(store.stat(read)).toBeDefined();
       await chunks.return?.();
       await store.open(digestOf(randomBytes(3)), 3 * MiB);
@@ -168,7 +168,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(store.stat(pinned)).toBeDefined();
     });
 
-    it('does not evict what is being pinned at the same time', async () => {
+    it('does not evict a blob that is being pinned', async () => {
       const digest = await store.write(randomBytes(5 * MiB));
       const pinning = store.pin([digest], true);
       await expect(store.open(digestOf(randomBytes(2)), 6 * MiB)).rejects.toThrow(/is full/);
@@ -176,13 +176,13 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(store.stat(digest)).toMatchObject({ isPinned: true, isComplete: true });
     });
 
-    it('evicts nothing in vain', async () => {
+    it('evicts nothing if that would not free enough space', async () => {
       const cached = await store.write(randomBytes(5 * MiB));
       await expect(store.open(digestOf(randomBytes(2)), 11 * MiB)).rejects.toMatchObject({ code: 'not-stored' });
       expect(store.stat(cached)).toBeDefined();
     });
 
-    it('lets a partial blob go only when nobody wanted it for a minute', async () => {
+    it('evicts a partial blob only after a minute without use', async () => {
       const partial = digestOf(randomBytes(1));
       await store.open(partial, 6 * MiB);
       await expect(store.open(digestOf(randomBytes(2)), 6 * MiB)).rejects.toMatchObject({ code: 'not-ready' });
@@ -192,7 +192,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(events).toEqual([{ type: 'removed', digest: partial }]);
     });
 
-    it('lets go of what is above the quota when it is no longer pinned', async () => {
+    it('evicts blobs over the quota once they are unpinned', async () => {
       const digests: Digest[] = [];
       for (let n = 0; n < 5; n++) digests.push(await store.write(randomBytes(2 * MiB)));
       await store.pin(digests, true);
@@ -201,14 +201,14 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect((await store.usage()).usedBytes).toBe(6 * MiB);
     });
 
-    it('gives the same room only once to writes that come together', async () => {
+    it('does not give the same space to concurrent writes', async () => {
       const opens = [1, 2, 3, 4].map((n) => store.open(digestOf(randomBytes(n)), 4 * MiB));
       const outcomes = await Promise.allSettled(opens);
       expect(outcomes.filter((outcome) => outcome.status === 'fulfilled')).toHaveLength(2);
       expect((await store.usage()).usedBytes).toBe(8 * MiB);
     });
 
-    it('stops a push for which there is no room, and keeps what came before', async () => {
+    it('stops an upload that runs out of space and keeps its earlier data', async () => {
       await store.pin([await store.write(randomBytes(8 * MiB))], true);
       const { id } = await store.beginUpload();
       const body = bodyOf(randomBytes(4 * MiB));
@@ -218,7 +218,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect((await store.usage()).usedBytes).toBe(8 * MiB);
     });
 
-    it('ends pushes that stood still for a minute when somebody needs their room', async () => {
+    it('aborts uploads that stalled for a minute when their space is needed', async () => {
       const left = await store.beginUpload();
       await store.append(left.id, bodyOf(randomBytes(6 * MiB)), undefined);
       await opened.clock.advance(30_000);
@@ -231,7 +231,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(store.upload(moving.id)).toMatchObject({ offsetBytes: MiB });
     });
 
-    it('does not end one that is being finished, however long the disk takes', async () => {
+    it('does not abort an upload that is being finished, however slow the disk is', async () => {
       const bytes = randomBytes(6 * MiB);
       const { id } = await store.beginUpload();
       await store.append(id, bodyOf(bytes), undefined);
@@ -242,7 +242,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       await other;
     });
 
-    it('counts what was removed as free', async () => {
+    it('counts removed blobs as free space', async () => {
       const digest = await store.write(randomBytes(5 * MiB));
       await store.pin([digest], true);
       await store.remove([digest]);

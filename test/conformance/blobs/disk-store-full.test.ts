@@ -14,9 +14,9 @@ describe('DiskStore on a full disk', () => {
   });
   afterEach(() => rm(disk, { recursive: true, force: true }));
 
-  it('refuses with not-stored, spoils nothing, goes on once there is space, and evicts to make some', async () => {
+  it('fails with not-stored, corrupts nothing, resumes once there is space, and evicts to free space', async () => {
     const script = join(import.meta.dirname, 'write-on-full-disk.ts');
-    // A disk of its own, in a namespace that ends with the process.
+    // Mount a small disk in a namespace that ends with the process.
     const command = 'mount -t tmpfs -o size=8m tmpfs "$2" && exec "$0" "$@"';
     const { stdout } = await run('unshare', ['-rm', 'sh', '-c', command, process.execPath, script, disk]);
     expect(stdout.trim().split('\n')).toEqual([

@@ -27,7 +27,7 @@ import { bodyOf, cut, digestOf, fill, MiB, randomBytes, readAll } from './conten
 const never = new AbortController().signal;
 const PIECE = 256 * 1024;
 
-describe('DiskStore after an end', () => {
+describe('DiskStore after a restart', () => {
   let directory: string;
   let layout: Layout;
   let clock: FakeClock;
@@ -41,7 +41,7 @@ describe('DiskStore after an end', () => {
     for (const store of stores.splice(0)) await store.close();
     await rm(directory, { recursive: true, force: true });
   });
-  /** One that was opened before and not closed stands for a process that was killed. */
+  /** Opens the store. An earlier store that was not closed simulates a killed process. */
   const openStore = async (): Promise<DiskStore> => {
     const store = await DiskStore.open({ directory, quotaBytes: 200 * MiB, minFreeBytes: 0, clock, log: silentLog });
     stores.push(store);
@@ -52,7 +52,7 @@ describe('DiskStore after an end', () => {
     return [...new PieceSet(cut(bytes).length, have)];
   };
 
-  it('knows its blobs, their pieces, pins and last uses', async () => {
+  it('restores its blobs with their pieces, pins and last-use times', async () => {
     const before = await openStore();
     const bytes = randomBytes(700_000);
     const [used, pinned] = [await before.write(bytes), await before.write(randomBytes(5))];
@@ -72,7 +72,7 @@ describe('DiskStore after an end', () => {
     expect((await readAll(after, used)).equals(bytes)).toBe(true);
   });
 
-  it.each(['closed', 'killed'])('goes on with a partial blob when it was %s', async (end) => {
+  it.each(['closed', 'killed'])('resumes a partial blob after the store was %s', async (end) => {
     const bytes = randomBytes(4 * PIECE);
     const before = await openStore();
     await fill(before, digestOf(bytes), bytes, [3, 1]);
@@ -87,7 +87,7 @@ describe('DiskStore after an end', () => {
     expect(await readdir(layout.partial)).toEqual([]);
   });
 
-  it('takes no piece for granted that was not synced, and forgets those whose bytes did not reach the disk', async () => {
+  it('re-hashes unsynced pieces and drops those that did not reach the disk', async () => {
     const bytes = randomBytes(4 * PIECE);
     const before = await openStore();
     await fill(before, digestOf(bytes), bytes, [0, 2]);
@@ -103,7 +103,7 @@ describe('DiskStore after an end', () => {
     expect(await again.complete(digestOf(bytes))).toEqual({ ok: true });
   });
 
-  it('reads a journal as far as it is whole, and goes on behind that', async () => {
+  it('reads a journal up to an incomplete line and appends from there', async () => {
     const bytes = randomBytes(4 * PIECE);
     const [before, journal] = [await openStore(), layout.journal(digestOf(bytes))];
     await fill(before, digestOf(bytes), bytes, [0, 1]);
@@ -131,7 +131,7 @@ describe('DiskStore after an end', () => {
     expect(digestOf(await readAll(await openStore(), digest))).toBe(digest);
   });
 
-  it('removes what interrupted pushes and writes left', async () => {
+  it('deletes the leftovers of interrupted uploads and writes', async () => {
     const before = await openStore();
     const digest = await before.write(randomBytes(10));
     await pushed(before, randomBytes(MiB));
@@ -144,7 +144,7 @@ describe('DiskStore after an end', () => {
     expect(await readdir(layout.blobFolder(digest))).toHaveLength(2);
   });
 
-  it('hashes a blob without metadata again, and drops metadata without a blob and a file that is cut short', async () => {
+  it('re-hashes a blob without metadata, and deletes orphaned metadata and truncated files', async () => {
     const before = await openStore();
     const bytes = [randomBytes(600_000), randomBytes(600_001), randomBytes(600_002)] as const;
     const [bare, lost, short] = await Promise.all(bytes.map((each) => before.write(each)));
@@ -161,7 +161,7 @@ describe('DiskStore after an end', () => {
     expect(await readFile(layout.blob(short)).catch(() => 'gone')).toBe('gone');
   });
 
-  it('notices while it reads that a file is gone or cut short', async () => {
+  it('detects a missing or truncated file while reading', async () => {
     const store = await openStore();
     const removed: string[] = [];
     store.onEvent((event) => event.type === 'removed' && removed.push(event.digest));
@@ -174,7 +174,7 @@ describe('DiskStore after an end', () => {
     expect(store.list()).toEqual([]);
   });
 
-  it('leaves the reserve of the disk free', async () => {
+  it('keeps the minimum free disk space', async () => {
     const options = { directory, quotaBytes: 200 * MiB, clock, log: silentLog };
     const store = await DiskStore.open({ ...options, minFreeBytes: 2 ** 50 });
     stores.push(store);
@@ -185,7 +185,7 @@ describe('DiskStore after an end', () => {
     expect(store.list()).toEqual([]);
   });
 
-  it('works on more partial blobs than it keeps files open', async () => {
+  it('handles more partial blobs than its limit on open files', async () => {
     const store = await openStore();
     const blobs = Array.from({ length: 100 }, () => randomBytes(300_000));
     for (const bytes of blobs) await fill(store, digestOf(bytes), bytes, [1]);
@@ -197,7 +197,7 @@ describe('DiskStore after an end', () => {
     expect(completed.every(({ ok }) => ok)).toBe(true);
   });
 
-  it('loses nothing acknowledged when the process is killed while it writes', async () => {
+  it('loses no acknowledged data when the process is killed while writing', async () => {
     for (let round = 0; round < 3; round++) {
       const said = await writeAndKill(directory, 30 + 15 * round);
       const store = await openStore();
@@ -221,7 +221,7 @@ async function pushed(store: DiskStore, bytes: Uint8Array): Promise<{ id: string
   return { id };
 }
 
-/** Lets a process of its own write, kills it once it has acknowledged so much, and gives back all it acknowledged. */
+/** Runs a writer process, kills it after `lines` acknowledgements, and returns everything that it acknowledged. */
 async function writeAndKill(directory: string, lines: number): Promise<readonly string[][]> {
   const script = join(import.meta.dirname, 'write-until-killed.ts');
   const child = spawn(process.execPath, [script, directory], { stdio: ['ignore', 'pipe', 'inherit'] });

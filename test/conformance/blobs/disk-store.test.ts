@@ -35,7 +35,7 @@ async function openStore(): Promise<OpenedStore> {
 describe('DiskStore', () => {
   blobStoreSuite('DiskStore', openStore);
 
-  it('gives a checked blob to its readers and its pieces to peers while a slow disk is still storing it', async () => {
+  it('serves a verified blob to readers and peers while a slow disk is still syncing it', async () => {
     const { store, dispose } = await openStore();
     onTestFinished(dispose);
     const bytes = randomBytes(MiB);
@@ -56,6 +56,6 @@ describe('DiskStore', () => {
   });
 });
 
-describe('DiskStore that fills up', () => {
+describe('DiskStore uploads and disk space', () => {
   diskSpaceSuite('DiskStore', openStore);
 });

@@ -7,8 +7,8 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes } from './content.ts';
 
 /*
- * Works on a disk of 8 MiB, which something else fills in the middle and leaves again. Prints one line for each step and what came
- * of it: `ok`, or the code of the error.
+ * Runs a store on an 8 MiB disk that another file fills up halfway through and later frees. Prints one line per step with
+ * its result: `ok` or the error code.
  */
 const [disk = ''] = process.argv.slice(2);
 const [directory, ballast] = [join(disk, 'store'), join(disk, 'ballast')];

@@ -4,8 +4,8 @@ import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { bodyOf, cut, digestOf, MiB, randomBytes } from './content.ts';
 
 /**
- * Stores blobs for ever, by pieces, by pushes and whole, and says each piece and blob once it is acknowledged. Started by
- * `disk-store-restart.test.ts`, which kills it in the middle.
+ * Stores blobs in a loop (by pieces, uploads and direct writes) and prints each acknowledged piece and blob.
+ * `disk-store-restart.test.ts` starts this process and kills it mid-write.
  */
 const [directory = ''] = process.argv.slice(2);
 const store = await DiskStore.open({

@@ -21,8 +21,8 @@ afterEach(async () => {
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;
 
-/** What comes back on a raw TLS connection until it is closed. */
-function talk(port: number, says: string, as?: Host): Promise<string> {
+/** Sends text on a raw TLS connection and returns everything received until it closes. */
+function talk(port: number, sends: string, as?: Host): Promise<string> {
   const credentials = as === undefined ? {} : { cert: as.certificate.cert, key: as.certificate.key };
   const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false, ...credentials });
   let heard = '';
@@ -30,7 +30,7 @@ function talk(port: number, says: string, as?: Host): Promise<string> {
     heard += chunk.toString('latin1');
   });
   socket.on('error', () => {});
-  socket.write(says);
+  socket.write(sends);
   return new Promise((resolve) => socket.once('close', () => resolve(heard)));
 }
 
@@ -44,25 +44,25 @@ async function senderOf(blob: Blob) {
   return pair;
 }
 
-describe('a piece server towards', () => {
-  it('a stranger with a sound certificate: not one byte', async () => {
+describe('the piece server', () => {
+  it('sends nothing to a non-member with a valid certificate', async () => {
     const blob = randomBlob(1_000);
     const { sender } = await senderOf(blob);
-    const stranger = await world.host();
-    expect(await talk(sender.server.port, get(blob), stranger)).toBe('');
-    stranger.client.setMembers([sender.identity.hostId]);
-    stranger.store.open(blob.digest, blob.bytes.length);
-    expect(await stranger.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
+    const outsider = await world.host();
+    expect(await talk(sender.server.port, get(blob), outsider)).toBe('');
+    outsider.client.setMembers([sender.identity.hostId]);
+    outsider.store.open(blob.digest, blob.bytes.length);
+    expect(await outsider.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
     expect(sender.server.stats.uploadedBytes).toBe(0);
   });
 
-  it('somebody without a certificate: not one byte', async () => {
+  it('sends nothing to a client without a certificate', async () => {
     const blob = randomBlob(1_000);
     const { sender } = await senderOf(blob);
     expect(await talk(sender.server.port, get(blob))).toBe('');
   });
 
-  it('somebody who speaks no TLS: nothing that helps', async () => {
+  it('sends nothing useful to a client that does not use TLS', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
     const socket = tcpConnect(sender.server.port, '127.0.0.1');
@@ -72,7 +72,7 @@ describe('a piece server towards', () => {
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
-  it('strangers that hold connections open: members still get in', async () => {
+  it('still accepts members while non-members hold connections open', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
     const { port } = sender.server;
@@ -85,7 +85,7 @@ describe('a piece server towards', () => {
     for (const socket of idle) socket.destroy();
   });
 
-  it('a member that is evicted while it gets a piece: the connection ends', async () => {
+  it('disconnects a member that is evicted during a transfer', async () => {
     const blob = randomBlob(1 * MiB);
     const { sender, receiver } = await senderOf(blob);
     sender.caps.upload.setRate(1_024);
@@ -100,27 +100,27 @@ describe('a piece server towards', () => {
   });
 
   it.each([
-    { name: 'another method', says: (blob: Blob) => get(blob).replace('GET', 'DELETE'), status: 405 },
-    { name: 'a body', says: (blob: Blob) => get(blob, 0, 'Content-Length: 5\r\nConnection: close\r\n'), status: 400 },
-    { name: 'a piece that cannot be', says: (blob: Blob) => get(blob, 99_999, 'Connection: close\r\n'), status: 404 },
+    { name: 'another method', sends: (blob: Blob) => get(blob).replace('GET', 'DELETE'), status: 405 },
+    { name: 'a body', sends: (blob: Blob) => get(blob, 0, 'Content-Length: 5\r\nConnection: close\r\n'), status: 400 },
+    { name: 'an out-of-range piece', sends: (blob: Blob) => get(blob, 99_999, 'Connection: close\r\n'), status: 404 },
     {
-      name: 'no number',
-      says: (blob: Blob) => get(blob).replace('/0 ', '/-1 ').replace('\r\n\r\n', '\r\nConnection: close\r\n\r\n'),
+      name: 'a non-numeric piece',
+      sends: (blob: Blob) => get(blob).replace('/0 ', '/-1 ').replace('\r\n\r\n', '\r\nConnection: close\r\n\r\n'),
       status: 404,
     },
     {
-      name: 'a path out of it',
-      says: () => 'GET /blobs/../../etc/passwd HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
+      name: 'a path traversal',
+      sends: () => 'GET /blobs/../../etc/passwd HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
       status: 404,
     },
-  ])('a member that asks for $name: $status', async ({ says, status }) => {
+  ])('returns $status for a request with $name', async ({ sends, status }) => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    const heard = await talk(sender.server.port, says(blob), receiver);
+    const heard = await talk(sender.server.port, sends(blob), receiver);
     expect(heard.split('\r\n')[0]).toContain(` ${status} `);
   });
 
-  it('a member that sends garbage or endless headers: the connection ends', async () => {
+  it('disconnects a member that sends garbage or endless headers', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
     expect(await talk(sender.server.port, '\0\0\0\0garbage\r\n\r\n', receiver)).toBe('');
@@ -128,10 +128,10 @@ describe('a piece server towards', () => {
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
-  it('a member that opens many connections: some', async () => {
+  it('limits the connections of one member', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    const answers = Array.from({ length: 30 }, () => {
+    const responses = Array.from({ length: 30 }, () => {
       const { cert, key } = receiver.certificate;
       const socket = connect({ host: '127.0.0.1', port: sender.server.port, rejectUnauthorized: false, cert, key });
       socket.on('error', () => {});
@@ -141,21 +141,21 @@ describe('a piece server towards', () => {
         socket.once('close', () => resolve(false));
       });
     });
-    const isAnswered = await Promise.all(answers);
-    expect(isAnswered.filter(Boolean).length).toBe(16);
+    const hasResponse = await Promise.all(responses);
+    expect(hasResponse.filter(Boolean).length).toBe(16);
   });
 });
 
-describe('a piece client towards', () => {
-  /** A member that answers every request with what `answer` does. */
-  async function rogue(blob: Blob, answer: (socket: TLSSocket) => void, clock?: FakeClock) {
+describe('the piece client', () => {
+  /** Starts a member that handles every request with `respond`. */
+  async function rogue(blob: Blob, respond: (socket: TLSSocket) => void, clock?: FakeClock) {
     const { sender, receiver } = await world.pair(clock);
     receiver.store.open(blob.digest, blob.bytes.length);
     const { cert, key } = sender.certificate;
     const server = createTlsServer({ cert, key, minVersion: 'TLSv1.3', requestCert: true, rejectUnauthorized: false });
     server.on('secureConnection', (socket) => {
       socket.on('error', () => {});
-      socket.once('data', () => answer(socket));
+      socket.once('data', () => respond(socket));
     });
     servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -166,29 +166,33 @@ describe('a piece client towards', () => {
   const flipped = (bytes: Buffer) => Buffer.from(bytes).fill((bytes[500] ?? 0) ^ 1, 500, 501);
 
   it.each([
-    { name: 'one wrong bit', reason: 'corrupt', says: (b: Buffer) => [head(b.length), flipped(b)] },
-    { name: 'a longer length', reason: 'corrupt', says: (b: Buffer) => [head(b.length + 1), b, 'x'] },
-    { name: 'a shorter length', reason: 'corrupt', says: (b: Buffer) => [head(b.length - 1), b.subarray(1)] },
-    { name: 'no length', reason: 'corrupt', says: () => ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'] },
+    { name: 'one wrong bit', reason: 'corrupt', sends: (b: Buffer) => [head(b.length), flipped(b)] },
+    { name: 'a longer length', reason: 'corrupt', sends: (b: Buffer) => [head(b.length + 1), b, 'x'] },
+    { name: 'a shorter length', reason: 'corrupt', sends: (b: Buffer) => [head(b.length - 1), b.subarray(1)] },
+    { name: 'no length', reason: 'corrupt', sends: () => ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'] },
     {
       name: 'a redirect',
       reason: 'absent',
-      says: () => ['HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1/\r\nContent-Length: 0\r\n\r\n'],
+      sends: () => ['HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1/\r\nContent-Length: 0\r\n\r\n'],
     },
-    { name: 'busy', reason: 'stalled', says: () => ['HTTP/1.1 503 x\r\nContent-Length: 0\r\n\r\n'] },
-    { name: 'garbage', reason: 'unreachable', says: () => ['\x01\x02garbage\r\n\r\n'] },
-    { name: 'endless headers', reason: 'unreachable', says: () => [`HTTP/1.1 200 OK\r\nX: ${'y'.repeat(100_000)}`] },
+    { name: 'status 503', reason: 'stalled', sends: () => ['HTTP/1.1 503 x\r\nContent-Length: 0\r\n\r\n'] },
+    { name: 'garbage', reason: 'unreachable', sends: () => ['\x01\x02garbage\r\n\r\n'] },
+    { name: 'endless headers', reason: 'unreachable', sends: () => [`HTTP/1.1 200 OK\r\nX: ${'y'.repeat(100_000)}`] },
     {
-      name: 'more than it said',
+      name: 'more data than its Content-Length',
       reason: 'unreachable',
-      says: (b: Buffer) => [Buffer.concat([Buffer.from(head(b.length)), b, Buffer.from('x')])],
+      sends: (b: Buffer) => [Buffer.concat([Buffer.from(head(b.length)), b, Buffer.from('x')])],
     },
-    { name: 'an end half way', reason: 'unreachable', says: (b: Buffer) => [head(b.length), b.subarray(0, 400), null] },
-    { name: 'an end at once', reason: 'unreachable', says: () => [null] },
-  ])('a member that answers with $name: $reason', async ({ says, reason }) => {
+    {
+      name: 'a close halfway through',
+      reason: 'unreachable',
+      sends: (b: Buffer) => [head(b.length), b.subarray(0, 400), null],
+    },
+    { name: 'an immediate close', reason: 'unreachable', sends: () => [null] },
+  ])('reports $reason when a member responds with $name', async ({ sends, reason }) => {
     const blob = randomBlob(1_000);
     const { receiver, request } = await rogue(blob, (socket) => {
-      for (const part of says(blob.bytes)) {
+      for (const part of sends(blob.bytes)) {
         if (part === null) socket.destroySoon();
         else socket.write(part);
       }
@@ -197,18 +201,18 @@ describe('a piece client towards', () => {
     expect(receiver.store.pieces(blob.digest)).toEqual([]);
   });
 
-  it('a member that sends its answer in crumbs: takes it', async () => {
+  it('accepts a response that arrives in tiny fragments', async () => {
     const blob = randomBlob(1_000);
     const { receiver, request } = await rogue(blob, async (socket) => {
-      const answer = Buffer.concat([Buffer.from(head(blob.bytes.length)), blob.bytes]);
-      for (let at = 0; at < answer.length; at += 7) {
-        await new Promise((resolve) => socket.write(answer.subarray(at, at + 7), resolve));
+      const respond = Buffer.concat([Buffer.from(head(blob.bytes.length)), blob.bytes]);
+      for (let at = 0; at < respond.length; at += 7) {
+        await new Promise((resolve) => socket.write(respond.subarray(at, at + 7), resolve));
       }
     });
     expect(await receiver.client.fetchPiece(request, never)).toEqual({ ok: true, bytes: 1_000 });
   });
 
-  it('a member that says more than it was asked: ends the connection', async () => {
+  it('closes the connection when a member sends unrequested data', async () => {
     const blob = randomBlob(1_000);
     let rest: TLSSocket | undefined;
     const { receiver, request } = await rogue(blob, (socket) => {
@@ -221,7 +225,7 @@ describe('a piece client towards', () => {
     await waitFor('the end of the connection', () => rest?.destroyed);
   });
 
-  it('a member that falls silent half way: stalled', async () => {
+  it('reports stalled when a member stops sending halfway', async () => {
     const clock = new FakeClock();
     const blob = randomBlob(1_000);
     let hasBegun = false;
@@ -232,17 +236,17 @@ describe('a piece client towards', () => {
     };
     const { receiver, request } = await rogue(blob, begin, clock);
     const got = receiver.client.fetchPiece(request, never);
-    await waitFor('the answer to begin', () => hasBegun);
+    await waitFor('the response to start', () => hasBegun);
     const end = await waitFor('the fetch to end', async () => {
       await clock.advance(1_000);
       return Promise.race([got, undefined]);
     });
     expect(end).toEqual({ ok: false, reason: 'stalled' });
-    // 400 bytes may or may not have come before time was moved on.
+    // The 400 bytes may or may not have arrived before the clock advanced.
     expect(receiver.client.stats.wastedBytes).toBe(receiver.client.stats.downloadedBytes);
   });
 
-  it('a member that never finishes its handshake: unreachable', async () => {
+  it('reports unreachable when a member never finishes the handshake', async () => {
     const clock = new FakeClock();
     const blob = randomBlob(1_000);
     const { sender, receiver } = await world.pair(clock);
@@ -257,7 +261,7 @@ describe('a piece client towards', () => {
     expect(end).toEqual({ ok: false, reason: 'unreachable' });
   });
 
-  it('another member at the address of the one it wants: asks it for nothing', async () => {
+  it('sends no request when a different member is at the address', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await world.pair();
     const impostor = await world.host();
@@ -268,7 +272,7 @@ describe('a piece client towards', () => {
     expect(impostor.server.stats.uploadedBytes).toBe(0);
   });
 
-  it('a host that is no member any more: takes nothing, also when it was connected', async () => {
+  it('fetches nothing from a removed member, even on an existing connection', async () => {
     const blob = randomBlob(1 * MiB);
     const { sender, receiver } = await senderOf(blob);
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });

@@ -6,14 +6,14 @@ import { ask, introduce, randomBlob, World } from './world.ts';
 const MiB = 1_048_576;
 const never = new AbortController().signal;
 
-describe('pieces between two members', () => {
+describe('piece transfer between two members', () => {
   let world: World;
   beforeEach(() => {
     world = new World();
   });
   afterEach(() => world.close());
 
-  it('brings every piece of a blob, the short last one too', async () => {
+  it('transfers every piece of a blob, including the short last one', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(3 * MiB + 12_345);
     sender.store.fill(blob.digest, blob.bytes);
@@ -26,7 +26,7 @@ describe('pieces between two members', () => {
     expect(receiver.client.stats).toEqual({ downloadedBytes: blob.bytes.length, wastedBytes: 0 });
   });
 
-  it('brings the one piece of an empty blob', async () => {
+  it('transfers the single piece of an empty blob', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(0);
     sender.store.fill(blob.digest, blob.bytes);
@@ -34,7 +34,7 @@ describe('pieces between two members', () => {
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: true, bytes: 0 });
   });
 
-  it('brings what is there of a blob that is still arriving, and says what is not', async () => {
+  it('transfers the available pieces of a partial blob and reports the others as absent', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(1 * MiB);
     sender.store.set(blob.digest, 2, blob.bytes);
@@ -45,7 +45,7 @@ describe('pieces between two members', () => {
     expect(await receiver.client.fetchPiece(ask(sender, other, 0), never)).toEqual({ ok: false, reason: 'absent' });
   });
 
-  it('says when there is no room for it here', async () => {
+  it('reports not-stored when the local store is full', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(1_000);
     sender.store.fill(blob.digest, blob.bytes);
@@ -55,18 +55,18 @@ describe('pieces between two members', () => {
     expect(receiver.client.stats.wastedBytes).toBe(1_000);
   });
 
-  it('finds the peer behind addresses where nobody or somebody else is', async () => {
+  it('skips addresses that are unreachable or belong to another host', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(1_000);
     sender.store.fill(blob.digest, blob.bytes);
     receiver.store.open(blob.digest, blob.bytes.length);
     const request = ask(sender, blob, 0);
-    // Nothing listens there: servers here bind 127.0.0.1 only.
+    // Nothing listens on this address, because the test servers bind only to 127.0.0.1.
     const from = { ...request.from, addresses: ['127.0.0.2', 'no-such-host.invalid', '127.0.0.1'] };
     expect(await receiver.client.fetchPiece({ ...request, from }, never)).toMatchObject({ ok: true });
   });
 
-  it('goes on after the peer has closed an idle connection', async () => {
+  it('reconnects after the peer closed an idle connection', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(1 * MiB);
     sender.store.fill(blob.digest, blob.bytes);
@@ -77,7 +77,7 @@ describe('pieces between two members', () => {
     expect(await receiver.client.fetchPiece(ask(sender, blob, 1), never)).toMatchObject({ ok: true });
   });
 
-  it('keeps to the caps of both sides, and to a new one at once', async () => {
+  it('respects the bandwidth limits of both sides and applies a new limit immediately', async () => {
     const clock = new FakeClock();
     const { sender, receiver } = await world.pair(clock);
     const blob = randomBlob(256 * 1_024);
@@ -92,13 +92,13 @@ describe('pieces between two members', () => {
     receiver.caps.download.setRate(1_024);
     sender.caps.upload.setRate(undefined);
     await waitFor('the download to wait for its turn', () => receiver.caps.download.waiting === 1);
-    // Waiting for one's own cap is no stall.
+    // Waiting for our own bandwidth limit is not a stall.
     await clock.advance(10_000);
     receiver.caps.download.setRate(undefined);
     expect(await got).toMatchObject({ ok: true });
   });
 
-  it('has a piece only when its own cap has let all of it through', async () => {
+  it('finishes a piece only after all of it has passed the download limit', async () => {
     const { sender, receiver } = await world.pair(new FakeClock());
     const blob = randomBlob(10_000);
     sender.store.fill(blob.digest, blob.bytes);
@@ -113,7 +113,7 @@ describe('pieces between two members', () => {
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
-  it('ends a fetch at once when it is cancelled, and can fetch again', async () => {
+  it('cancels a fetch immediately and can fetch again', async () => {
     const { sender, receiver } = await world.pair();
     const blob = randomBlob(256 * 1_024);
     sender.store.fill(blob.digest, blob.bytes);

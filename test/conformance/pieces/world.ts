@@ -37,7 +37,7 @@ export function randomBlob(sizeBytes: number): Blob {
   return { bytes, digest: digestOf(bytes), piece };
 }
 
-/** One host's side of the exchange. */
+/** One host's piece server, client and store. */
 export interface Host {
   readonly identity: HostIdentity;
   readonly certificate: HostCertificate;
@@ -47,7 +47,7 @@ export interface Host {
   readonly caps: { readonly upload: TokenBucket; readonly download: TokenBucket };
 }
 
-/** Hosts with servers on loopback. Call `close` in the end. */
+/** Creates hosts with piece servers on loopback. Call `close` when done. */
 export class World {
   readonly #hosts: Host[] = [];
 
@@ -59,7 +59,7 @@ export class World {
     const listen = { address: '127.0.0.1', port: 0 };
     const buffers = new BufferPool(clock);
     const server = await PieceServer.listen({
-      store: store,
+      store,
       certificate,
       listen,
       upload: caps.upload,
@@ -67,13 +67,13 @@ export class World {
       clock,
       log: silentLog,
     });
-    const client = new PieceClient({ store: store, certificate, download: caps.download, buffers, clock });
+    const client = new PieceClient({ store, certificate, download: caps.download, buffers, clock });
     const host: Host = { identity, certificate, store, server, client, caps };
     this.#hosts.push(host);
     return host;
   }
 
-  /** Two hosts that are members to each other. */
+  /** Creates two hosts that know each other as members. */
   async pair(clock: Clock = systemClock): Promise<{ readonly sender: Host; readonly receiver: Host }> {
     const [sender, receiver] = [await this.host(clock), await this.host(clock)];
     introduce(sender, receiver);
@@ -94,7 +94,7 @@ export function introduce(...hosts: readonly Host[]): void {
   }
 }
 
-/** Asks `giver` for a piece of a blob. */
+/** Builds a request for one piece of a blob from `sender`. */
 export function ask(sender: Host, blob: Blob, piece: number, port = sender.server.port): FetchPiece {
   return {
     digest: blob.digest,

@@ -8,7 +8,7 @@ import { type Digest, isDigest } from '../../../protocol/digest.ts';
 
 export interface RegistryResponse {
   readonly status: number;
-  /** What the status line says behind it. */
+  /** The reason phrase of the status line. */
   readonly reason: string;
   readonly headers: IncomingMessage['headers'];
   readonly body: Buffer;
@@ -16,11 +16,11 @@ export interface RegistryResponse {
 
 export interface RequestOptions {
   readonly headers?: OutgoingHttpHeaders;
-  /** An iterable is sent with chunked encoding, without a length. */
+  /** An iterable is sent with chunked encoding and no Content-Length. */
   readonly body?: Uint8Array | string | Iterable<Uint8Array>;
 }
 
-/** A registry client that sends what it is told to: paths are not normalised, lengths not corrected, faults not hidden. */
+/** A raw registry client. It does not normalise paths, correct lengths or hide errors. */
 export class RegistryClient {
   readonly #base: URL;
   readonly #headers: OutgoingHttpHeaders;
@@ -30,13 +30,13 @@ export class RegistryClient {
     this.#headers = headers;
   }
 
-  /** The request as it is open; for those that end it halfway. */
+  /** Returns the open request, for tests that abort it halfway. */
   open(method: string, path: string, headers: OutgoingHttpHeaders = {}): ClientRequest {
     const { protocol, hostname, port } = this.#base;
     const options = { method, path, hostname, port, agent: false, headers: { ...this.#headers, ...headers } };
     const isTls = protocol === 'https:';
     const request = isTls ? httpsRequest({ ...options, rejectUnauthorized: false }) : httpRequest(options);
-    // Who waits for the answer hears of errors; once it is there, the rest of the request may break.
+    // `responseTo` reports errors before the response. After the response, the rest of the request is allowed to fail.
     return request.on('error', () => {});
   }
 
@@ -44,16 +44,16 @@ export class RegistryClient {
     const isWhole = typeof body === 'string' || body instanceof Uint8Array;
     const length = isWhole ? { 'Content-Length': Buffer.byteLength(body) } : {};
     const request = this.open(method, path, { ...length, ...headers });
-    const answered = responseTo(request);
+    const responded = responseTo(request);
     if (isWhole) request.end(body);
     else {
       for (const chunk of body ?? []) request.write(chunk);
       request.end();
     }
-    return await answered;
+    return await responded;
   }
 
-  /** What comes back for these bytes on a connection of their own, until that ends. Reads only once all were sent. */
+  /** Sends raw bytes on a new connection, then reads everything until the connection closes. */
   async raw(bytes: string): Promise<{ readonly text: string; readonly wasReset: boolean }> {
     const socket = connect(Number(this.#base.port), this.#base.hostname);
     let text = '';
@@ -74,7 +74,7 @@ export class RegistryClient {
     return locationOf(await this.ask('POST', `/v2/${repository}/blobs/uploads/`));
   }
 
-  /** As docker does it: one PATCH of unknown length, then an empty PUT. */
+  /** Pushes a blob like Docker does: one PATCH of unknown length, then an empty PUT. */
   async pushBlob(repository: string, bytes: Uint8Array): Promise<Digest> {
     const digest = digestOf(bytes);
     const sent = await this.ask('PATCH', await this.startUpload(repository), { body: [bytes] });
@@ -111,20 +111,20 @@ export const withDigest = (location: string, digest: string): string =>
 export const randomBlob = (sizeBytes = 1_000): Uint8Array => randomBytes(sizeBytes);
 
 let names = 0;
-/** A repository that no other test uses, also against a registry that keeps what it has. */
+/** Returns a unique repository name, even on a registry that has data from earlier runs. */
 export const newRepository = (): string => `conformance/r${randomBytes(5).toString('hex')}${names++}`;
 
 export function locationOf({ status, headers }: RegistryResponse): string {
-  if (headers.location === undefined) throw new Error(`no Location in an answer with ${status}`);
+  if (headers.location === undefined) throw new Error(`no Location in a response with status ${status}`);
   return headers.location;
 }
 
 export const jsonOf = ({ body }: RegistryResponse): unknown => JSON.parse(body.toString());
 
-/** The code of an error body of the specification; undefined when it is none. */
-export function errorCode(answer: RegistryResponse): string | undefined {
-  if (answer.headers['content-type'] !== 'application/json') return undefined;
-  const { errors } = Object(jsonOf(answer));
+/** Returns the code of an OCI error response, or undefined for any other response. */
+export function errorCode(reply: RegistryResponse): string | undefined {
+  if (reply.headers['content-type'] !== 'application/json') return undefined;
+  const { errors } = Object(jsonOf(reply));
   const code: unknown = Array.isArray(errors) ? Object(errors[0]).code : undefined;
   return typeof code === 'string' ? code : undefined;
 }
@@ -146,7 +146,7 @@ export interface Descriptor {
   readonly [field: string]: unknown;
 }
 
-/** Spaces and all: it has to come back byte by byte. */
+/** Creates a manifest with extra whitespace, to check that it is returned byte for byte. */
 export function manifestOf(content: object, mediaType = OCI_MANIFEST): Manifest {
   const bytes = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, ...content }, undefined, 3));
   return { mediaType, bytes, digest: digestOf(bytes) };
@@ -166,7 +166,7 @@ export const layerOf = (bytes: Uint8Array, mediaType = 'application/vnd.oci.imag
 
 const CONFIG = Buffer.from('{"architecture":"amd64","os":"linux"}');
 
-/** An image of one layer, its blobs pushed, its manifest not. */
+/** Creates a one-layer image and pushes its blobs, but not its manifest. */
 export async function newImage(client: RegistryClient, repository: string, more: object = {}): Promise<Manifest> {
   const layer = randomBlob();
   await client.pushBlob(repository, CONFIG);

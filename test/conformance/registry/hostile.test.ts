@@ -16,7 +16,7 @@ const STALL_MS = 60_000;
 const EXCHANGES_MAX = 2_048;
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 
-describe('what is no name', () => {
+describe('an invalid repository name', () => {
   it.each([
     '..',
     '../..',
@@ -47,24 +47,24 @@ describe('what is no name', () => {
     'host:port/a',
     'host:5000',
     '_catalog/x',
-  ])('is refused: %s', async (name) => {
+  ])('is rejected: %s', async (name) => {
     for (const rest of ['tags/list', 'manifests/latest', `blobs/${DIGEST}`, `referrers/${DIGEST}`]) {
-      const answer = await world.client.ask('GET', `/v2/${name}/${rest}`);
-      expect([answer.status, errorCode(answer)], rest).toEqual([400, 'NAME_INVALID']);
+      const reply = await world.client.ask('GET', `/v2/${name}/${rest}`);
+      expect([reply.status, errorCode(reply)], rest).toEqual([400, 'NAME_INVALID']);
     }
     expect(world.backend.calls).toEqual([]);
   });
 
-  it('is refused in what a name is put in front of', async () => {
+  it('is rejected in the ns parameter', async () => {
     for (const ns of ['', 'a/b', 'docker.io/x', '..', 'nodots', 'docker.io&ns=ghcr.io', 'a.b:x', '%00.a']) {
-      const answer = await world.client.ask('GET', `/v2/library/app/manifests/latest?ns=${ns}`);
-      expect([answer.status, errorCode(answer)], ns).toEqual([400, 'NAME_INVALID']);
+      const reply = await world.client.ask('GET', `/v2/library/app/manifests/latest?ns=${ns}`);
+      expect([reply.status, errorCode(reply)], ns).toEqual([400, 'NAME_INVALID']);
     }
     expect(world.backend.calls).toEqual([]);
   });
 });
 
-describe('what is no digest', () => {
+describe('an invalid digest', () => {
   it.each([
     'sha256:',
     'sha256:abc',
@@ -78,16 +78,16 @@ describe('what is no digest', () => {
     `:${'a'.repeat(64)}`,
     `__proto__:${'a'.repeat(64)}`,
     `sha256:${'a'.repeat(62)}%0a`,
-  ])('is refused: %s', async (digest) => {
+  ])('is rejected: %s', async (digest) => {
     for (const place of ['blobs', 'manifests', 'referrers']) {
-      const answer = await world.client.ask('GET', `/v2/team/app/${place}/${digest}`);
-      expect([answer.status, errorCode(answer)], place).toEqual([400, 'DIGEST_INVALID']);
+      const reply = await world.client.ask('GET', `/v2/team/app/${place}/${digest}`);
+      expect([reply.status, errorCode(reply)], place).toEqual([400, 'DIGEST_INVALID']);
     }
     expect(world.backend.calls).toEqual([]);
   });
 });
 
-describe('a path that is none', () => {
+describe('an invalid path', () => {
   it.each([
     '/',
     '/v1/',
@@ -99,18 +99,18 @@ describe('a path that is none', () => {
     '//v2/',
     '*',
     'http://a/v2/',
-  ])('is answered with an error that engines can read: %s', async (path) => {
-    const answer = await world.client.ask('GET', path);
-    expect(errorCode(answer)).toBeDefined();
-    expect([400, 404]).toContain(answer.status);
+  ])('gets an error that Docker can parse: %s', async (path) => {
+    const reply = await world.client.ask('GET', path);
+    expect(errorCode(reply)).toBeDefined();
+    expect([400, 404]).toContain(reply.status);
   });
 
-  it('is refused when it is too long', async () => {
-    const answer = await world.client.ask('GET', `/v2/a/tags/list?last=${'x'.repeat(5_000)}`);
-    expect([answer.status, errorCode(answer)]).toEqual([414, 'UNSUPPORTED']);
+  it('is rejected if it is too long', async () => {
+    const reply = await world.client.ask('GET', `/v2/a/tags/list?last=${'x'.repeat(5_000)}`);
+    expect([reply.status, errorCode(reply)]).toEqual([414, 'UNSUPPORTED']);
   });
 
-  it('says what can be done when the method is wrong', async () => {
+  it('lists the allowed methods after a wrong method', async () => {
     for (const [path, allow] of [
       ['/v2/', 'GET, HEAD'],
       ['/v2/a/tags/list', 'GET, HEAD'],
@@ -118,14 +118,14 @@ describe('a path that is none', () => {
       [`/v2/a/blobs/${DIGEST}`, 'GET, HEAD, DELETE'],
       ['/v2/a/blobs/uploads/', 'POST'],
     ] as const) {
-      const answer = await world.client.ask('PATCH', path);
-      expect([answer.status, answer.headers.allow, errorCode(answer)], path).toEqual([405, allow, 'UNSUPPORTED']);
+      const reply = await world.client.ask('PATCH', path);
+      expect([reply.status, reply.headers.allow, errorCode(reply)], path).toEqual([405, allow, 'UNSUPPORTED']);
     }
   });
 });
 
-describe('a body', () => {
-  it('of a manifest needs a media type that is one', async () => {
+describe('a request body', () => {
+  it('needs a valid media type for a manifest', async () => {
     const { bytes } = await newImage(world.client, 'team/app');
     for (const type of ['', 'x', 'a/b/c', 'application/vnd.ü', `${'x'.repeat(200)}/y`, '../..']) {
       const headers = { 'Content-Type': Buffer.from(type).toString('latin1') };
@@ -138,7 +138,7 @@ describe('a body', () => {
     expect((await world.client.ask('HEAD', '/v2/team/app/manifests/v1')).headers['content-type']).toBe(OCI_MANIFEST);
   });
 
-  it('of broken chunks is refused and nothing is left', async () => {
+  it('with malformed chunks is rejected and leaves nothing behind', async () => {
     const path = await world.client.startUpload('team/app');
     const head = `PATCH ${path} HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n`;
     for (const body of ['zz\r\nabc\r\n', '5\r\nabcdefgh\r\n', '-1\r\n', 'ffffffffffffffffff\r\na']) {
@@ -146,7 +146,7 @@ describe('a body', () => {
     }
   });
 
-  it('with two lengths is refused', async () => {
+  it('with two Content-Length headers is rejected', async () => {
     const head = 'POST /v2/a/blobs/uploads/ HTTP/1.1\r\nHost: a\r\n';
     const lengths = ['Content-Length: 3\r\nTransfer-Encoding: chunked', 'Content-Length: 3\r\nContent-Length: 4'];
     for (const length of [...lengths, 'Content-Length: -1', 'Content-Length: 1e9']) {
@@ -163,14 +163,14 @@ describe('a connection', () => {
     expect((await world.client.raw(headers)).text).toMatch(/^HTTP\/1\.1 431 [\s\S]*"UNSUPPORTED"/);
   });
 
-  it('gets no more in a blob than the blob, whatever it sends meanwhile', async () => {
+  it('never receives an error in the middle of a blob, whatever it sends', async () => {
     const digest = await world.store.write(new Uint8Array(8_000_000).fill(120));
     const get = `GET /v2/a/blobs/${digest} HTTP/1.1\r\nHost: a\r\n\r\n`;
     const { text } = await world.client.raw(`${get}\x00garbage\r\n\r\n`);
     expect(text.match(/HTTP\/1\.1/g) ?? []).not.toHaveLength(2);
   });
 
-  it('may send requests ahead of the answers, but only so many are worked at', async () => {
+  it('may pipeline requests, up to the concurrency limit', async () => {
     world.backend.hangAt('wantBlob');
     const get = `GET /v2/a/blobs/${DIGEST} HTTP/1.1\r\nHost: a\r\n`;
     let isOver = false;

@@ -13,8 +13,8 @@ import {
 } from './client.ts';
 import { artifact } from './manifests.suite.ts';
 
-const nextOf = (answer: RegistryResponse): string | undefined =>
-  /^<([^>]+)>; rel="next"$/.exec(String(answer.headers.link))?.[1];
+const nextOf = (reply: RegistryResponse): string | undefined =>
+  /^<([^>]+)>; rel="next"$/.exec(String(reply.headers.link))?.[1];
 
 export function listsSuite(clientOf: () => RegistryClient): void {
   tagsSuite(clientOf);
@@ -32,18 +32,18 @@ function tagsSuite(clientOf: () => RegistryClient): void {
       for (const tag of [...all].reverse()) await clientOf().pushManifest(repository, tag, image);
     });
 
-    it('are listed in lexical order, whatever their case', async () => {
-      const answer = await clientOf().ask('GET', path);
-      expect(jsonOf(answer)).toEqual({ name: repository, tags: all });
-      expect(nextOf(answer)).toBeUndefined();
+    it('are listed in case-insensitive lexical order', async () => {
+      const reply = await clientOf().ask('GET', path);
+      expect(jsonOf(reply)).toEqual({ name: repository, tags: all });
+      expect(nextOf(reply)).toBeUndefined();
     });
 
-    it('come page by page, each with a link to the next', async () => {
+    it('are paginated with a link to the next page', async () => {
       const pages: unknown[] = [];
       for (let next: string | undefined = `${path}?n=4`; next !== undefined; ) {
-        const answer: RegistryResponse = await clientOf().ask('GET', next);
-        pages.push(Object(jsonOf(answer)).tags);
-        next = nextOf(answer);
+        const reply: RegistryResponse = await clientOf().ask('GET', next);
+        pages.push(Object(jsonOf(reply)).tags);
+        next = nextOf(reply);
       }
       expect(pages).toEqual([all.slice(0, 4), all.slice(4)]);
     });
@@ -55,18 +55,18 @@ function tagsSuite(clientOf: () => RegistryClient): void {
       { query: 'n=100', tags: all, hasNext: false },
       { query: 'n=0', tags: [], hasNext: false },
       { query: 'last=zzz', tags: [], hasNext: false },
-    ])('answer $query', async ({ query, tags, hasNext }) => {
-      const answer = await clientOf().ask('GET', `${path}?${query}`);
-      expect(Object(jsonOf(answer)).tags).toEqual(tags);
-      expect(nextOf(answer) !== undefined).toBe(hasNext);
+    ])('are listed for $query', async ({ query, tags, hasNext }) => {
+      const reply = await clientOf().ask('GET', `${path}?${query}`);
+      expect(Object(jsonOf(reply)).tags).toEqual(tags);
+      expect(nextOf(reply) !== undefined).toBe(hasNext);
     });
 
-    it('need a number that is one, and a repository that is there', async () => {
+    it('require a valid page size and an existing repository', async () => {
       for (const n of ['-1', 'x', '1e3', '']) {
         expect((await clientOf().ask('GET', `${path}?n=${n}`)).status, n).toBe(400);
       }
-      const answer = await clientOf().ask('GET', `/v2/${newRepository()}/tags/list`);
-      expect([answer.status, errorCode(answer)]).toEqual([404, 'NAME_UNKNOWN']);
+      const reply = await clientOf().ask('GET', `/v2/${newRepository()}/tags/list`);
+      expect([reply.status, errorCode(reply)]).toEqual([404, 'NAME_UNKNOWN']);
     });
   });
 }
@@ -78,8 +78,8 @@ function referrersSuite(clientOf: () => RegistryClient): void {
     let image: Manifest;
     let made: Manifest[];
     const ask = (query = '') => clientOf().ask('GET', `/v2/${repository}/referrers/${image.digest}${query}`);
-    const digestsOf = (answer: RegistryResponse): unknown[] =>
-      Object(jsonOf(answer)).manifests.map((m: object) => Object(m).digest);
+    const digestsOf = (reply: RegistryResponse): unknown[] =>
+      Object(jsonOf(reply)).manifests.map((m: object) => Object(m).digest);
 
     beforeAll(async () => {
       image = await newImage(clientOf(), repository);
@@ -93,31 +93,31 @@ function referrersSuite(clientOf: () => RegistryClient): void {
       for (const manifest of made) await clientOf().pushManifest(repository, manifest.digest, manifest);
     });
 
-    it('are an index with their types and annotations', async () => {
-      const answer = await ask();
-      expect([answer.status, answer.headers['content-type']]).toEqual([200, OCI_INDEX]);
-      expect(answer.headers['oci-filters-applied']).toBeUndefined();
-      expect(jsonOf(answer)).toMatchObject({ schemaVersion: 2, mediaType: OCI_INDEX });
-      expect(digestsOf(answer).sort()).toEqual(made.map(({ digest }) => digest).sort());
-      const found = Object(jsonOf(answer)).manifests.find((m: object) => Object(m).artifactType === sbom);
+    it('are returned as an index with their types and annotations', async () => {
+      const reply = await ask();
+      expect([reply.status, reply.headers['content-type']]).toEqual([200, OCI_INDEX]);
+      expect(reply.headers['oci-filters-applied']).toBeUndefined();
+      expect(jsonOf(reply)).toMatchObject({ schemaVersion: 2, mediaType: OCI_INDEX });
+      expect(digestsOf(reply).sort()).toEqual(made.map(({ digest }) => digest).sort());
+      const found = Object(jsonOf(reply)).manifests.find((m: object) => Object(m).artifactType === sbom);
       expect(found).toMatchObject({ size: made[0]?.bytes.length, annotations: { 'org.example.by': 'a test' } });
     });
 
-    it('can be had of one type only', async () => {
-      const answer = await ask(`?artifactType=${encodeURIComponent(signature)}`);
-      expect(answer.headers['oci-filters-applied']).toBe('artifactType');
-      expect(digestsOf(answer)).toEqual([made[1]?.digest]);
+    it('can be filtered by artifact type', async () => {
+      const reply = await ask(`?artifactType=${encodeURIComponent(signature)}`);
+      expect(reply.headers['oci-filters-applied']).toBe('artifactType');
+      expect(digestsOf(reply)).toEqual([made[1]?.digest]);
       expect(digestsOf(await ask('?artifactType=application/x'))).toEqual([]);
     });
 
-    it('are none of a manifest that nobody knows, and no answer to what is no digest', async () => {
+    it('are empty for an unknown manifest, and an error for an invalid digest', async () => {
       const none = await clientOf().ask('GET', `/v2/${newRepository()}/referrers/${digestOf('nobody')}`);
       expect([none.status, none.headers['content-type'], digestsOf(none)]).toEqual([200, OCI_INDEX, []]);
       const wrong = await clientOf().ask('GET', `/v2/${repository}/referrers/latest`);
       expect([wrong.status, errorCode(wrong)]).toEqual([400, 'DIGEST_INVALID']);
     });
 
-    it('are fewer once one was deleted', async () => {
+    it('no longer include a deleted manifest', async () => {
       const [first, second] = made;
       await clientOf().ask('DELETE', `/v2/${repository}/manifests/${first?.digest}`);
       expect(digestsOf(await ask())).toEqual([second?.digest]);
@@ -126,7 +126,7 @@ function referrersSuite(clientOf: () => RegistryClient): void {
 }
 
 function catalogSuite(clientOf: () => RegistryClient): void {
-  it('lists the repositories, page by page', async () => {
+  it('lists the repositories with pagination', async () => {
     const client = clientOf();
     const made = [newRepository(), newRepository()].sort();
     for (const repository of made) {
@@ -134,10 +134,10 @@ function catalogSuite(clientOf: () => RegistryClient): void {
     }
     const seen: string[] = [];
     for (let next: string | undefined = '/v2/_catalog?n=1'; next !== undefined; ) {
-      const answer: RegistryResponse = await client.ask('GET', next);
-      expect(answer.status).toBe(200);
-      seen.push(...Object(jsonOf(answer)).repositories);
-      next = nextOf(answer);
+      const reply: RegistryResponse = await client.ask('GET', next);
+      expect(reply.status).toBe(200);
+      seen.push(...Object(jsonOf(reply)).repositories);
+      next = nextOf(reply);
     }
     expect(seen).toEqual([...seen].sort());
     expect(seen.filter((name) => made.includes(name))).toEqual(made);

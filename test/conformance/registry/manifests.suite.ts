@@ -19,7 +19,7 @@ import {
 const EMPTY = Buffer.from('{}');
 const MANIFEST_BYTES_LEAST = 4 * 1024 * 1024;
 
-/** Manifests of all kinds, what they name pushed before. */
+/** Manifests of every kind. Each pushes the content that it references first. */
 const kinds: readonly {
   readonly name: string;
   readonly make: (client: RegistryClient, repository: string) => Promise<Manifest>;
@@ -45,7 +45,7 @@ const kinds: readonly {
   { name: 'an empty index', make: async () => manifestOf({ manifests: [] }, OCI_INDEX) },
   { name: 'an artifact', make: (client, repository) => artifact(client, repository, 'application/vnd.example.sbom') },
   {
-    name: 'one with data and fields that nobody knows',
+    name: 'a manifest with inline data and unknown fields',
     make: async (client, repository) => {
       await client.pushBlob(repository, EMPTY);
       const config = { ...layerOf(EMPTY, OCI_EMPTY), data: EMPTY.toString('base64'), 'org.example': [1, 'ü'] };
@@ -53,7 +53,7 @@ const kinds: readonly {
     },
   },
   {
-    name: 'one with a layer that may not be distributed',
+    name: 'a manifest with a non-distributable layer',
     make: async (client, repository) => {
       await client.pushBlob(repository, EMPTY);
       const foreign = layerOf(randomBlob(), 'application/vnd.oci.image.layer.nondistributable.v1.tar');
@@ -67,9 +67,9 @@ export async function artifact(client: RegistryClient, repository: string, artif
   return manifestOf({ artifactType, config: layerOf(EMPTY, OCI_EMPTY), layers: [layerOf(EMPTY, OCI_EMPTY)], ...more });
 }
 
-function expectSame(answer: RegistryResponse, manifest: Manifest): void {
-  expect(answer.status).toBe(200);
-  expect(answer.headers).toMatchObject({
+function expectSame(reply: RegistryResponse, manifest: Manifest): void {
+  expect(reply.status).toBe(200);
+  expect(reply.headers).toMatchObject({
     'content-type': manifest.mediaType,
     'docker-content-digest': manifest.digest,
     'content-length': String(manifest.bytes.length),
@@ -79,7 +79,7 @@ function expectSame(answer: RegistryResponse, manifest: Manifest): void {
 
 export function manifestsSuite(clientOf: () => RegistryClient): void {
   describe.each(kinds)('$name', ({ make }) => {
-    it('comes back byte by byte, by its tag and by its digest', async () => {
+    it('is returned byte for byte, by tag and by digest', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const manifest = await make(client, repository);
       const put = await client.pushManifest(repository, 'v1.0', manifest);
@@ -103,7 +103,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expectSame(await client.ask('GET', `/v2/${repository}/manifests/${image.digest}`), image);
     });
 
-    it('stays where it is when its tag goes to another', async () => {
+    it('remains when its tag moves to another manifest', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const [one, two] = [await newImage(client, repository), await newImage(client, repository)];
       for (const image of [one, two]) await client.pushManifest(repository, 'latest', image);
@@ -111,7 +111,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expectSame(await client.ask('HEAD', `/v2/${repository}/manifests/${one.digest}`), one);
     });
 
-    it('says whom it refers to, who need not be there', async () => {
+    it('reports its subject, which does not have to exist', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const subject = descriptorOf(manifestOf({ config: layerOf(EMPTY), layers: [], missing: repository }));
       const signature = await artifact(client, repository, 'application/vnd.example.signature', { subject });
@@ -119,7 +119,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expect([put.status, put.headers['oci-subject']]).toEqual([201, subject.digest]);
     });
 
-    it('is refused under a digest that it does not have', async () => {
+    it('is rejected under a wrong digest', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const image = await newImage(client, repository);
       for (const digest of [digestOf('another'), 'sha256:abc', `sha384:${'0'.repeat(96)}`]) {
@@ -129,7 +129,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expect((await client.ask('HEAD', `/v2/${repository}/manifests/${image.digest}`)).status).toBe(404);
     });
 
-    it('is refused when a blob is missing', async () => {
+    it('is rejected if a blob is missing', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const put = await client.pushManifest(
         repository,
@@ -140,7 +140,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expect((await client.ask('HEAD', `/v2/${repository}/manifests/v1`)).status).toBe(404);
     });
 
-    it('is refused when it is none', async () => {
+    it('is rejected if it is malformed', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const image = await newImage(client, repository);
       const broken = { ...image, bytes: image.bytes.subarray(0, 40) };
@@ -152,7 +152,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       }
     });
 
-    it('may be as large as the specification asks for, and is refused when it is larger', async () => {
+    it('is accepted up to the size that the spec requires, and rejected above it', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       await client.pushBlob(repository, EMPTY);
       const sized = (bytes: number): Manifest => {
@@ -165,7 +165,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       expect([larger.status, errorCode(larger)]).toEqual([413, 'SIZE_INVALID']);
     });
 
-    it('that is not there is unknown', async () => {
+    it('that does not exist is reported as unknown', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       for (const reference of ['latest', '.no-tag', digestOf(randomBlob())]) {
         const path = `/v2/${repository}/manifests/${reference}`;
@@ -177,7 +177,7 @@ export function manifestsSuite(clientOf: () => RegistryClient): void {
       }
     });
 
-    it('goes with all its tags; a tag goes alone', async () => {
+    it('is deleted with all its tags, while deleting a tag removes only the tag', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const image = await newImage(client, repository);
       for (const tag of ['a', 'b', 'c']) await client.pushManifest(repository, tag, image);

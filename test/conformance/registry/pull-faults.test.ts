@@ -20,7 +20,7 @@ afterEach(() => world.dispose());
 
 const pathOf = (digest: Digest): string => `/v2/docker.io/library/app/blobs/${digest}`;
 
-/** A blob of which nothing is here yet, and the way to bring its pieces. */
+/** Creates a blob that has no pieces yet, with a function to deliver them. */
 async function arriving(sizeBytes: number) {
   const bytes = randomBlob(sizeBytes);
   const digest = digestOf(bytes);
@@ -34,7 +34,7 @@ async function arriving(sizeBytes: number) {
   return { bytes, digest, put };
 }
 
-/** A GET whose answer has begun: what came so far, and whether the connection was cut. */
+/** Starts a GET and tracks the bytes received and whether the connection was closed early. */
 async function begun(path: string, headers = {}) {
   const request = world.client.open('GET', path, headers).end();
   const [response]: [IncomingMessage] = await (once(request, 'response') as Promise<[IncomingMessage]>);
@@ -52,7 +52,7 @@ async function begun(path: string, headers = {}) {
 }
 
 describe('a blob that is still arriving', () => {
-  it('is answered with its size and its first bytes, and given as it comes however slowly', async () => {
+  it('is streamed with its size as soon as its first bytes arrive, however slow the rest is', async () => {
     const { bytes, digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -67,7 +67,7 @@ describe('a blob that is still arriving', () => {
     expect(got.bytes.equals(bytes)).toBe(true);
   });
 
-  it('is waited for while any of its pieces arrive, though a piece in the middle is late', async () => {
+  it('does not time out while other pieces arrive, even if a middle piece is late', async () => {
     const { bytes, digest, put } = await arriving(1_200_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -83,7 +83,7 @@ describe('a blob that is still arriving', () => {
     expect(got.bytes.equals(bytes)).toBe(true);
   });
 
-  it('is waited for though nothing comes for minutes: many may wait for its first pieces behind slow cables', async () => {
+  it('does not time out for minutes, because first pieces can be slow on shared links', async () => {
     const { bytes, digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -95,11 +95,11 @@ describe('a blob that is still arriving', () => {
   });
 
   it.each(['docker/29.5.0 containerd-client/2.3.0', 'containerd/v2.10.1'])(
-    'is announced to %s within the 30 s that it waits for a head, however late the first piece is',
+    'sends headers to %s within its 30 s timeout, however late the first piece is',
     async (agent) => {
       const { bytes, digest, put } = await arriving(700_000);
       const asked = begun(pathOf(digest), { 'User-Agent': agent });
-      await waitFor('the wish', () => world.backend.wanted === 1);
+      await waitFor('the wantBlob call', () => world.backend.wanted === 1);
       await world.clock.advance(25_000);
       const got = await asked;
       expect([got.response.statusCode, got.response.headers['content-length']]).toEqual([200, '700000']);
@@ -110,7 +110,7 @@ describe('a blob that is still arriving', () => {
     },
   );
 
-  it('ends the connection when nothing comes any more, and goes on from there', async () => {
+  it('closes the connection when data stops arriving, and the client can resume', async () => {
     const { bytes, digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -119,7 +119,7 @@ describe('a blob that is still arriving', () => {
       await world.clock.advance(STALL_MS / 4);
       return got.isCut;
     });
-    await waitFor('the end of the wish', () => world.backend.wanted === 0);
+    await waitFor('the wantBlob call to end', () => world.backend.wanted === 0);
     const rest = begun(pathOf(digest), { Range: 'bytes=262144-' });
     await put(1);
     await put(2);
@@ -131,7 +131,7 @@ describe('a blob that is still arriving', () => {
     expect(world.warnings).toEqual(['Aborted a stalled registry request']);
   });
 
-  it('cuts the connection when it cannot be brought', async () => {
+  it('closes the connection when the blob cannot be fetched', async () => {
     const { digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -142,40 +142,40 @@ describe('a blob that is still arriving', () => {
   });
 });
 
-describe('a blob of which nothing ever comes', () => {
+describe('a blob that never arrives', () => {
   it.each([
     { error: 'upstream-denied', status: 403 },
     { error: 'image-not-found', status: 422 },
     { error: 'upstream-unavailable', status: 503 },
     { error: 'not-stored', status: 409 },
-  ] as const)('is answered with the reason: $error', async ({ error, status }) => {
+  ] as const)('is reported with the reason: $error', async ({ error, status }) => {
     const { digest } = await arriving(700_000);
     const headers = { 'User-Agent': 'docker/28.5.2 containerd-client/2.1.9' };
     const asked = world.client.ask('GET', pathOf(digest), { headers });
-    await waitFor('the wish', () => world.backend.wanted === 1);
+    await waitFor('the wantBlob call', () => world.backend.wanted === 1);
     await world.clock.advance(STALL_MS);
     world.store.fail(digest, new ShoalError(error, 'The origin \u2014 is gone.'));
-    const answer = await asked;
-    expect(answer.status).toBe(status);
-    expect(jsonOf(answer)).toMatchObject({
+    const reply = await asked;
+    expect(reply.status).toBe(status);
+    expect(jsonOf(reply)).toMatchObject({
       errors: [{ message: expect.stringContaining('The origin \u2014 is gone.') }],
     });
-    expect(answer.reason).toMatch(/^The origin is gone\./);
+    expect(reply.reason).toMatch(/^The origin is gone\./);
   });
 });
 
 describe('a client', () => {
-  it('that goes away ends what was done for it', async () => {
+  it('that disconnects cancels its download', async () => {
     const { digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
     expect(world.backend.wanted).toBe(1);
     got.request.destroy();
-    await waitFor('the end of the wish', () => world.backend.wanted === 0);
+    await waitFor('the wantBlob call to end', () => world.backend.wanted === 0);
     expect(world.errors).toEqual([]);
   });
 
-  it('that does not take its blob is cut off', async () => {
+  it('that stops reading is disconnected', async () => {
     const digest = await world.store.write(randomBlob(64 * MiB));
     const request = world.client.open('GET', pathOf(digest)).end();
     await once(request, 'response');
@@ -186,17 +186,17 @@ describe('a client', () => {
     request.destroy();
   });
 
-  it('gets an answer in the end when the mesh gives none', async () => {
+  it('eventually gets an error if the backend never responds', async () => {
     for (const method of ['wantBlob', 'resolve'] as const) world.backend.hangAt(method);
     for (const path of [pathOf(digestOf('x')), '/v2/app/manifests/latest']) {
       const asked = world.client.ask('GET', path);
-      let answer: Awaited<typeof asked> | undefined;
+      let reply: Awaited<typeof asked> | undefined;
       void asked.then((given) => {
-        answer = given;
+        reply = given;
       });
-      const late = await waitFor('an answer', async () => {
+      const late = await waitFor('a response', async () => {
         await world.clock.advance(STALL_MS / 4);
-        return answer;
+        return reply;
       });
       expect([late.status, errorCode(late)]).toEqual([503, 'UNKNOWN']);
     }
@@ -204,7 +204,7 @@ describe('a client', () => {
   });
 });
 
-describe('a fault of the mesh', () => {
+describe('a backend error', () => {
   const manifest = { method: 'resolve', path: '/v2/app/manifests/latest' } as const;
   const blob = { method: 'wantBlob', path: pathOf(digestOf('x')) } as const;
   const tags = { method: 'tags', path: '/v2/app/tags/list' } as const;
@@ -221,33 +221,33 @@ describe('a fault of the mesh', () => {
     { ...tags, error: 'not-found', status: 404, code: 'NAME_UNKNOWN' },
   ] as const)('$error is $status $code at $path', async ({ method, path, error, status, code }) => {
     world.backend.failAt(method, new ShoalError(error, 'What went wrong.'));
-    const answer = await world.client.ask('GET', path);
-    expect([answer.status, errorCode(answer)]).toEqual([status, code]);
-    expect(jsonOf(answer)).toMatchObject({ errors: [{ message: 'What went wrong.' }] });
+    const reply = await world.client.ask('GET', path);
+    expect([reply.status, errorCode(reply)]).toEqual([status, code]);
+    expect(jsonOf(reply)).toMatchObject({ errors: [{ message: 'What went wrong.' }] });
     expect(world.errors).toEqual([]);
     expect(world.warnings).toHaveLength(status === 503 ? 1 : 0);
   });
 
-  it('of another registry that wants a login says where to give one', async () => {
-    world.backend.failAt('resolve', new ShoalError('upstream-denied', 'It answers 401.'));
-    const answer = await world.client.ask('GET', manifest.path);
-    expect([answer.status, errorCode(answer)]).toEqual([403, 'DENIED']);
-    expect(answer.body.toString()).toMatch(/It answers 401\. .*shoal upstream set/);
-    // containerd asks with HEAD only.
-    expect((await world.client.ask('HEAD', manifest.path)).reason).toMatch(/It answers 401\. .*shoal upstream set/);
+  it('from an upstream that requires a login explains how to add one', async () => {
+    world.backend.failAt('resolve', new ShoalError('upstream-denied', 'It returned 401.'));
+    const reply = await world.client.ask('GET', manifest.path);
+    expect([reply.status, errorCode(reply)]).toEqual([403, 'DENIED']);
+    expect(reply.body.toString()).toMatch(/It returned 401\. .*shoal upstream set/);
+    // containerd sends only HEAD, so the advice must be in the status line too.
+    expect((await world.client.ask('HEAD', manifest.path)).reason).toMatch(/It returned 401\. .*shoal upstream set/);
   });
 
-  it('that nobody expected is logged and not told', async () => {
+  it('that is unexpected is logged but not sent to the client', async () => {
     world.backend.failAt('resolve', new TypeError('secret'));
-    const answer = await world.client.ask('GET', manifest.path);
-    expect([answer.status, errorCode(answer)]).toEqual([500, 'UNKNOWN']);
-    expect(answer.body.toString()).not.toContain('secret');
+    const reply = await world.client.ask('GET', manifest.path);
+    expect([reply.status, errorCode(reply)]).toEqual([500, 'UNKNOWN']);
+    expect(reply.body.toString()).not.toContain('secret');
     expect(world.errors).toHaveLength(1);
   });
 });
 
 describe('close', () => {
-  it('ends listeners, connections and all that waits', async () => {
+  it('closes listeners and connections, and aborts pending requests', async () => {
     const { digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
@@ -259,8 +259,8 @@ describe('close', () => {
   });
 });
 
-describe('a blob that the disk changed', () => {
-  it('is not given a second time to an engine that refused it', async () => {
+describe('a blob that is damaged on disk', () => {
+  it('is not sent again to a client that rejected it', async () => {
     const bytes = randomBlob(600_000);
     const digest = digestOf(bytes);
     await world.client.pushBlob('team/app', bytes);
@@ -272,7 +272,7 @@ describe('a blob that the disk changed', () => {
     for (let time = 0; time < 3; time++) expect((await world.client.ask('GET', path)).body.equals(bytes)).toBe(true);
   });
 
-  it('is looked for no longer than an engine waits, however large the blob is', async () => {
+  it('is verified for no longer than the client waits, however large it is', async () => {
     const bytes = randomBlob();
     const path = pathOf(await world.store.write(bytes));
     await world.client.ask('GET', path);

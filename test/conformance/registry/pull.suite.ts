@@ -11,7 +11,7 @@ export function pullSuite(clientOf: () => RegistryClient): void {
       await clientOf().pushBlob(repository, bytes);
     });
 
-    it('comes with its size and digest, and HEAD says the same without it', async () => {
+    it('is returned with its size and digest, and HEAD returns the same headers', async () => {
       const get = await clientOf().ask('GET', path);
       expect(get.status).toBe(200);
       expect(get.body.equals(bytes)).toBe(true);
@@ -35,7 +35,7 @@ export function pullSuite(clientOf: () => RegistryClient): void {
       { range: 'bytes=299999-999999999', start: 299_999, end: size },
       { range: 'bytes=-1', start: size - 1, end: size },
       { range: 'bytes=-999999999', start: 0, end: size },
-    ])('gives $range of it', async ({ range, start, end }) => {
+    ])('is returned in part for $range', async ({ range, start, end }) => {
       const part = await clientOf().ask('GET', path, { headers: { Range: range } });
       expect(part.status).toBe(206);
       expect(part.headers['content-range']).toBe(`bytes ${start}-${end - 1}/${size}`);
@@ -43,28 +43,28 @@ export function pullSuite(clientOf: () => RegistryClient): void {
       expect(part.body.equals(bytes.subarray(start, end))).toBe(true);
     });
 
-    it('has nothing behind its end', async () => {
+    it('rejects a range beyond its end', async () => {
       for (const range of ['bytes=300000-', 'bytes=400000-500000', 'bytes=-0']) {
-        const answer = await clientOf().ask('GET', path, { headers: { Range: range } });
-        expect([answer.status, answer.headers['content-range']], range).toEqual([416, `bytes */${size}`]);
+        const reply = await clientOf().ask('GET', path, { headers: { Range: range } });
+        expect([reply.status, reply.headers['content-range']], range).toEqual([416, `bytes */${size}`]);
       }
     });
 
-    it('comes whole when the range says nothing', async () => {
+    it('is returned whole for a malformed range', async () => {
       for (const range of ['bytes=5-3', 'bytes=a-b', 'lines=1-2', 'bytes=', 'bytes=-', 'bytes=1-2,4-5']) {
-        const answer = await clientOf().ask('GET', path, { headers: { Range: range } });
-        expect([answer.status, answer.body.length], range).toEqual([200, size]);
+        const reply = await clientOf().ask('GET', path, { headers: { Range: range } });
+        expect([reply.status, reply.body.length], range).toEqual([200, size]);
       }
     });
 
-    it('comes whole when it is another one than the client began with', async () => {
+    it('is returned whole if If-Range does not match', async () => {
       const headers = { Range: 'bytes=5-', 'If-Range': `"${digestOf('another')}"` };
       expect((await clientOf().ask('GET', path, { headers })).status).toBe(200);
     });
   });
 
-  describe('a blob that is not there', () => {
-    it('is unknown', async () => {
+  describe('a missing blob', () => {
+    it('is reported as unknown', async () => {
       const path = `/v2/${newRepository()}/blobs/${digestOf(randomBlob())}`;
       const get = await clientOf().ask('GET', path);
       expect([get.status, errorCode(get)]).toEqual([404, 'BLOB_UNKNOWN']);
@@ -72,7 +72,7 @@ export function pullSuite(clientOf: () => RegistryClient): void {
       expect([head.status, head.body.length]).toEqual([404, 0]);
     });
 
-    it('is what it is after it was deleted', async () => {
+    it('is reported as unknown after a delete', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob()];
       const path = `/v2/${repository}/blobs/${await client.pushBlob(repository, bytes)}`;
       expect((await client.ask('DELETE', path)).status).toBe(202);

@@ -15,7 +15,7 @@ afterEach(() => world.dispose());
 
 const rangeOf = async (location: string) => (await world.client.ask('GET', location)).headers.range;
 
-/** A PATCH that has sent these bytes and is not at its end. */
+/** Starts a PATCH, sends these bytes and leaves the request open. */
 async function half(location: string, bytes: Uint8Array) {
   const request = world.client.open('PATCH', location, { 'Transfer-Encoding': 'chunked' });
   await new Promise<void>((resolve) => request.write(bytes, () => resolve()));
@@ -23,7 +23,7 @@ async function half(location: string, bytes: Uint8Array) {
 }
 
 describe('an upload', () => {
-  it('goes on where it was after its client went away', async () => {
+  it('resumes after its client disconnected', async () => {
     const bytes = randomBlob(3_000_000);
     const location = await world.client.startUpload('team/app');
     const request = await half(location, bytes.subarray(0, 2_000_000));
@@ -31,8 +31,8 @@ describe('an upload', () => {
     const resumed = await waitFor('the upload to be free again', async () => {
       const offset = world.store.upload(location.split('/').at(-1) ?? '')?.offsetBytes ?? 0;
       const headers = { 'Content-Range': `${offset}-${bytes.length - 1}` };
-      const answer = await world.client.ask('PATCH', location, { headers, body: bytes.subarray(offset) });
-      return answer.status === 202 ? answer : undefined;
+      const reply = await world.client.ask('PATCH', location, { headers, body: bytes.subarray(offset) });
+      return reply.status === 202 ? reply : undefined;
     });
     expect(resumed.headers.range).toBe('0-2999999');
     const put = await world.client.ask('PUT', withDigest(location, digestOf(bytes)), { body: '' });
@@ -40,7 +40,7 @@ describe('an upload', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('whose body stops coming loses its connection, not what it has', async () => {
+  it('whose body stalls loses its connection but keeps its data', async () => {
     const location = await world.client.startUpload('team/app');
     const request = await half(location, randomBlob(10));
     let isCut = false;
@@ -54,7 +54,7 @@ describe('an upload', () => {
     await waitFor('the bytes', async () => (await rangeOf(location)) === '0-9');
   });
 
-  it('asks for room again every minute, however slowly it comes', async () => {
+  it('rechecks the quota every minute, however slow it is', async () => {
     const location = await world.client.startUpload('team/app');
     const request = await half(location, randomBlob(10));
     const asked = () => world.backend.calls.filter(({ method }) => method === 'admitUpload').length;
@@ -67,60 +67,60 @@ describe('an upload', () => {
     request.destroy();
   });
 
-  it('takes one request at a time', async () => {
+  it('accepts one request at a time', async () => {
     const location = await world.client.startUpload('team/app');
     const request = await half(location, randomBlob(10));
     const second = await waitFor('the first to be under way', async () => {
-      const answer = await world.client.ask('PATCH', location, { body: '' });
-      return answer.status === 202 ? undefined : answer;
+      const reply = await world.client.ask('PATCH', location, { body: '' });
+      return reply.status === 202 ? undefined : reply;
     });
     expect([second.status, errorCode(second)]).toEqual([409, 'BLOB_UPLOAD_INVALID']);
-    const answered = responseTo(request);
+    const responded = responseTo(request);
     request.end();
-    expect((await answered).headers.range).toBe('0-9');
+    expect((await responded).headers.range).toBe('0-9');
   });
 
   it.each([
     { name: 'longer', range: '0-9', bytes: 11 },
     { name: 'shorter', range: '0-9', bytes: 9 },
-  ])('is given up when its body is $name than it said', async ({ range, bytes }) => {
+  ])('is discarded if its body is $name than its Content-Range', async ({ range, bytes }) => {
     const location = await world.client.startUpload('team/app');
     const chunk = { headers: { 'Content-Range': range }, body: [randomBlob(bytes)] };
-    const answer = await world.client.ask('PATCH', location, chunk);
-    expect([answer.status, errorCode(answer)]).toEqual([400, 'SIZE_INVALID']);
+    const reply = await world.client.ask('PATCH', location, chunk);
+    expect([reply.status, errorCode(reply)]).toEqual([400, 'SIZE_INVALID']);
     expect((await world.client.ask('GET', location)).status).toBe(404);
   });
 
-  it('is not touched by a Content-Range that is none', async () => {
+  it('is unchanged by an invalid Content-Range', async () => {
     const location = await world.client.startUpload('team/app');
     for (const range of ['x', '5', '9-0', '-1-5', '0-1e3', `0-${'9'.repeat(40)}`, 'bytes 0-9/5/5', '']) {
       const chunk = { headers: { 'Content-Range': range }, body: randomBlob(10) };
-      const answer = await world.client.ask('PATCH', location, chunk);
-      expect([answer.status, errorCode(answer)], range).toEqual([400, 'BLOB_UPLOAD_INVALID']);
+      const reply = await world.client.ask('PATCH', location, chunk);
+      expect([reply.status, errorCode(reply)], range).toEqual([400, 'BLOB_UPLOAD_INVALID']);
     }
     expect(await rangeOf(location)).toBe('0-0');
   });
 
-  it('that is too large is refused before it comes', async () => {
+  it('that is too large is rejected before its body is sent', async () => {
     const location = await world.client.startUpload('team/app');
     const request = world.client.open('PATCH', location, { 'Content-Length': limits.blobBytes + 1 });
     request.flushHeaders();
-    const answer = await responseTo(request);
-    expect([answer.status, errorCode(answer)]).toEqual([413, 'SIZE_INVALID']);
+    const reply = await responseTo(request);
+    expect([reply.status, errorCode(reply)]).toEqual([413, 'SIZE_INVALID']);
     request.destroy();
   });
 
-  it('that is one too many is told to come later, never to give up', async () => {
+  it('over the concurrency limit gets a retryable error', async () => {
     const refused = await waitFor('a refusal', async () => {
-      const answer = await world.client.ask('POST', '/v2/team/app/blobs/uploads/');
-      return answer.status === 202 ? undefined : answer;
+      const reply = await world.client.ask('POST', '/v2/team/app/blobs/uploads/');
+      return reply.status === 202 ? undefined : reply;
     });
     expect([refused.status, errorCode(refused)]).toEqual([503, 'UNKNOWN']);
   });
 });
 
 describe('a push', () => {
-  it('that the quota has no room for is denied before, and at the end when its size was not known', async () => {
+  it('over the quota is denied at the start, or at the end if its size was unknown', async () => {
     world.backend.quotaBytes = 100;
     const path = '/v2/team/app/blobs/uploads/';
     const whole = await world.client.ask('POST', `${path}?digest=${digestOf('x')}`, { body: randomBlob(101) });
@@ -134,7 +134,7 @@ describe('a push', () => {
     expect((await world.client.ask('GET', location)).status).toBe(404);
   });
 
-  it('into a full namespace is denied before its first byte, but for what adds nothing', async () => {
+  it('to a full namespace is denied before its first byte, unless it adds no data', async () => {
     const image = await newImage(world.client, 'team/app');
     const digest = await world.client.pushBlob('team/app', randomBlob());
     world.backend.quotaBytes = 0;
@@ -145,25 +145,25 @@ describe('a push', () => {
     expect((await world.client.pushManifest('team/app', 'v1', image)).status).toBe(201);
   });
 
-  it('to another registry is denied', async () => {
-    const answer = await world.client.ask('POST', '/v2/docker.io/library/app/blobs/uploads/');
-    expect([answer.status, errorCode(answer)]).toEqual([403, 'DENIED']);
+  it('to an upstream repository is denied', async () => {
+    const reply = await world.client.ask('POST', '/v2/docker.io/library/app/blobs/uploads/');
+    expect([reply.status, errorCode(reply)]).toEqual([403, 'DENIED']);
     const image = await newImage(world.client, 'team/app');
     const put = await world.client.pushManifest('ghcr.io/team/app', 'v1', image);
     expect([put.status, errorCode(put)]).toEqual([403, 'DENIED']);
   });
 
-  it('is done only once other hosts have it', async () => {
+  it('succeeds only after the blob is replicated', async () => {
     world.backend.failAt('uploaded', new ShoalError('not-replicated', 'No second host has it.'));
     const bytes = randomBlob();
     const path = `/v2/team/app/blobs/uploads/?digest=${digestOf(bytes)}`;
-    const answer = await world.client.ask('POST', path, { body: bytes });
-    expect([answer.status, errorCode(answer)]).toEqual([503, 'UNKNOWN']);
+    const reply = await world.client.ask('POST', path, { body: bytes });
+    expect([reply.status, errorCode(reply)]).toEqual([503, 'UNKNOWN']);
     world.backend.failAt('uploaded', undefined);
     expect((await world.client.ask('POST', path, { body: bytes })).status).toBe(201);
   });
 
-  it('that was refused can read why after it has sent everything', async () => {
+  it('that was rejected can read the error after sending its whole body', async () => {
     world.backend.quotaBytes = 100;
     const length = 30_000_000;
     const head = `POST /v2/a/blobs/uploads/?digest=${digestOf('x')} HTTP/1.1\r\nHost: a\r\nConnection: close`;
@@ -174,7 +174,7 @@ describe('a push', () => {
     expect(wasReset).toBe(false);
   });
 
-  it('that was refused leaves the connection of use', async () => {
+  it('that was rejected leaves the connection usable', async () => {
     world.backend.quotaBytes = 100;
     const { port } = new URL(world.baseUrl);
     const body = 'x'.repeat(200);

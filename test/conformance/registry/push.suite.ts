@@ -23,7 +23,7 @@ const chunkHeaders = (start: number, length: number) => ({
   'Content-Type': 'application/octet-stream',
 });
 
-/** The ways to push a blob of at least two bytes; the last answer of each. */
+/** The ways to push a blob of at least two bytes. Each returns its last response. */
 const ways: readonly { readonly name: string; readonly push: Push }[] = [
   {
     name: 'one POST',
@@ -77,9 +77,9 @@ export function pushSuite(clientOf: () => RegistryClient): void {
   describe.each(ways)('a blob pushed by $name', ({ push }) => {
     it('can be pulled', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob()];
-      const answer = await push(client, repository, bytes, digestOf(bytes));
-      expect(answer.status).toBe(201);
-      const pulled = await client.ask('GET', locationOf(answer));
+      const reply = await push(client, repository, bytes, digestOf(bytes));
+      expect(reply.status).toBe(201);
+      const pulled = await client.ask('GET', locationOf(reply));
       expect(pulled.status).toBe(200);
       expect(pulled.body.equals(bytes)).toBe(true);
     });
@@ -92,12 +92,12 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       expect(pulled.body.equals(bytes)).toBe(true);
     });
 
-    it('is not stored under a digest that it does not have', async () => {
+    it('is not stored under a wrong digest', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob()];
       const wrong = digestOf(randomBlob());
-      const answer = await push(client, repository, bytes, wrong);
-      expect(answer.status).toBe(400);
-      expect(errorCode(answer)).toBe('DIGEST_INVALID');
+      const reply = await push(client, repository, bytes, wrong);
+      expect(reply.status).toBe(400);
+      expect(errorCode(reply)).toBe('DIGEST_INVALID');
       for (const digest of [wrong, digestOf(bytes)]) {
         expect((await client.ask('HEAD', `/v2/${repository}/blobs/${digest}`)).status).toBe(404);
       }
@@ -105,14 +105,14 @@ export function pushSuite(clientOf: () => RegistryClient): void {
   });
 
   describe('an upload', () => {
-    it('takes an empty blob', async () => {
+    it('accepts an empty blob', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const digest = await client.pushBlob(repository, new Uint8Array());
       const pulled = await client.ask('GET', `/v2/${repository}/blobs/${digest}`);
       expect([pulled.status, pulled.headers['content-length']]).toEqual([200, '0']);
     });
 
-    it('says where it stands, also before it has a byte', async () => {
+    it('reports its offset, even when it is empty', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const begun = await client.ask('POST', `/v2/${repository}/blobs/uploads/`, { body: '' });
       expect([begun.status, begun.headers.range]).toEqual([202, '0-0']);
@@ -124,7 +124,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       expect(locationOf(status)).toBe(locationOf(begun));
     });
 
-    it('refuses a chunk out of order, says where it stands and goes on from there', async () => {
+    it('rejects an out-of-order chunk, reports its offset and resumes from there', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob(100)];
       const location = await client.startUpload(repository);
       const first = { headers: chunkHeaders(0, 40), body: bytes.subarray(0, 40) };
@@ -142,7 +142,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       expect((await client.ask('PUT', withDigest(location, digestOf(bytes)), last)).status).toBe(201);
     });
 
-    it('is gone once it was cancelled', async () => {
+    it('no longer exists after it is cancelled', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const location = await client.startUpload(repository);
       await client.ask('PATCH', location, { body: randomBlob(10) });
@@ -160,22 +160,22 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       const location = await client.startUpload(mine);
       const elsewhere = location.replace(mine, other);
       for (const method of ['GET', 'PATCH', 'PUT', 'DELETE']) {
-        const answer = await client.ask(method, withDigest(elsewhere, digestOf(bytes)), { body: bytes });
-        expect(answer.status, method).toBe(404);
+        const reply = await client.ask(method, withDigest(elsewhere, digestOf(bytes)), { body: bytes });
+        expect(reply.status, method).toBe(404);
       }
       expect((await client.ask('PUT', withDigest(location, digestOf(bytes)), { body: bytes })).status).toBe(201);
     });
 
-    it('needs a digest at its end', async () => {
+    it('needs a digest to finish', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const location = await client.startUpload(repository);
       for (const query of ['', '?digest=', '?digest=sha256:abc', `?digest=md5:${'0'.repeat(64)}`]) {
-        const answer = await client.ask('PUT', `${location}${query}`, { body: '' });
-        expect([answer.status, errorCode(answer)], query).toEqual([400, 'DIGEST_INVALID']);
+        const reply = await client.ask('PUT', `${location}${query}`, { body: '' });
+        expect([reply.status, errorCode(reply)], query).toEqual([400, 'DIGEST_INVALID']);
       }
     });
 
-    it('can go on beside others', async () => {
+    it('can run concurrently with others', async () => {
       const [client, repository] = [clientOf(), newRepository()];
       const blobs = Array.from({ length: 8 }, (_, i) => randomBlob(50_000 + i));
       const digests = await Promise.all(blobs.map((bytes) => client.pushBlob(repository, bytes)));
@@ -188,7 +188,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
   });
 
   describe('a mount', () => {
-    it('brings a blob from another repository, or from anywhere when none is named', async () => {
+    it('links a blob from the named repository, or from any if none is named', async () => {
       const client = clientOf();
       const [from, to, anonymous, bytes] = [newRepository(), newRepository(), newRepository(), randomBlob()];
       const digest = await client.pushBlob(from, bytes);
@@ -199,7 +199,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       expect([201, 202]).toContain(free.status);
     });
 
-    it('of a blob that is not there begins an upload', async () => {
+    it('of a missing blob starts an upload', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob()];
       const path = `/v2/${repository}/blobs/uploads/?mount=${digestOf(bytes)}&from=${newRepository()}`;
       const begun = await client.ask('POST', path);

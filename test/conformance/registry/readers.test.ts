@@ -6,7 +6,7 @@ it.each([
   { userAgent: 'docker/20.10.24+dfsg1 go/go1.19.8 os/linux arch/amd64', reader: 'engine' },
   { userAgent: 'Docker-Client/20.10.24+dfsg1 (linux)', reader: undefined },
   { userAgent: 'skopeo/1.9.3', reader: undefined },
-])('the mesh is told whether $userAgent reads a manifest as an engine', async ({ userAgent, reader }) => {
+])('reports to the backend whether $userAgent is a Docker engine', async ({ userAgent, reader }) => {
   const { backend, client, dispose } = await memoryWorld();
   onTestFinished(dispose);
   const digest = backend.addUpstream('docker.io/team/app', '1', IMAGE_TYPE, Buffer.from('{}'));

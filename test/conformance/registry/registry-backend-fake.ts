@@ -27,21 +27,21 @@ interface Repository {
 
 type Method = keyof RegistryBackend;
 
-/** A mesh of one host: the backend's twin, with faults to order. */
+/** A fake `RegistryBackend` for a one-host mesh, with fault injection. */
 export class FakeRegistryBackend implements RegistryBackend {
   readonly #store: BlobStore;
   readonly #repositories = new Map<string, Repository>();
   readonly #faults = new Map<Method, unknown>();
   readonly #waits = new Set<Method>();
-  /** Lets in whoever comes over a network. */
+  /** Checks the credentials of remote clients. */
   password = 'let me in';
-  /** What a namespace may have. */
+  /** The quota of a namespace. */
   quotaBytes = Number.POSITIVE_INFINITY;
-  /** Calls so far, the repository in each. */
+  /** The calls so far, with the repository of each. */
   readonly calls: { readonly method: Method; readonly repository: string }[] = [];
-  /** Those who wanted a blob and whose signal has not ended. */
+  /** The `wantBlob` calls whose signal is still active. */
   wanted = 0;
-  /** The most at once. */
+  /** The highest number of concurrent calls. */
   wantedMost = 0;
 
   constructor(store: BlobStore) {
@@ -52,18 +52,18 @@ export class FakeRegistryBackend implements RegistryBackend {
     return password === this.password ? 'push' : undefined;
   }
 
-  /** Every call of the method fails so, until undefined. */
+  /** Makes every call of the method fail with this error. Pass undefined to reset. */
   failAt(method: Method, error: unknown): void {
     if (error === undefined) this.#faults.delete(method);
     else this.#faults.set(method, error);
   }
 
-  /** Calls of the method don't end before their signal does. */
+  /** Makes calls of the method hang until their signal is aborted. */
   hangAt(method: Method): void {
     this.#waits.add(method);
   }
 
-  /** As if the mesh had got it from an upstream. */
+  /** Adds content as if the mesh had pulled it from an upstream. */
   addUpstream(repository: string, tag: string, mediaType: string, bytes: Uint8Array): Digest {
     return this.#put({ repository, tag, digest: undefined, mediaType, bytes }).digest;
   }
@@ -118,7 +118,7 @@ export class FakeRegistryBackend implements RegistryBackend {
     return [...manifests].filter(({ subject }) => subject === digest);
   }
 
-  /** As a registry with page tokens of its own, and without referrers. */
+  /** Simulates an upstream that has its own page tokens and no referrers API. */
   async upstreamList(repository: string, path: ListPath, query: string): Promise<UpstreamList> {
     await this.#enter('upstreamList', repository);
     const tags = [...(this.#repositories.get(repository)?.tags.keys() ?? [])];
@@ -233,7 +233,7 @@ function parse(bytes: Uint8Array): Record<string, unknown> {
   }
 }
 
-/** Of layers, those that may be distributed; a subject may be missing. */
+/** Returns the blobs that must exist. Non-distributable layers and the subject may be missing. */
 function namedBlobs(bytes: Uint8Array): Digest[] {
   const { config, layers, manifests } = parse(bytes);
   const descriptors: unknown[] = [config, layers, manifests].flat();
@@ -244,7 +244,7 @@ function namedBlobs(bytes: Uint8Array): Digest[] {
     .filter(isDigest);
 }
 
-/** Image-spec, "Guidelines for Artifact Usage": without an artifact type the config's media type stands for it. */
+/** Without an artifact type, the config's media type is used (image spec, "Guidelines for Artifact Usage"). */
 function referenceOf(bytes: Uint8Array): Pick<Stored, 'subject' | 'artifactType' | 'annotations'> {
   const { subject, artifactType, config, annotations } = parse(bytes);
   const digest = String(Object(subject).digest);

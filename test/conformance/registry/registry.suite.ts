@@ -11,9 +11,9 @@ export interface RegistryWorld {
   readonly dispose: () => Promise<void>;
 }
 
-/** What a registry keeps by the OCI distribution-spec 1.1, checked over HTTP; it may have other content meanwhile. */
+/** Checks the OCI distribution spec 1.1 over HTTP. The registry may contain other content. */
 export function registryConformance(name: string, makeWorld: () => Promise<RegistryWorld>): void {
-  describe(`${name} by the distribution-spec`, () => {
+  describe(`${name}: OCI distribution spec`, () => {
     let world: RegistryWorld;
     beforeAll(async () => {
       world = await makeWorld();
@@ -21,10 +21,10 @@ export function registryConformance(name: string, makeWorld: () => Promise<Regis
     afterAll(() => world.dispose());
     const client = () => new RegistryClient(world.baseUrl);
 
-    it('says at /v2/ that it is a registry', async () => {
-      const answer = await client().ask('GET', '/v2/');
-      expect(answer.status).toBe(200);
-      expect(answer.headers['docker-distribution-api-version']).toBe('registry/2.0');
+    it('identifies itself as a registry at /v2/', async () => {
+      const reply = await client().ask('GET', '/v2/');
+      expect(reply.status).toBe(200);
+      expect(reply.headers['docker-distribution-api-version']).toBe('registry/2.0');
       expect((await client().ask('GET', '/v2')).status).toBe(200);
     });
 

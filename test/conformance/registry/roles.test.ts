@@ -27,8 +27,8 @@ const authenticate = async (username: string, password: string) => {
   return username === 'ann' && password === 'right:one' ? 'push' : undefined;
 };
 
-describe('a mirror of Docker Hub', () => {
-  it('gives what Docker Hub has under a name, and nothing of the mesh', async () => {
+describe('the Docker Hub mirror', () => {
+  it("serves Docker Hub's images and none of the mesh's", async () => {
     world = await memoryWorld({ role: 'hub-mirror' });
     const bytes = Buffer.from('{"schemaVersion":2}');
     const digest = world.backend.addUpstream('docker.io/library/nginx', 'latest', OCI_MANIFEST, bytes);
@@ -43,26 +43,26 @@ describe('a mirror of Docker Hub', () => {
     expect(world.backend.calls.every(({ repository }) => repository.startsWith('docker.io/'))).toBe(true);
   });
 
-  it('does not answer for other registries', async () => {
+  it('does not serve other registries', async () => {
     world = await memoryWorld({ role: 'hub-mirror' });
-    const answer = await world.client.ask('GET', '/v2/library/nginx/manifests/latest?ns=ghcr.io');
-    expect([answer.status, errorCode(answer)]).toEqual([404, 'NAME_UNKNOWN']);
+    const reply = await world.client.ask('GET', '/v2/library/nginx/manifests/latest?ns=ghcr.io');
+    expect([reply.status, errorCode(reply)]).toEqual([404, 'NAME_UNKNOWN']);
     expect(world.backend.calls).toEqual([]);
   });
 
-  it('can only be read', async () => {
+  it('is read-only', async () => {
     world = await memoryWorld({ role: 'hub-mirror' });
     for (const method of ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
       for (const path of ['/v2/', '/v2/a/blobs/uploads/', '/v2/a/manifests/b', '/v2/a/tags/list']) {
-        const answer = await world.client.ask(method, path);
-        expect([answer.status, errorCode(answer)], `${method} ${path}`).toEqual([405, 'UNSUPPORTED']);
+        const reply = await world.client.ask(method, path);
+        expect([reply.status, errorCode(reply)], `${method} ${path}`).toEqual([405, 'UNSUPPORTED']);
       }
     }
     expect(world.backend.calls).toEqual([]);
   });
 });
 
-describe('a name', () => {
+describe('a repository name', () => {
   it.each([
     { asked: 'team/app', repository: 'team/app' },
     { asked: 'app', repository: 'app' },
@@ -77,7 +77,7 @@ describe('a name', () => {
     { asked: 'library/nginx', ns: 'docker.io', repository: 'docker.io/library/nginx' },
     { asked: 'team/app', ns: 'registry.example:8443', repository: 'registry.example:8443/team/app' },
     { asked: 'app', ns: 'localhost', repository: 'localhost/app' },
-  ])('$asked in $ns is $repository', async ({ asked, ns, repository }) => {
+  ])('$asked with ns $ns resolves to $repository', async ({ asked, ns, repository }) => {
     world = await memoryWorld();
     world.backend.addUpstream(repository, 'latest', OCI_MANIFEST, Buffer.from('{}'));
     const query = ns === undefined ? '' : `?ns=${ns}`;
@@ -85,8 +85,8 @@ describe('a name', () => {
   });
 });
 
-describe('a list of another registry', () => {
-  it('is what that registry says, its pages linked as the client wrote the name', async () => {
+describe('an upstream list', () => {
+  it('is proxied, with page links that use the requested name', async () => {
     world = await memoryWorld();
     const repository = 'ghcr.io/team/app';
     for (const tag of ['a', 'b']) world.backend.addUpstream(repository, tag, OCI_MANIFEST, Buffer.from('{}'));
@@ -99,7 +99,7 @@ describe('a list of another registry', () => {
     expect(last.headers.link).toBeUndefined();
   });
 
-  it('of referrers is not there when that registry keeps none, so clients look for the tag that stands for them', async () => {
+  it('of referrers returns 404 if the upstream does, so that clients fall back to the referrers tag', async () => {
     world = await memoryWorld();
     const digest = world.backend.addUpstream('ghcr.io/team/app', 'a', OCI_MANIFEST, Buffer.from('{}'));
     expect((await world.client.ask('GET', `/v2/ghcr.io/team/app/referrers/${digest}`)).status).toBe(404);
@@ -107,7 +107,7 @@ describe('a list of another registry', () => {
 });
 
 describe('a listener with a login', () => {
-  it('answers nobody without it, and anybody with it', async () => {
+  it('requires valid credentials', async () => {
     world = await memoryWorld({ authenticate });
     for (const path of ['/v2/', '/v2/_catalog', '/v2/team/app/tags/list', '/nowhere']) {
       for (const headers of [
@@ -117,9 +117,9 @@ describe('a listener with a login', () => {
         { Authorization: 'Basic ?' },
         { Authorization: 'Bearer x' },
       ]) {
-        const answer = await world.client.ask('GET', path, { headers });
-        expect([answer.status, errorCode(answer)]).toEqual([401, 'UNAUTHORIZED']);
-        expect(answer.headers['www-authenticate']).toBe('Basic realm="shoal"');
+        const reply = await world.client.ask('GET', path, { headers });
+        expect([reply.status, errorCode(reply)]).toEqual([401, 'UNAUTHORIZED']);
+        expect(reply.headers['www-authenticate']).toBe('Basic realm="shoal"');
       }
     }
     expect(world.backend.calls).toEqual([]);
@@ -129,7 +129,7 @@ describe('a listener with a login', () => {
     expect((await client.pushManifest('team/app', 'v1', image)).status).toBe(201);
   });
 
-  it('lets a guest pull, and change nothing', async () => {
+  it('lets a pull-only client pull but not write', async () => {
     world = await memoryWorld({ authenticate });
     const image = await newImage(new RegistryClient(world.baseUrl, basic('ann', 'right:one')), 'team/app');
     await new RegistryClient(world.baseUrl, basic('ann', 'right:one')).pushManifest('team/app', 'v1', image);
@@ -143,17 +143,17 @@ describe('a listener with a login', () => {
       ['DELETE', '/v2/team/app/manifests/v1'],
       ['PATCH', '/v2/team/app/blobs/uploads/x'],
     ] as const) {
-      const answer = await world.client.ask(method, path, { headers });
-      expect([answer.status, errorCode(answer)], `${method} ${path}`).toEqual([403, 'DENIED']);
+      const reply = await world.client.ask(method, path, { headers });
+      expect([reply.status, errorCode(reply)], `${method} ${path}`).toEqual([403, 'DENIED']);
     }
     for (const path of ['/v2/docker.io/library/nginx/manifests/1', '/v2/10.0.0.7:8443/x/manifests/y']) {
-      const answer = await world.client.ask('GET', path, { headers });
-      expect([answer.status, errorCode(answer)], path).toEqual([403, 'DENIED']);
+      const reply = await world.client.ask('GET', path, { headers });
+      expect([reply.status, errorCode(reply)], path).toEqual([403, 'DENIED']);
     }
     expect(world.backend.calls.length).toBe(before);
   });
 
-  it('tells a guest nothing of what comes from other registries', async () => {
+  it('hides upstream content from a pull-only client', async () => {
     world = await memoryWorld({ authenticate });
     for (const name of ['docker.io/library/nginx', 'team/app'])
       world.backend.addUpstream(name, '1', OCI_MANIFEST, manifestOf({}).bytes);
@@ -163,7 +163,7 @@ describe('a listener with a login', () => {
     expect(await listed(basic('ann', 'right:one'))).toEqual(['docker.io/library/nginx', 'team/app']);
   });
 
-  it('gives a guest the blobs of a repository by its name, and no others', async () => {
+  it('gives a pull-only client only the blobs that the repository references', async () => {
     world = await memoryWorld({ authenticate });
     const ann = new RegistryClient(world.baseUrl, basic('ann', 'right:one'));
     const layer = randomBlob();
@@ -181,7 +181,7 @@ describe('a listener with a login', () => {
     expect((await ann.ask('GET', `/v2/any/name/blobs/${theirs}`)).status).toBe(200);
   });
 
-  it('bounds the tries of an address, not those who were right before', async () => {
+  it('rate-limits failed logins per address, except for credentials that were valid before', async () => {
     world = await memoryWorld({ authenticate });
     const right = { headers: basic('ann', 'right:one') };
     expect((await world.client.ask('GET', '/v2/', right)).status).toBe(200);
@@ -194,7 +194,7 @@ describe('a listener with a login', () => {
     expect(statuses.filter((status) => status === 401)).toHaveLength(limits.apiFailedLogins);
     expect(statuses.filter((status) => status === 429)).toHaveLength(5);
     expect((await world.client.ask('GET', '/v2/', right)).status).toBe(200);
-    // A stranger is refused even with a login that would be right, and heard again after a minute.
+    // New credentials are rejected even if they are valid, and accepted again after a minute.
     const alike = { headers: { Authorization: basic('ann', 'right:one').Authorization.replace('Basic', 'basic') } };
     const refused = await world.client.ask('GET', '/v2/', alike);
     expect([refused.status, errorCode(refused), refused.headers['retry-after']]).toEqual([
@@ -206,7 +206,7 @@ describe('a listener with a login', () => {
     expect((await world.client.ask('GET', '/v2/', alike)).status).toBe(200);
   });
 
-  it('takes asking without a login for no failure', async () => {
+  it('does not count a request without credentials as a failed login', async () => {
     world = await memoryWorld({ authenticate });
     for (let i = 0; i < limits.apiFailedLogins + 5; i++) await world.client.ask('GET', '/v2/');
     expect((await world.client.ask('GET', '/v2/', { headers: basic('ann', 'right:one') })).status).toBe(200);
@@ -214,7 +214,7 @@ describe('a listener with a login', () => {
 });
 
 describe('a listener with TLS', () => {
-  it('can be pushed to and pulled from, and survives who speaks no TLS', async () => {
+  it('supports push and pull, and survives clients that do not use TLS', async () => {
     const { privateKey } = await newIdentity();
     const { cert, key } = makeCertificate(privateKey, Date.now());
     world = await memoryWorld({ tls: { cert, key } });
@@ -225,7 +225,7 @@ describe('a listener with TLS', () => {
     expect((await world.client.ask('GET', '/v2/')).status).toBe(200);
   });
 
-  it('is not opened with a certificate that is none', async () => {
+  it('fails to open with an invalid certificate', async () => {
     world = await memoryWorld();
     const options = { address: '127.0.0.1', port: 0, role: 'registry', tls: { cert: 'x', key: 'y' } } as const;
     await expect(world.registry.listen(options)).rejects.toMatchObject({ code: 'invalid-request' });
@@ -233,7 +233,7 @@ describe('a listener with TLS', () => {
 });
 
 describe('a registry', () => {
-  it('listens at several addresses, and says when one is taken', async () => {
+  it('listens on several addresses and reports one that is in use', async () => {
     world = await memoryWorld();
     const second = await world.registry.listen({ address: '127.0.0.1', port: 0, role: 'hub-mirror' });
     expect(world.registry.addresses()).toHaveLength(2);

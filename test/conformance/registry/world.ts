@@ -8,7 +8,7 @@ import { FakeRegistryBackend } from './registry-backend-fake.ts';
 const LOOPBACK = '127.0.0.1';
 const QUOTA_BYTES = 512 * 1024 * 1024;
 
-/** A registry on loopback with a mesh and a store in memory. */
+/** A registry on loopback with a fake backend and a fake store. */
 export interface MemoryWorld {
   readonly backend: FakeRegistryBackend;
   readonly store: FakeBlobStore;
@@ -16,7 +16,7 @@ export interface MemoryWorld {
   readonly registry: Registry;
   readonly baseUrl: string;
   readonly client: RegistryClient;
-  /** The sentences logged as errors. */
+  /** The messages logged at error level. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   dispose(): Promise<void>;

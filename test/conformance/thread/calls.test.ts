@@ -1,5 +1,5 @@
-// What one thread asks another arrives whole, is cancelled when its asker gives up, fails with the same error, and never hangs
-// when the other one is gone.
+// Calls between threads deliver their arguments, results and errors intact. They can be cancelled, and they never hang when
+// the other thread exits.
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type CallerOptions, callerOf, type MethodOf } from '../../../agent/images/thread/caller.ts';
@@ -8,10 +8,10 @@ import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-/** Something to ask for. */
+/** The object that the tests call. */
 class Target {
   readonly cancelled: unknown[] = [];
-  told: unknown;
+  reported: unknown;
 
   async double(text: string): Promise<string> {
     return `${text}${text}`;
@@ -34,15 +34,15 @@ class Target {
     return 'counted';
   }
 
-  async tell(_to: string, error: Error): Promise<void> {
-    this.told = error;
+  async report(_to: string, error: Error): Promise<void> {
+    this.reported = error;
   }
 
   async uncloneable(): Promise<unknown> {
     return () => 'a function';
   }
 
-  /** Ends with the signal only. */
+  /** Settles only when the signal is aborted. */
   wait(signal: AbortSignal): Promise<string> {
     return new Promise((resolve) => {
       const onAbort = () => {
@@ -54,7 +54,7 @@ class Target {
     });
   }
 
-  /** Answers at once, and goes on until the signal aborts. */
+  /** Returns immediately and keeps running until the signal is aborted. */
   async begin(signal: AbortSignal): Promise<number> {
     signal.addEventListener('abort', () => this.cancelled.push(signal.reason));
     return 7;
@@ -71,7 +71,7 @@ const methods = [
   'refuse',
   'break',
   'count',
-  'tell',
+  'report',
   'uncloneable',
   'wait',
   'begin',
@@ -92,7 +92,7 @@ afterEach(() => {
 });
 
 describe('calls between threads', () => {
-  it('carry arguments and results, many at once', async () => {
+  it('deliver arguments and results concurrently', async () => {
     const { remote } = connected();
     const texts = Array.from({ length: 200 }, (_, n) => `${n};`);
     await expect(Promise.all(texts.map((text) => remote.double(text)))).resolves.toEqual(
@@ -101,7 +101,7 @@ describe('calls between threads', () => {
     await expect(remote.reverse(new Uint8Array([1, 2, 3]))).resolves.toEqual(new Uint8Array([3, 2, 1]));
   });
 
-  it('fail with the code, the sentence and the fieldErrors of a ShoalError', async () => {
+  it('fail with the code, message and field errors of a ShoalError', async () => {
     const { remote } = connected();
     const error = await remote.refuse().catch((e: unknown) => e);
     expect(error).toBeInstanceOf(ShoalError);
@@ -112,7 +112,7 @@ describe('calls between threads', () => {
     });
   });
 
-  it('fail as internal for any other error, whose details are logged where it happened', async () => {
+  it('fail as internal for any other error, which the serving side logs', async () => {
     const logged: object[] = [];
     const { remote } = connected({}, { ...silentLog, error: (fields) => logged.push(fields) });
     const error = await remote.break().catch((e: unknown) => e);
@@ -122,21 +122,21 @@ describe('calls between threads', () => {
     await expect(remote.uncloneable()).rejects.toMatchObject({ code: 'internal' });
   });
 
-  it('call functions among the arguments, in order and before the result', async () => {
+  it('invoke callbacks in order and before the result', async () => {
     const { remote } = connected();
     const numbers: number[] = [];
     const result = remote.count(3, (n) => numbers.push(n)).then((text) => [text, ...numbers]);
     await expect(result).resolves.toEqual(['counted', 1, 2, 3]);
   });
 
-  it('hand errors on with their code', async () => {
+  it('keep the code of an error that is passed as an argument', async () => {
     const { remote, target } = connected();
-    await remote.tell('reader', new ShoalError('upstream-denied', 'No.'));
-    expect(target.told).toBeInstanceOf(ShoalError);
-    expect(target.told).toMatchObject({ code: 'upstream-denied', message: 'No.' });
+    await remote.report('reader', new ShoalError('upstream-denied', 'No.'));
+    expect(target.reported).toBeInstanceOf(ShoalError);
+    expect(target.reported).toMatchObject({ code: 'upstream-denied', message: 'No.' });
   });
 
-  it('are cancelled by a signal, and end as the other side says', async () => {
+  it('forward an abort and settle with the result of the target', async () => {
     const { remote, target } = connected();
     const stop = new AbortController();
     const waiting = remote.wait(stop.signal);
@@ -148,7 +148,7 @@ describe('calls between threads', () => {
     expect(target.cancelled[1]).toMatchObject({ code: 'cancelled' });
   });
 
-  it('forget a signal once they are answered, unless it lasts', async () => {
+  it('release the signal when they return, unless they are lasting', async () => {
     const brief = connected();
     const lasting = connected({ lasting: ['begin'] });
     const stop = new AbortController();
@@ -160,7 +160,7 @@ describe('calls between threads', () => {
     expect(brief.target.cancelled).toEqual([]);
   });
 
-  it('are bounded in number, lasting ones until their signal aborts', async () => {
+  it('are limited in number, and lasting calls count until their signal is aborted', async () => {
     const { remote } = connected({ lasting: ['begin'], maxCalls: 2 });
     const stop = new AbortController();
     await remote.begin(stop.signal);
@@ -171,7 +171,7 @@ describe('calls between threads', () => {
     await expect(remote.double('x')).resolves.toBe('xx');
   });
 
-  it('reach no method that is not listed', async () => {
+  it('cannot reach an unlisted method', async () => {
     const { channel } = connected();
     const curious = callerOf<Target>(channel.port1, ['hidden']);
     await expect(curious.hidden()).rejects.toMatchObject({ code: 'internal' });
@@ -179,7 +179,7 @@ describe('calls between threads', () => {
     await expect(nosy.constructor()).rejects.toMatchObject({ code: 'internal' });
   });
 
-  it('fail as not-ready when the other side ends, which cancels what runs there', async () => {
+  it('fail as not-ready when the port closes, which also cancels running calls', async () => {
     const { remote, target, channel } = connected();
     const waiting = remote.wait(new AbortController().signal);
     await remote.double('reached');

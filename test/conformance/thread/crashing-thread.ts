@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import '../../../agent/images/thread/image-thread.ts';
 
-// The image thread, which throws where nobody catches once there is a file of this name.
+// An image thread that throws an uncaught error once a file with this name exists.
 
 const path = `${workerData.settings.directory}.crash`;
 setInterval(() => {

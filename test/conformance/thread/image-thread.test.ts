@@ -1,5 +1,5 @@
-// The thread of the bytes starts where it is told or says which setting is wrong, serves the registry by what the main thread
-// knows, and is not missed in silence when it is gone.
+// The image thread listens on the configured addresses or names the wrong setting, serves the registry from the main
+// thread's backend, and reports its own crash.
 
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -55,7 +55,7 @@ async function started(options: Partial<Omit<ImageThreadOptions, 'secure'>> = {}
   return thread;
 }
 
-/** A mesh that knows nothing, but for what a test says. */
+/** Creates an empty backend with the given overrides. */
 function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
   const unknown = async () => undefined;
   const refuse = async () => {
@@ -84,7 +84,7 @@ function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
 
 const urlOf = ({ registryAddress }: ImageThread) => `http://127.0.0.1:${registryAddress?.port}/v2`;
 
-/** Of each thread of this process. */
+/** Returns the nice value of each thread in this process. */
 async function nicenesses(): Promise<readonly number[]> {
   const threads = await readdir('/proc/self/task');
   const stats = await Promise.all(threads.map((id) => readFile(`/proc/self/task/${id}/stat`, 'utf8').catch(() => '')));
@@ -92,7 +92,7 @@ async function nicenesses(): Promise<readonly number[]> {
 }
 
 describe('the image thread', () => {
-  it('gives way to the others of its process where processors are short', async () => {
+  it('runs at a lower CPU priority than the other threads', async () => {
     const before = await nicenesses();
     await started();
     const after = await nicenesses();
@@ -100,7 +100,7 @@ describe('the image thread', () => {
     expect(nice(after) - nice(before)).toBe(1);
   });
 
-  it('serves a blob that the main thread knows of, and tells it when the client is gone', async () => {
+  it('serves a blob that the main thread resolves, and aborts the call when the client disconnects', async () => {
     const thread = await started();
     const bytes = Buffer.from('a layer');
     const digest = await thread.blobs.write(bytes);
@@ -112,22 +112,22 @@ describe('the image thread', () => {
       return wanted === digest ? bytes.length : undefined;
     };
     thread.serveBackend(backendOf({ wantBlob }));
-    const answer = await fetch(`${urlOf(thread)}/team/app/blobs/${digest}`);
-    expect(Buffer.from(await answer.arrayBuffer())).toEqual(bytes);
+    const response = await fetch(`${urlOf(thread)}/team/app/blobs/${digest}`);
+    expect(Buffer.from(await response.arrayBuffer())).toEqual(bytes);
     expect(asked).toEqual([`team/app ${digest}`]);
     await waitFor('the end of the request', () => gone.includes('team/app'));
     const absent = await fetch(`${urlOf(thread)}/team/other/blobs/${digestOf(Buffer.from('other'))}`);
     expect(absent.status).toBe(404);
   });
 
-  it('answers with what the main thread refuses', async () => {
+  it('returns the errors of the main thread to the client', async () => {
     const thread = await started();
     thread.serveBackend(backendOf({}));
-    const answer = await fetch(`${urlOf(thread)}/team/app/blobs/uploads/`, { method: 'POST' });
-    expect(answer.status).toBe(403);
+    const response = await fetch(`${urlOf(thread)}/team/app/blobs/uploads/`, { method: 'POST' });
+    expect(response.status).toBe(403);
   });
 
-  it('keeps what it has over a restart', async () => {
+  it('keeps its blobs across a restart', async () => {
     const thread = await started();
     const digest = await thread.blobs.write(Buffer.from('kept'));
     await thread.stop();
@@ -136,7 +136,7 @@ describe('the image thread', () => {
     expect(await again.blobs.list()).toMatchObject([{ digest, isComplete: true }]);
   });
 
-  it('takes no more requests once it is told so, and works on otherwise', async () => {
+  it('stops the registry on request and keeps its other services running', async () => {
     const thread = await started();
     thread.serveBackend(backendOf({}));
     expect((await fetch(`${urlOf(thread)}/`)).status).toBe(200);
@@ -160,17 +160,17 @@ describe('the image thread', () => {
     expect(String(error)).toContain(`127.0.0.1:${taken.port}`);
   });
 
-  it('does not start on a directory that cannot be used', async () => {
+  it('fails to start with an unusable directory', async () => {
     const file = join(directory, 'file');
     await writeFile(file, '');
     await expect(started({ directory: join(file, 'images') })).rejects.toMatchObject({ code: 'not-stored' });
   });
 
-  it('does not start when it breaks, and says why', async () => {
+  it('reports the cause when startup fails', async () => {
     await expect(started({ privateKey: new Uint8Array(3) })).rejects.toMatchObject({ code: 'internal' });
   });
 
-  it('tells the log of the main thread what went wrong', async () => {
+  it('forwards errors to the log of the main thread', async () => {
     const lines: [string, object][] = [];
     const log = { ...silentLog, error: (fields: object, message: string) => lines.push([message, fields]) };
     await started({ privateKey: new Uint8Array(3), log }).catch(() => undefined);
@@ -188,7 +188,7 @@ describe('the image thread', () => {
     await expect(thread.blobs.list()).rejects.toMatchObject({ code: 'not-ready' });
   });
 
-  it('reports a crash at once while it starts', async () => {
+  it('immediately reports a crash during startup', async () => {
     const entry = new URL('no-such-thread.ts', import.meta.url);
     await expect(started({ entry })).rejects.toThrow('the image thread exited');
   });

@@ -21,8 +21,8 @@ afterEach(async () => {
   await Promise.all(registries.splice(0).map((registry) => registry.stop()));
 });
 
-async function registry(answer: (request: IncomingMessage, response: ServerResponse) => void) {
-  const started = await ScriptedRegistry.start(answer);
+async function registry(respond: (request: IncomingMessage, response: ServerResponse) => void) {
+  const started = await ScriptedRegistry.start(respond);
   registries.push(started);
   return started;
 }
@@ -46,8 +46,8 @@ function sendManifest(response: ServerResponse, bytes = MANIFEST, digest: string
   response.end(bytes);
 }
 
-describe('lists of an upstream', () => {
-  it('come as they are written there, with the query for the next page', async () => {
+describe('upstream lists', () => {
+  it('are returned unchanged, with the query for the next page', async () => {
     const json = '{"name":"library/nginx","tags":["1"]}';
     const hub = await registry((request, response) => {
       const isLast = request.url?.includes('token') === true;
@@ -68,8 +68,8 @@ describe('lists of an upstream', () => {
   });
 });
 
-describe('manifests of an upstream', () => {
-  it('come with digest and media type, by tag and by digest, of both algorithms', async () => {
+describe('upstream manifests', () => {
+  it('are fetched with digest and media type, by tag or by either kind of digest', async () => {
     const hub = await registry((_request, response) => sendManifest(response, MANIFEST, undefined));
     const got = await client().manifest(at(hub), 'library/nginx', 'latest', never);
     expect(got).toEqual({ digest: digestOf(MANIFEST), mediaType: TYPE, bytes: MANIFEST });
@@ -81,7 +81,7 @@ describe('manifests of an upstream', () => {
     ]);
   });
 
-  it('are refused when they do not have the digest that was asked for, or that the registry says', async () => {
+  it('are rejected if they do not match the requested or the declared digest', async () => {
     const liar = await registry((_request, response) => sendManifest(response, MANIFEST, digestOf(Buffer.from('x'))));
     const silent = await registry((_request, response) => sendManifest(response, MANIFEST, undefined));
     const wrong = { code: 'upstream-unavailable' };
@@ -90,7 +90,7 @@ describe('manifests of an upstream', () => {
     await expect(client().manifest(at(silent), 'a', other, never)).rejects.toMatchObject(wrong);
   });
 
-  it('are refused when they are larger than may be, without taking it all', async () => {
+  it('are rejected if they are too large, without being read in full', async () => {
     let sent = 0;
     const huge = await registry((_request, response) => {
       response.writeHead(200, { 'content-type': TYPE });
@@ -107,7 +107,7 @@ describe('manifests of an upstream', () => {
     expect(sent).toBeLessThan(32 * 1_048_576);
   });
 
-  it('are looked up by HEAD, and by GET where HEAD is unknown or tells no digest', async () => {
+  it('are resolved by HEAD, or by GET if HEAD is unsupported or returns no digest', async () => {
     const good = await registry((_request, response) => sendManifest(response));
     expect(await client().resolve(at(good), 'a', 'b', never)).toBe(digestOf(MANIFEST));
     expect(good.asked.map(({ method }) => method)).toEqual(['HEAD']);
@@ -127,14 +127,14 @@ describe('manifests of an upstream', () => {
     { status: 418, code: 'upstream-unavailable' },
     { status: 429, code: 'upstream-unavailable' },
     { status: 500, code: 'upstream-unavailable' },
-  ])('answered with $status are the error $code, which names registry and status', async ({ status, code }) => {
+  ])('with status $status fail with $code and name the registry and the status', async ({ status, code }) => {
     const sad = await registry((_request, response) => response.writeHead(status).end('secret text of the network'));
     const expected = { code, message: `${sad.host}/a/b:c: the registry returned HTTP ${status}.` };
     await expect(client().manifest(at(sad), 'a/b', 'c', never)).rejects.toMatchObject(expected);
     await expect(client().resolve(at(sad), 'a/b', 'c', never)).rejects.toMatchObject(expected);
   });
 
-  it('of a dead or garbled registry are unavailable', async () => {
+  it('are unavailable if the registry is down or sends garbage', async () => {
     const dead = await registry(() => {});
     const { url } = dead;
     await dead.stop();
@@ -156,7 +156,7 @@ describe('manifests of an upstream', () => {
     await new Promise((resolve) => garbled.close(resolve));
   });
 
-  it('are had from a registry that was restarted, although the kept connections to it are dead', async () => {
+  it('are fetched from a restarted registry despite dead keep-alive connections', async () => {
     const dead = new Set<unknown>();
     const hub = await registry((request, response) => {
       if (dead.has(request.socket)) request.socket.resetAndDestroy();
@@ -169,7 +169,7 @@ describe('manifests of an upstream', () => {
     expect(hub.asked.filter(({ path }) => path.endsWith('/e'))).toHaveLength(1 + dead.size);
   });
 
-  it('are asked for once when a fresh connection breaks', async () => {
+  it('are not retried when a new connection fails', async () => {
     const broken = await registry((request) => request.socket.resetAndDestroy());
     await expect(client().manifest(at(broken), 'a', 'b', never)).rejects.toMatchObject({
       code: 'upstream-unavailable',
@@ -179,14 +179,14 @@ describe('manifests of an upstream', () => {
   });
 
   it.each([
-    { name: 'never answers', begin: (_response: ServerResponse) => {} },
+    { name: 'never responds', begin: (_response: ServerResponse) => {} },
     {
       name: 'stops in the middle',
       begin: (response: ServerResponse) => {
         response.writeHead(200, { 'content-type': TYPE, 'content-length': 1_000 }).write('{');
       },
     },
-  ])('of a registry that $name end in time', async ({ begin }) => {
+  ])('time out if the registry $name', async ({ begin }) => {
     const clock = new FakeClock();
     const slow = await registry((_request, response) => begin(response));
     const got = client(clock).manifest(at(slow), 'a', 'b', never);
@@ -200,7 +200,7 @@ describe('manifests of an upstream', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('end at once when the caller cancels', async () => {
+  it('are aborted immediately when the caller cancels', async () => {
     const slow = await registry((_request, response) => {
       response.writeHead(200, { 'content-type': TYPE, 'content-length': 1_000 }).write('{');
     });
@@ -212,7 +212,7 @@ describe('manifests of an upstream', () => {
     await expect(client().resolve(at(slow), 'a', 'b', cancel.signal)).rejects.toMatchObject({ code: 'cancelled' });
   });
 
-  it.each(['../../etc', 'A', 'a//b', 'a?x=1', ''])('are not asked for by the name %j', async (name) => {
+  it.each(['../../etc', 'A', 'a//b', 'a?x=1', ''])('are not requested for the invalid name %j', async (name) => {
     const hub = await registry((_request, response) => sendManifest(response));
     await expect(client().manifest(at(hub), name, 'b', never)).rejects.toMatchObject({ code: 'invalid-request' });
     await expect(client().manifest(at(hub), 'a', `../${name}`, never)).rejects.toMatchObject({
@@ -223,7 +223,7 @@ describe('manifests of an upstream', () => {
 });
 
 describe('a proxy', () => {
-  it('is asked for what is not excepted, and told where to', async () => {
+  it('is used for hosts that are not excluded, and receives the target', async () => {
     const hub = await registry((_request, response) => sendManifest(response));
     const proxy = await registry((request, response) => {
       if (request.url === 'http://hub.test:5000/v2/a/manifests/b') sendManifest(response);
@@ -241,7 +241,7 @@ describe('a proxy', () => {
     expect([proxy.asked.length, hub.asked.length]).toEqual([1, 1]);
   });
 
-  it('that is not there is the reason that a pull fails', async () => {
+  it('that is unreachable makes the pull fail', async () => {
     const gone = await registry(() => {});
     const { url } = gone;
     await gone.stop();
@@ -253,8 +253,8 @@ describe('a proxy', () => {
   });
 });
 
-describe('a registry that wants to know who asks', () => {
-  /** Gives tokens at `/token`, and manifests to who has the last one. */
+describe('a registry that requires authentication', () => {
+  /** Starts a registry that issues tokens at `/token` and serves manifests only for the latest token. */
   function tokenRegistry({ expiresIn = 300, wants = undefined as string | undefined } = {}) {
     let count = 0;
     const valid = () => `Bearer token-${count}`;
@@ -275,7 +275,7 @@ describe('a registry that wants to know who asks', () => {
   }
   const basic = `Basic ${Buffer.from(`${LOGIN.username}:${LOGIN.password}`).toString('base64')}`;
 
-  it('gets a token without a login, and the same one again while it holds', async () => {
+  it('is accessed with an anonymous token, which is reused until it expires', async () => {
     const clock = new FakeClock();
     const hub = await tokenRegistry();
     const asking = client(clock);
@@ -289,7 +289,7 @@ describe('a registry that wants to know who asks', () => {
     expect(tokens().length).toBe(2);
   });
 
-  it('gets the login only where tokens are had, and a new token when the old one is no good any more', async () => {
+  it('gets credentials only at its token service, and a new token when the old one is rejected', async () => {
     const hub = await tokenRegistry({ wants: basic });
     const asking = client();
     await asking.manifest(at(hub, LOGIN), 'a', 'b', never);
@@ -301,21 +301,21 @@ describe('a registry that wants to know who asks', () => {
     expect(isOnlyThere).toBe(true);
   });
 
-  it('gives neither login nor token request to a place that it leads to', async () => {
-    const stranger: ScriptedRegistry = await registry((request, response) =>
+  it('cannot pass credentials or a token request to a redirect target', async () => {
+    const outsider: ScriptedRegistry = await registry((request, response) =>
       refuse(response, `Bearer realm="http://${request.headers.host}/token"`),
     );
     const hub = await registry((request, response) =>
-      response.writeHead(307, { location: `${stranger.url}${request.url}` }).end(),
+      response.writeHead(307, { location: `${outsider.url}${request.url}` }).end(),
     );
     const asked = client().manifest(at(hub, LOGIN), 'a', 'b', never);
     await expect(asked).rejects.toMatchObject({ code: 'upstream-denied' });
-    expect(stranger.asked.map(({ path, authorization }) => [path, authorization])).toEqual([
+    expect(outsider.asked.map(({ path, authorization }) => [path, authorization])).toEqual([
       ['/v2/a/manifests/b', undefined],
     ]);
   });
 
-  it('keeps the tokens of two logins apart', async () => {
+  it('gets separate tokens for two logins', async () => {
     const hub = await tokenRegistry({ wants: basic });
     const asking = client();
     await asking.manifest(at(hub, LOGIN), 'a', 'b', never);
@@ -324,7 +324,7 @@ describe('a registry that wants to know who asks', () => {
     await expect(asking.manifest(at(hub), 'a', 'b', never)).rejects.toMatchObject({ code: 'upstream-denied' });
   });
 
-  it('gets the login itself when it asks for that', async () => {
+  it('gets the credentials directly for a Basic challenge', async () => {
     const old = await registry((request, response) => {
       if (request.headers.authorization === basic) sendManifest(response);
       else refuse(response, 'Basic realm="x"');
@@ -333,21 +333,25 @@ describe('a registry that wants to know who asks', () => {
     await asking.manifest(at(old, LOGIN), 'a', 'b', never);
     await asking.manifest(at(old, LOGIN), 'a', 'b', never);
     expect(old.asked.map(({ authorization }) => authorization !== undefined)).toEqual([false, true, true]);
-    const nobody = client().manifest(at(old), 'a', 'b', never);
-    await expect(nobody).rejects.toMatchObject({ code: 'upstream-denied' });
+    const anonymous = client().manifest(at(old), 'a', 'b', never);
+    await expect(anonymous).rejects.toMatchObject({ code: 'upstream-denied' });
   });
 
   it.each([
-    { name: 'refuses for ever', challenge: 'Basic realm="x"', code: 'upstream-denied' },
-    { name: 'asks for something unknown', challenge: 'Negotiate abc', code: 'upstream-denied' },
-    { name: 'names no place for tokens', challenge: 'Bearer service="x"', code: 'upstream-denied' },
-    { name: 'names a file for tokens', challenge: 'Bearer realm="file:///etc/passwd"', code: 'upstream-denied' },
+    { name: 'always refuses', challenge: 'Basic realm="x"', code: 'upstream-denied' },
+    { name: 'uses an unknown scheme', challenge: 'Negotiate abc', code: 'upstream-denied' },
+    { name: 'names no token service', challenge: 'Bearer service="x"', code: 'upstream-denied' },
     {
-      name: 'has nobody who gives tokens',
+      name: 'names a file as its token service',
+      challenge: 'Bearer realm="file:///etc/passwd"',
+      code: 'upstream-denied',
+    },
+    {
+      name: 'has an unreachable token service',
       challenge: 'Bearer realm="http://127.0.0.1:1/"',
       code: 'upstream-unavailable',
     },
-  ])('and $name: $code, and the password is in no message', async ({ challenge, code }) => {
+  ])('and $name fails with $code, without revealing the password', async ({ challenge, code }) => {
     const odd = await registry((_request, response) => refuse(response, challenge));
     const error: unknown = await client()
       .manifest(at(odd, LOGIN), 'a', 'b', never)
@@ -361,7 +365,7 @@ describe('a registry that wants to know who asks', () => {
     { name: 'no token', body: '{}' },
     { name: 'a token that breaks out of its header', body: '{"token":"a\\r\\nX-Evil: 1"}' },
     { name: 'endless text', body: `{"token":"${'a'.repeat(1_000_000)}"}` },
-  ])('and gives $name for a token: upstream-unavailable', async ({ body }) => {
+  ])('and returns $name as its token is unavailable', async ({ body }) => {
     const odd = await registry((request, response) => {
       if (request.url?.startsWith('/token')) response.end(body);
       else refuse(response, `Bearer realm="http://${request.headers.host}/token"`);

@@ -23,21 +23,21 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-async function registry(answer: (request: IncomingMessage, response: ServerResponse) => void) {
-  const started = await ScriptedRegistry.start(answer);
+async function registry(respond: (request: IncomingMessage, response: ServerResponse) => void) {
+  const started = await ScriptedRegistry.start(respond);
   ends.push(() => started.stop());
   return started;
 }
 
-/** A host that fetches a blob of so many bytes from an upstream. */
+/** Creates a host that fetches a blob of this size from an upstream. */
 function fetcherOf(sizeBytes: number, clock: Clock = systemClock) {
   const bytes = randomBytes(sizeBytes);
   const digest = digestOf(bytes);
   const upstream = new UpstreamClient({ clock });
-  const shelf = new FakePieceStore();
-  shelf.open(digest, sizeBytes);
+  const store = new FakePieceStore();
+  store.open(digest, sizeBytes);
   const origin = new TokenBucket(clock, undefined);
-  const fetcher = new OriginFetcher({ upstream, store: shelf, origin, clock });
+  const fetcher = new OriginFetcher({ upstream, store, origin, clock });
   ends.push(() => upstream.close());
   const got = new Map<number, string>();
   const fetch = (from: ScriptedRegistry, pieces?: readonly number[], signal = never) => {
@@ -51,10 +51,10 @@ function fetcherOf(sizeBytes: number, clock: Clock = systemClock) {
     return fetcher.fetchOrigin(request, (piece, sha256) => got.set(piece, sha256), signal);
   };
   const piece = (n: number) => bytes.subarray(pieceRange(sizeBytes, n).start, pieceRange(sizeBytes, n).end);
-  return { bytes, digest, shelf, origin, fetcher, got, fetch, piece };
+  return { bytes, digest, store, origin, fetcher, got, fetch, piece };
 }
 
-/** Passes time on until a promise has ended. */
+/** Advances the clock until the promise settles. */
 async function inTime<T>(clock: FakeClock, promise: Promise<T>): Promise<T | Error> {
   let end: { value: T | Error } | undefined;
   promise.then(
@@ -72,12 +72,12 @@ async function inTime<T>(clock: FakeClock, promise: Promise<T>): Promise<T | Err
   return (await waitFor('the end', step)).value;
 }
 
-describe('a blob from its origin', () => {
-  it('comes by one plain request, piece by piece with its hashes', async () => {
+describe('an upstream blob', () => {
+  it('is fetched with one plain request and stored piece by piece with its hashes', async () => {
     const to = fetcherOf(3 * PIECE + 1_000);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub);
-    expect(to.shelf.bytes(to.digest).equals(to.bytes)).toBe(true);
+    expect(to.store.bytes(to.digest).equals(to.bytes)).toBe(true);
     expect([...to.got]).toEqual([0, 1, 2, 3].map((n) => [n, digestOf(to.piece(n)).slice('sha256:'.length)]));
     expect(hub.asked.map(({ method, path, range }) => ({ method, path, range }))).toEqual([
       { method: 'GET', path: `/v2/library/nginx/blobs/${to.digest}`, range: undefined },
@@ -85,16 +85,16 @@ describe('a blob from its origin', () => {
     expect(to.fetcher.stats.originBytes).toBe(to.bytes.length);
   });
 
-  it('comes by one ranged request for each run of neighbours, and no other byte', async () => {
+  it('is fetched with one range request per run of consecutive pieces, and no extra bytes', async () => {
     const to = fetcherOf(6 * PIECE + 1);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub, [4, 5, 6, 1, 2]);
     expect(hub.ranges).toEqual([`bytes=${4 * PIECE}-${6 * PIECE}`, `bytes=${PIECE}-${3 * PIECE - 1}`]);
-    expect(to.shelf.pieces(to.digest)).toEqual([1, 2, 4, 5, 6]);
+    expect(to.store.pieces(to.digest)).toEqual([1, 2, 4, 5, 6]);
     expect(to.fetcher.stats.originBytes).toBe(4 * PIECE + 1);
   });
 
-  it('is not asked for when it is empty', async () => {
+  it('is not requested if it is empty', async () => {
     const to = fetcherOf(0);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     await to.fetch(hub);
@@ -102,13 +102,13 @@ describe('a blob from its origin', () => {
     expect(hub.asked).toEqual([]);
   });
 
-  it('is taken up at the next missing piece when the connection breaks, as often as it takes', async () => {
+  it('resumes at the next missing piece after every interruption', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(10 * PIECE, clock);
     const cutAfter = PIECE + 10_000;
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter }));
     expect(await inTime(clock, to.fetch(hub))).toBeUndefined();
-    expect(to.shelf.bytes(to.digest).equals(to.bytes)).toBe(true);
+    expect(to.store.bytes(to.digest).equals(to.bytes)).toBe(true);
     expect(hub.ranges).toEqual([
       undefined,
       ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((n) => `bytes=${n * PIECE}-${10 * PIECE - 1}`),
@@ -116,7 +116,7 @@ describe('a blob from its origin', () => {
     expect(to.got.size).toBe(10);
   });
 
-  it('is given up after six attempts that brought nothing', async () => {
+  it('fails after six attempts without progress', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: 1_000 }));
@@ -125,7 +125,7 @@ describe('a blob from its origin', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('is given up within a minute when its registry is silent', async () => {
+  it('fails within a minute if the registry does not respond', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub = await registry(() => {});
@@ -135,7 +135,7 @@ describe('a blob from its origin', () => {
     expect(hub.asked.length).toBeGreaterThan(1);
   });
 
-  it('is asked for once only while its registry is known to be down, and as often as before when that is over', async () => {
+  it('is not retried while the registry is known to be down, and is retried again afterwards', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     let isDown = true;
@@ -156,15 +156,15 @@ describe('a blob from its origin', () => {
     expect(to.got.size).toBe(1);
   });
 
-  it('comes from a registry that knows no ranges', async () => {
+  it('is fetched from a registry that does not support ranges', async () => {
     const to = fetcherOf(5 * PIECE);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes, { knowsRange: false }));
     await to.fetch(hub, [2, 3]);
-    expect(to.shelf.pieces(to.digest)).toEqual([2, 3]);
-    expect(Buffer.concat([to.piece(2), to.piece(3)]).equals(to.shelf.bytes(to.digest))).toBe(true);
+    expect(to.store.pieces(to.digest)).toEqual([2, 3]);
+    expect(Buffer.concat([to.piece(2), to.piece(3)]).equals(to.store.bytes(to.digest))).toBe(true);
   });
 
-  it.each([429, 500, 503])('comes also when the registry first answers %i', async (status) => {
+  it.each([429, 500, 503])('is retried after status %i', async (status) => {
     const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((request, response) => {
@@ -179,7 +179,7 @@ describe('a blob from its origin', () => {
   it.each([
     { status: 404, code: 'not-found' },
     { status: 403, code: 'upstream-denied' },
-  ])('is not asked for again after $status', async ({ status, code }) => {
+  ])('is not retried after status $status', async ({ status, code }) => {
     const to = fetcherOf(PIECE);
     const hub = await registry((_request, response) => response.writeHead(status).end());
     await expect(to.fetch(hub)).rejects.toMatchObject({ code });
@@ -191,7 +191,7 @@ describe('a blob from its origin', () => {
     { name: 'another range', head: { 'content-range': `bytes 0-9/${PIECE}`, 'content-length': 10 }, status: 206 },
     { name: 'a range of another blob', head: { 'content-range': `bytes ${PIECE}-${PIECE + 9}/99999999` }, status: 206 },
     { name: 'a compressed body', head: { 'content-encoding': 'gzip' }, status: 200 },
-  ])('is refused with $name', async ({ head, status }) => {
+  ])('is rejected if the response has $name', async ({ head, status }) => {
     const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const hub = await registry((_request, response) => response.writeHead(status, head).end('0123456789'));
@@ -199,7 +199,7 @@ describe('a blob from its origin', () => {
     expect(to.got.size).toBe(0);
   });
 
-  it('comes from where the registry sends us, which does not see who we are', async () => {
+  it('is fetched from a redirect target without sending credentials', async () => {
     const to = fetcherOf(2 * PIECE);
     const cdn = await registry((request, response) => sendBlob(request, response, to.bytes));
     const hub = await registry((request, response) => {
@@ -217,8 +217,8 @@ describe('a blob from its origin', () => {
   it.each([
     { name: 'in a circle', location: (hub: string) => `${hub}/again` },
     { name: 'to a file', location: () => 'file:///etc/passwd' },
-    { name: 'nowhere', location: () => 'http://' },
-  ])('is given up when the registry sends us $name', async ({ location }) => {
+    { name: 'to an invalid URL', location: () => 'http://' },
+  ])('fails if the registry redirects $name', async ({ location }) => {
     const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub: ScriptedRegistry = await registry((_request, response) =>
@@ -228,7 +228,7 @@ describe('a blob from its origin', () => {
     expect(hub.asked.length).toBeLessThanOrEqual(36);
   });
 
-  it('is taken up again when it falls silent or trickles', async () => {
+  it('resumes if the download stalls or is too slow', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(3 * PIECE, clock);
     const hub = await registry((request, response) => {
@@ -242,10 +242,10 @@ describe('a blob from its origin', () => {
     await waitFor('the first piece', () => to.got.size === 1);
     expect(await inTime(clock, got)).toBeUndefined();
     expect(hub.ranges).toEqual([undefined, `bytes=${PIECE}-${3 * PIECE - 1}`]);
-    expect(to.shelf.bytes(to.digest).equals(to.bytes)).toBe(true);
+    expect(to.store.bytes(to.digest).equals(to.bytes)).toBe(true);
   });
 
-  it('keeps to the cap, and waiting for it is no stall', async () => {
+  it('respects the bandwidth limit, and waiting for it is not a stall', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
@@ -261,7 +261,7 @@ describe('a blob from its origin', () => {
     expect(hub.asked.length).toBe(1);
   });
 
-  it('ends at once when it is cancelled, also between two attempts', async () => {
+  it('is cancelled immediately, even between two attempts', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(2 * PIECE, clock);
     const cut = await registry((request, response) => sendBlob(request, response, to.bytes, { cutAfter: PIECE + 1 }));
@@ -282,16 +282,16 @@ describe('a blob from its origin', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('ends when there is no room for it here', async () => {
+  it('fails if the local store is full', async () => {
     const to = fetcherOf(2 * PIECE);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
-    to.shelf.isFull = true;
+    to.store.isFull = true;
     await expect(to.fetch(hub)).rejects.toMatchObject({ code: 'not-stored' });
     expect(hub.asked.length).toBe(1);
   });
 });
 
-it('a question about a tag is answered while as many blobs come from that registry as a host fetches at once', async () => {
+it('a tag lookup succeeds while the host downloads its maximum number of blobs from the same registry', async () => {
   const [bytes, digest] = [randomBytes(PIECE), digestOf(randomBytes(1))];
   const hub = await registry((request, response) => {
     if (request.method === 'HEAD') response.writeHead(200, { 'docker-content-digest': digest }).end();

@@ -6,7 +6,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 export const digestOf = (bytes: Uint8Array, algorithm = 'sha256'): Digest =>
   `${algorithm}:${createHash(algorithm).update(bytes).digest('hex')}` as Digest;
 
-/** What was asked, in order. */
+/** A recorded request. */
 export interface RecordedRequest {
   readonly method: string;
   readonly path: string;
@@ -14,28 +14,28 @@ export interface RecordedRequest {
   readonly authorization: string | undefined;
 }
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Responder = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** A registry on loopback that does what a test says. */
+/** A registry on loopback whose responses the test defines. */
 export class ScriptedRegistry {
   readonly #server: Server;
   readonly asked: RecordedRequest[] = [];
-  /** All that were connected once. */
+  /** All connections so far, including closed ones. */
   readonly sockets: Socket[] = [];
-  readonly #answer: Answer;
+  readonly #respond: Responder;
 
-  private constructor(answer: Answer) {
-    this.#answer = answer;
+  private constructor(respond: Responder) {
+    this.#respond = respond;
     this.#server = createServer((request, response) => {
       const { method = '', url = '', headers } = request;
       this.asked.push({ method, path: url, range: headers.range, authorization: headers.authorization });
-      this.#answer(request, response);
+      this.#respond(request, response);
     });
     this.#server.on('connection', (socket) => this.sockets.push(socket));
   }
 
-  static async start(answer: Answer): Promise<ScriptedRegistry> {
-    const registry = new ScriptedRegistry(answer);
+  static async start(respond: Responder): Promise<ScriptedRegistry> {
+    const registry = new ScriptedRegistry(respond);
     await new Promise<void>((resolve) => registry.#server.listen(0, '127.0.0.1', resolve));
     return registry;
   }
@@ -48,7 +48,7 @@ export class ScriptedRegistry {
     return `http://${this.host}`;
   }
 
-  /** Requests for blobs, without those that were refused or led elsewhere. */
+  /** The blob requests, excluding those that were rejected or redirected. */
   get ranges(): readonly (string | undefined)[] {
     return this.asked.filter(({ path }) => path.includes('/blobs/')).map(({ range }) => range);
   }
@@ -59,7 +59,7 @@ export class ScriptedRegistry {
   }
 }
 
-/** A blob, whole or by range. `cutAfter`: breaks the connection after so many bytes. */
+/** Sends a blob or a range of it. With `cutAfter`, it closes the connection after that many bytes. */
 export function sendBlob(
   request: IncomingMessage,
   response: ServerResponse,

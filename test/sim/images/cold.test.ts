@@ -6,7 +6,7 @@ import { equalHosts, expectWhole, MiB, mbit, run, trackerOf, wantAll, worldOf } 
 
 const file = 'cold.test.ts';
 
-/** Hosts, size of the blob, seeds, and the largest part of the bound that they may take. */
+/** Each case has the host count, blob size, seeds, and the maximum time as a multiple of the lower bound. */
 const cases = [
   { hosts: 1, mebibytes: 64, seeds: 2, atMost: 1.05 },
   { hosts: 2, mebibytes: 64, seeds: 5, atMost: 1.1 },
@@ -41,13 +41,13 @@ describe('hosts that want the same blob at the same time', () => {
   it.each([
     { hosts: 4, mebibytes: 200, rate: mbit(100), latencyMs: 50, seeds: 5, atMost: 1.25 },
     { hosts: 8, mebibytes: 200, rate: mbit(50), latencyMs: 50, seeds: 5, atMost: 1.17 },
-    // Small pieces: it takes more of them to fill a line.
+    // Small pieces: more of them are needed to fill a link.
     { hosts: 8, mebibytes: 40, rate: mbit(50), latencyMs: 30, seeds: 5, atMost: 1.18 },
     { hosts: 30, mebibytes: 24, rate: mbit(2), latencyMs: 100, seeds: 5, atMost: 1.27 },
-    // Large pieces: each of those on their way at once takes most of a minute.
+    // Large pieces: each concurrent transfer takes most of a minute.
     { hosts: 8, mebibytes: 200, rate: mbit(1), latencyMs: 50, seeds: 2, atMost: 1.2 },
   ])(
-    '$hosts hosts whose messages wait for $latencyMs ms in full lines still get $mebibytes MiB in $atMost x the bound',
+    '$hosts hosts whose messages wait for $latencyMs ms on busy links still get $mebibytes MiB in $atMost x the bound',
     ({ hosts, mebibytes, rate, latencyMs, seeds, atMost }) => {
       for (const seed of seedsFor(45, seeds)) {
         const sizeBytes = mebibytes * MiB;
@@ -63,19 +63,22 @@ describe('hosts that want the same blob at the same time', () => {
     },
   );
 
-  it.each(seedsFor(50, 5))('are offered few pieces twice, also when news wait in full lines (seed %i)', (seed) => {
-    const rate = mbit(50);
-    const plans = equalHosts(8, { upRate: rate, downRate: rate });
-    const world = worldOf(seed, plans, { sizeBytes: 40 * MiB, originRate: rate, latencyMs: 30 });
-    run(file, seed, world, () => {
-      wantAll(world);
-      expectWhole(world, world.hosts);
-      const movedPieces = (plans.length - 1) * world.content.sha256.length;
-      expect(world.declines / movedPieces).toBeLessThanOrEqual(0.13);
-    });
-  });
+  it.each(seedsFor(50, 5))(
+    'get few duplicate offers, even when announcements queue on busy links (seed %i)',
+    (seed) => {
+      const rate = mbit(50);
+      const plans = equalHosts(8, { upRate: rate, downRate: rate });
+      const world = worldOf(seed, plans, { sizeBytes: 40 * MiB, originRate: rate, latencyMs: 30 });
+      run(file, seed, world, () => {
+        wantAll(world);
+        expectWhole(world, world.hosts);
+        const movedPieces = (plans.length - 1) * world.content.sha256.length;
+        expect(world.declines / movedPieces).toBeLessThanOrEqual(0.13);
+      });
+    },
+  );
 
-  it.each([0, 1, 300 * 1024, 3 * MiB + 1])('get a blob of %i bytes, be it of one piece or of few', (sizeBytes) => {
+  it.each([0, 1, 300 * 1024, 3 * MiB + 1])('get a blob of %i bytes that has only one or a few pieces', (sizeBytes) => {
     for (const seed of seedsFor(42, 5)) {
       const world = worldOf(seed, equalHosts(8), { sizeBytes });
       run(file, seed, world, () => {
@@ -86,7 +89,7 @@ describe('hosts that want the same blob at the same time', () => {
     }
   });
 
-  it.each(seedsFor(49, 5))('come to rest when all have it (seed %i)', (seed) => {
+  it.each(seedsFor(49, 5))('become idle once all have the blob (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(8, { upRate: mbit(10), downRate: mbit(10) }), { sizeBytes: 4 * MiB });
     run(file, seed, world, () => {
       wantAll(world);
@@ -96,7 +99,7 @@ describe('hosts that want the same blob at the same time', () => {
     });
   });
 
-  it.each(seedsFor(43, 5))('are not held up by a slow one among them (seed %i)', (seed) => {
+  it.each(seedsFor(43, 5))('are not delayed by one slow host (seed %i)', (seed) => {
     const slow = { upRate: mbit(10), downRate: mbit(10) };
     const plans = [...equalHosts(7), slow];
     const world = worldOf(seed, plans);
@@ -107,13 +110,13 @@ describe('hosts that want the same blob at the same time', () => {
       const allMs = expectWhole(world, world.hosts);
       expect(world.originBytes).toBe(64 * MiB);
       expect(allMs / boundMs(64 * MiB, mbit(100), plans)).toBeLessThanOrEqual(1.25);
-      // All comes through the host that fetches, so a slow one sets the pace.
+      // All data passes through the seed, so a slow seed sets the pace.
       const isFedFast = fast.includes(trackerOf(world));
       if (isFedFast) expect(fastMs / boundMs(64 * MiB, mbit(100), plans.slice(0, 7))).toBeLessThanOrEqual(1.7);
     });
   });
 
-  it.each(seedsFor(44, 5))('take one copy over two zones (seed %i)', (seed) => {
+  it.each(seedsFor(44, 5))('download one upstream copy across two zones (seed %i)', (seed) => {
     const world = worldOf(seed, [...equalHosts(10, { zone: 'a' }), ...equalHosts(10, { zone: 'b' })]);
     run(file, seed, world, () => {
       wantAll(world);
@@ -124,7 +127,7 @@ describe('hosts that want the same blob at the same time', () => {
 });
 
 describe('hosts that want the same blob one after the other', () => {
-  it.each(seedsFor(45, 5))('get it from those before them (seed %i)', (seed) => {
+  it.each(seedsFor(45, 5))('get it from the earlier hosts (seed %i)', (seed) => {
     const plans = equalHosts(12);
     const world = worldOf(seed, plans);
     run(file, seed, world, () => {
@@ -145,7 +148,7 @@ describe('hosts that want the same blob one after the other', () => {
     });
   });
 
-  it.each(seedsFor(47, 5))('can read most of what has arrived from holders (seed %i)', (seed) => {
+  it.each(seedsFor(47, 5))('can read most of the data received from holders in order (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(4), { origin: undefined });
     run(file, seed, world, () => {
       const [reader, ...holders] = world.hosts;
@@ -158,7 +161,7 @@ describe('hosts that want the same blob one after the other', () => {
     });
   });
 
-  it('are told when nobody has it and nobody can get it', () => {
+  it('get an error if no host has it and there is no upstream', () => {
     const world = worldOf(1, equalHosts(4), { origin: undefined });
     wantAll(world);
     world.run(4_000);
@@ -167,7 +170,7 @@ describe('hosts that want the same blob one after the other', () => {
     expect(world.hosts.map(({ failure }) => failure)).toEqual(Array.from({ length: 4 }, () => 'not-found'));
   });
 
-  it.each(seedsFor(48, 5))('finish when the upstream goes after its last piece has left it (seed %i)', (seed) => {
+  it.each(seedsFor(48, 5))('finish if the upstream goes down after sending the last piece (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(8));
     run(file, seed, world, () => {
       wantAll(world);
@@ -179,7 +182,7 @@ describe('hosts that want the same blob one after the other', () => {
     });
   });
 
-  it('are told when the upstream fails, and get it when it answers again', () => {
+  it('get an error while the upstream fails, and get the blob after it recovers', () => {
     const world = worldOf(1, equalHosts(4));
     world.isOriginUp = false;
     wantAll(world);

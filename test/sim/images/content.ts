@@ -2,11 +2,11 @@ import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
 import { hashHex } from '../../../agent/lib/core/hash.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
-/** A blob of which only the hashes exist. */
+/** A simulated blob that has hashes but no data. */
 export interface Content {
   readonly digest: Digest;
   readonly sizeBytes: number;
-  /** The right hash of each piece, 64 hex digits. */
+  /** The correct hash of each piece, as 64 hex digits. */
   readonly sha256: readonly string[];
 }
 
@@ -17,7 +17,7 @@ export function contentOf(name: string, sizeBytes: number): Content {
   return { digest: `sha256:${hexOf(name)}` as Digest, sizeBytes, sha256 };
 }
 
-/** What a liar makes of a piece. */
+/** Returns the hash of a forged piece. */
 export const falsified = (sha256: string): string => hexOf(`not ${sha256}`);
 
 export function pieceSizeOf({ sizeBytes }: Content, piece: number): number {

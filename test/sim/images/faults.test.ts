@@ -17,25 +17,22 @@ import {
 const file = 'faults.test.ts';
 const SIZE = 64 * MiB;
 
-it.each(seedsFor(50, 5))(
-  'a host that fetches for all and is taken for dead by mistake holds up nobody (seed %i)',
-  (seed) => {
-    const world = worldOf(seed, equalHosts(10));
-    run(file, seed, world, () => {
-      wantAll(world);
-      for (const share of [0.3, 0.6]) {
-        runUntilProgress(world, share);
-        world.mistakeForDead(trackerOf(world).id, 500);
-      }
-      const fluidMs = boundMs(SIZE, mbit(100), equalHosts(10));
-      expect(expectWhole(world, world.hosts) / fluidMs).toBeLessThanOrEqual(1.6);
-      expect(world.originBytes).toBeLessThanOrEqual(1.02 * SIZE);
-    });
-  },
-);
+it.each(seedsFor(50, 5))('a seed that is wrongly declared dead delays no other host (seed %i)', (seed) => {
+  const world = worldOf(seed, equalHosts(10));
+  run(file, seed, world, () => {
+    wantAll(world);
+    for (const share of [0.3, 0.6]) {
+      runUntilProgress(world, share);
+      world.mistakeForDead(trackerOf(world).id, 500);
+    }
+    const fluidMs = boundMs(SIZE, mbit(100), equalHosts(10));
+    expect(expectWhole(world, world.hosts) / fluidMs).toBeLessThanOrEqual(1.6);
+    expect(world.originBytes).toBeLessThanOrEqual(1.02 * SIZE);
+  });
+});
 
-describe.each([0.3, 0.9])('a host that dies when %d of the pieces are there', (share) => {
-  it.each(seedsFor(51, 5))('costs no second copy when it is any peer (seed %i)', (seed) => {
+describe.each([0.3, 0.9])('a host that dies after %d of the pieces have arrived', (share) => {
+  it.each(seedsFor(51, 5))('causes no second upstream download if it is an ordinary peer (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(10));
     run(file, seed, world, () => {
       wantAll(world);
@@ -52,7 +49,7 @@ describe.each([0.3, 0.9])('a host that dies when %d of the pieces are there', (s
     });
   });
 
-  it.each(seedsFor(52, 5))('costs what only it had when it is the one that fetches (seed %i)', (seed) => {
+  it.each(seedsFor(52, 5))('causes only its unique pieces to be fetched again if it is the seed (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(10));
     run(file, seed, world, () => {
       wantAll(world);
@@ -69,7 +66,7 @@ describe.each([0.3, 0.9])('a host that dies when %d of the pieces are there', (s
     });
   });
 
-  it.each(seedsFor(53, 5))('goes on with what it has when it starts again (seed %i)', (seed) => {
+  it.each(seedsFor(53, 5))('resumes with its stored pieces after a restart (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(6));
     run(file, seed, world, () => {
       wantAll(world);
@@ -89,22 +86,25 @@ describe.each([0.3, 0.9])('a host that dies when %d of the pieces are there', (s
   });
 });
 
-describe('a mesh in two parts', () => {
-  it.each(seedsFor(54, 5))('takes at most one copy each, and goes on as one when it heals (seed %i)', (seed) => {
-    const world = worldOf(seed, equalHosts(10));
-    run(file, seed, world, () => {
-      wantAll(world);
-      runUntilProgress(world, 0.3);
-      const ids = world.hosts.map(({ id }) => id);
-      world.partition([ids.slice(0, 5), ids.slice(5)]);
-      world.run(4_000);
-      world.heal();
-      expectWhole(world, world.hosts, 60_000);
-      expect(world.originBytes).toBeLessThanOrEqual(2 * SIZE);
-    });
-  });
+describe('a partitioned mesh', () => {
+  it.each(seedsFor(54, 5))(
+    'downloads at most one copy per side, and merges the swarms when it heals (seed %i)',
+    (seed) => {
+      const world = worldOf(seed, equalHosts(10));
+      run(file, seed, world, () => {
+        wantAll(world);
+        runUntilProgress(world, 0.3);
+        const ids = world.hosts.map(({ id }) => id);
+        world.partition([ids.slice(0, 5), ids.slice(5)]);
+        world.run(4_000);
+        world.heal();
+        expectWhole(world, world.hosts, 60_000);
+        expect(world.originBytes).toBeLessThanOrEqual(2 * SIZE);
+      });
+    },
+  );
 
-  it.each(seedsFor(55, 5))('gets it on both sides when it does not heal (seed %i)', (seed) => {
+  it.each(seedsFor(55, 5))('gets the blob on both sides if it does not heal (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(10));
     run(file, seed, world, () => {
       wantAll(world);
@@ -118,7 +118,7 @@ describe('a mesh in two parts', () => {
 });
 
 describe('the last holder', () => {
-  it.each(seedsFor(56, 5))('may die once its pieces are elsewhere (seed %i)', (seed) => {
+  it.each(seedsFor(56, 5))('may die once other hosts have its pieces (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(6), { origin: undefined });
     run(file, seed, world, () => {
       const [holder, ...others] = world.hosts;
@@ -135,7 +135,7 @@ describe('the last holder', () => {
 });
 
 describe('lost messages', () => {
-  it.each(seedsFor(57, 5))('cost time, no copy and no piece (seed %i)', (seed) => {
+  it.each(seedsFor(57, 5))('cause delay, but no extra download and no lost piece (seed %i)', (seed) => {
     const world = worldOf(seed, equalHosts(8), { lossProbability: 0.05 });
     run(file, seed, world, () => {
       wantAll(world);

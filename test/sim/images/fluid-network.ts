@@ -1,15 +1,15 @@
 import type { DueQueue } from '../../../agent/lib/due-queue.ts';
 
-/** A transfer that goes on. */
+/** A transfer in progress. */
 export interface Transfer {
   readonly from: string;
   readonly to: string;
   readonly bytes: number;
-  /** Sent so far, as of the last change of its rate. */
+  /** Bytes sent as of the last rate change. */
   sentBytes: number;
   rate: number;
   updatedAtMs: number;
-  /** Grows with every change of rate, so that planned ends are stale. */
+  /** Incremented on every rate change, which invalidates the scheduled end. */
   version: number;
   isOver: boolean;
 }
@@ -22,8 +22,8 @@ interface Link {
 }
 
 /**
- * Transfers as fluids: an uplink is shared max-min fairly among its transfers, none of which gets more than an equal share of
- * its receiver's downlink. Rates in bytes per millisecond.
+ * Models transfers as fluid flows. An uplink is shared with max-min fairness, and no transfer gets more than an equal share
+ * of its receiver's downlink. Rates are in bytes per millisecond.
  */
 export class FluidNetwork {
   readonly #links = new Map<string, Link>();
@@ -54,7 +54,7 @@ export class FluidNetwork {
 
   readonly #onEnds = new Map<Transfer, () => void>();
 
-  /** Ends it now, whatever was sent. */
+  /** Stops a transfer immediately. */
   stop(transfer: Transfer): void {
     if (transfer.isOver) return;
     this.#advance(transfer);
@@ -77,14 +77,14 @@ export class FluidNetwork {
     transfer.updatedAtMs = now;
   }
 
-  /** Numbers of transfers changed at these two: their senders, and all that send to the receiver, share anew. */
+  /** Recomputes the rates of the sender and of all other hosts that send to the receiver. */
   #share(from: string, to: string): void {
     const senders = new Set([from]);
     for (const transfer of this.#link(to).downs) senders.add(transfer.from);
     for (const sender of senders) this.#shareUplink(this.#link(sender));
   }
 
-  /** Fills an uplink: what a transfer can't use, since its receiver gets others too, goes to those that can. */
+  /** Divides an uplink among its transfers. Capacity that one cannot use because of its receiver goes to the others. */
   #shareUplink({ upRate, ups }: Link): void {
     const caps = [...ups].map((transfer) => {
       const receiver = this.#link(transfer.to);

@@ -7,7 +7,7 @@ import type { HostPlan, SwarmWorld } from './swarm-world.ts';
 const file = 'liars.test.ts';
 const SIZE = 64 * MiB;
 
-/** Nine honest hosts and one that is not; never the tracker, which is a scenario of its own. */
+/** Creates nine honest hosts and one misbehaving host, which is never the tracker. */
 function worldWith(seed: number, behaviour: Behaviour, links: Partial<HostPlan> = {}): SwarmWorld {
   const isTracker = (world: SwarmWorld) => trackerOf(world).behaviour !== 'honest';
   const usual = equalHosts(9, links);
@@ -20,8 +20,8 @@ const bansOf = (world: SwarmWorld) => honest(world).flatMap(({ banned }) => bann
 const liarsOf = (world: SwarmWorld) =>
   world.hosts.filter(({ behaviour }) => behaviour !== 'honest').map(({ id }) => id);
 
-describe('one that lies', () => {
-  it.each(seedsFor(61, 5))('is banned for other bytes than it should send (seed %i)', (seed) => {
+describe('a peer that lies', () => {
+  it.each(seedsFor(61, 5))('is banned for sending corrupt pieces (seed %i)', (seed) => {
     const world = worldWith(seed, 'corrupts');
     run(file, seed, world, () => {
       wantAll(world);
@@ -36,7 +36,7 @@ describe('one that lies', () => {
   });
 
   it.each(seedsFor(62, 5))(
-    'is found out when the whole is wrong, and others give the right bytes (seed %i)',
+    'is detected by the digest check, and other hosts supply the correct data (seed %i)',
     (seed) => {
       const world = worldWith(seed, 'forges');
       run(file, seed, world, () => {
@@ -50,7 +50,7 @@ describe('one that lies', () => {
     },
   );
 
-  it.each(seedsFor(63, 5))('and is the only one that says to have it costs time and one copy (seed %i)', (seed) => {
+  it.each(seedsFor(63, 5))('and is the only holder costs time and one upstream copy (seed %i)', (seed) => {
     const world = worldWith(seed, 'forges');
     run(file, seed, world, () => {
       for (const host of world.hosts) if (host.behaviour !== 'honest') host.want();
@@ -62,7 +62,7 @@ describe('one that lies', () => {
     });
   });
 
-  it.each(seedsFor(64, 5))('and has nothing of what it says costs time and one copy (seed %i)', (seed) => {
+  it.each(seedsFor(64, 5))('about having the blob costs time and one upstream copy (seed %i)', (seed) => {
     const world = worldWith(seed, 'boasts');
     run(file, seed, world, () => {
       for (const host of world.hosts) if (host.behaviour !== 'honest') host.want();
@@ -74,8 +74,8 @@ describe('one that lies', () => {
   });
 });
 
-describe('one that does nothing', () => {
-  it.each(seedsFor(65, 5))('is left aside when it does not send what it offers (seed %i)', (seed) => {
+describe('an unresponsive peer', () => {
+  it.each(seedsFor(65, 5))('is avoided if it does not send what it offers (seed %i)', (seed) => {
     const world = worldWith(seed, 'stalls');
     run(file, seed, world, () => {
       wantAll(world);
@@ -84,7 +84,7 @@ describe('one that does nothing', () => {
     });
   });
 
-  it.each(seedsFor(67, 5))('is banned when it goes on like that (seed %i)', (seed) => {
+  it.each(seedsFor(67, 5))('is banned if it keeps stalling (seed %i)', (seed) => {
     const world = worldWith(seed, 'stalls', { upRate: mbit(10), downRate: mbit(10) });
     run(file, seed, world, () => {
       wantAll(world);
@@ -96,15 +96,12 @@ describe('one that does nothing', () => {
     });
   });
 
-  it.each(seedsFor(66, 5))(
-    'holds no slot for ever when it never gets to the end of what it takes (seed %i)',
-    (seed) => {
-      const world = worldWith(seed, 'hoards');
-      run(file, seed, world, () => {
-        wantAll(world);
-        expectWhole(world, honest(world), 20_000);
-        expect(world.originBytes).toBe(SIZE);
-      });
-    },
-  );
+  it.each(seedsFor(66, 5))('does not hold a slot forever if it never finishes its downloads (seed %i)', (seed) => {
+    const world = worldWith(seed, 'hoards');
+    run(file, seed, world, () => {
+      wantAll(world);
+      expectWhole(world, honest(world), 20_000);
+      expect(world.originBytes).toBe(SIZE);
+    });
+  });
 });

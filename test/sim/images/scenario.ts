@@ -8,13 +8,13 @@ import type { SwarmHost } from './swarm-host.ts';
 import { type HostPlan, SwarmWorld, type SwarmWorldOptions } from './swarm-world.ts';
 
 export const MiB = 1024 * 1024;
-/** Bytes per millisecond of so many Mbit/s. */
+/** Converts Mbit/s to bytes per millisecond. */
 export const mbit = (rate: number): number => (rate * 1e6) / 8 / 1_000;
 
 export const equalHosts = (count: number, plan: Partial<HostPlan> = {}): HostPlan[] =>
   Array.from({ length: count }, () => ({ upRate: mbit(100), downRate: mbit(100), ...plan }));
 
-/** A world of 100 Mbit/s links; everything that is not given is usual. */
+/** Creates a simulation with 100 Mbit/s links and typical defaults. */
 export const worldOf = (seed: number, hosts: readonly HostPlan[], rest: Partial<SwarmWorldOptions> = {}): SwarmWorld =>
   new SwarmWorld({
     seed,
@@ -36,7 +36,7 @@ export const wantAll = (world: SwarmWorld): void => {
   for (const host of world.hosts) host.want();
 };
 
-/** All of them have the whole; how long it took from the start of the simulation. Milliseconds. */
+/** Runs until all hosts have the blob. Returns the milliseconds since the simulation started. */
 export function expectWhole(world: SwarmWorld, hosts: readonly SwarmHost[], atMostMs = 300_000): number {
   const atMs = world.runUntil(() => hosts.every(({ isWhole }) => isWhole), atMostMs);
   const lacking = hosts.filter(({ isWhole }) => !isWhole).map(({ id, disk }) => `${id} has ${disk.size}`);
@@ -46,7 +46,7 @@ export function expectWhole(world: SwarmWorld, hosts: readonly SwarmHost[], atMo
   return atMs ?? 0;
 }
 
-/** The part of all pieces that all hosts need that is there. */
+/** Returns the average fraction of pieces that the hosts have. */
 const progressOf = (hosts: readonly SwarmHost[], { content }: SwarmWorld): number =>
   hosts.reduce((sum, { disk }) => sum + disk.size, 0) / hosts.length / content.sha256.length;
 
@@ -55,7 +55,7 @@ export function runUntilProgress(world: SwarmWorld, share: number): void {
   expect(atMs, `${share} of the pieces arrive`).toBeDefined();
 }
 
-/** In charge of the blob while all are there. */
+/** Returns the blob's tracker when all hosts are up. */
 export const trackerOf = (world: SwarmWorld): SwarmHost =>
   world.host(
     stewardOf(
@@ -64,7 +64,7 @@ export const trackerOf = (world: SwarmWorld): SwarmHost =>
     ) ?? ('' as HostId),
   );
 
-/** Bytes that are lost with this host: what is on no other one that runs, and what is on its way from the upstream. */
+/** Returns the bytes lost if this host dies: the pieces that no other running host has, plus one in flight from the upstream. */
 export function lostWith(world: SwarmWorld, victim: SwarmHost): number {
   const others = world.hosts.filter((host) => host !== victim && host.isUp);
   const lost = [...victim.disk.keys()].filter((piece) => !others.some(({ disk }) => disk.has(piece)));

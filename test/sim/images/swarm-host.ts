@@ -20,18 +20,18 @@ import type { SwarmWorld } from './swarm-world.ts';
 /** How a host misbehaves. */
 export type Behaviour =
   | 'honest'
-  /** Sends other bytes than it vouches for or passes on. */
+  /** Sends data that does not match the signed hashes. */
   | 'corrupts'
-  /** Says that it has all, has other bytes, and vouches for them. */
+  /** Claims to have the whole blob, but has wrong data and signs its hashes. */
   | 'forges'
-  /** Offers, and then sends nothing. */
+  /** Offers pieces and then sends nothing. */
   | 'stalls'
-  /** Takes what is offered, and never gets to the end. */
+  /** Accepts offers but never finishes a download. */
   | 'hoards'
-  /** Says that it has all, and has nothing. */
+  /** Claims to have the whole blob, but has nothing. */
   | 'boasts';
 
-/** What hosts say to a tracker and back. */
+/** A message between a host and a tracker. */
 export type TrackerMessage =
   | { readonly to: 'tracker'; readonly event: Extract<TrackerEvent, { type: 'join' | 'announced' | 'leave' }> }
   | { readonly to: 'host'; readonly effect: Extract<TrackerEffect, { type: 'joined' }> };
@@ -40,16 +40,16 @@ const bytesOf = (hex: string): Uint8Array =>
   Uint8Array.from({ length: 32 }, (_, i) => Number.parseInt(hex.slice(2 * i, 2 * i + 2), 16));
 const hexOf = (bytes: Uint8Array): string => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** One agent: the pure cores, a store of hashes, and the shell between them. */
+/** A simulated agent: the peer and tracker state machines, a store of hashes, and the code that connects them. */
 export class SwarmHost {
   readonly id: HostId;
   readonly zone: string;
   readonly behaviour: Behaviour;
-  /** On disk, by piece: the hash of what is there. Survives a restart. */
+  /** The hash of each stored piece. It survives a restart. */
   readonly disk = new Map<number, string>();
   isWhole = false;
   isUp = false;
-  /** Of the mesh, in this host's view. */
+  /** The mesh's members in this host's view. */
   members = new Set<HostId>();
   wholeAtMs: number | undefined;
   failure: string | undefined;
@@ -77,7 +77,7 @@ export class SwarmHost {
     return this.#world.content;
   }
 
-  /** Starts, also after a crash: only the disk is left then. */
+  /** Starts the host. After a crash, only its disk is kept. */
   boot(members: Iterable<HostId>): void {
     this.isUp = true;
     this.peerState = createPeer({ self: this.id });
@@ -87,7 +87,7 @@ export class SwarmHost {
     this.#stewardChanged();
   }
 
-  /** Long enough a member that its tracker knows what there is. */
+  /** Skips the tracker's unsettled period, as if the host had been a member for a long time. */
   settle(): void {
     this.#tracker.settledAtMs = 0;
   }
@@ -111,7 +111,7 @@ export class SwarmHost {
     this.step({ type: 'opened', digest, sizeBytes, have: have.bits, sha256, isComplete: this.isWhole });
   }
 
-  /** The whole, of false pieces or of none. */
+  /** Announces the complete blob while having wrong pieces or none. */
   #pretend(): void {
     this.isWhole = true;
     const { sha256 } = this.#content;
@@ -120,7 +120,7 @@ export class SwarmHost {
     this.#announce();
   }
 
-  /** Has the blob from the start. */
+  /** Gives the host the complete blob from the start. */
   hold(): void {
     for (const [piece, hash] of this.#content.sha256.entries()) this.disk.set(piece, hash);
     this.isWhole = true;
@@ -218,14 +218,14 @@ export class SwarmHost {
     const { uploads, blobs } = this.peerState;
     invariant(
       uploads.length <= peerLimits.uploadsMax,
-      'upload slots are bounded',
+      'upload slots are limited',
       () => `${this.id}: ${uploads.length}`,
     );
     const names = new Set(uploads.map(({ to, piece }) => `${to}/${piece}`));
     invariant(names.size === uploads.length, 'a piece is offered once to a peer', () => `${this.id}`);
     for (const { fetches, neighbours } of blobs.values()) {
-      invariant(fetches.length <= peerLimits.downloadsMax, 'download slots are bounded', () => this.id);
-      invariant(neighbours.size <= peerLimits.neighbours, 'neighbours are bounded', () => this.id);
+      invariant(fetches.length <= peerLimits.downloadsMax, 'download slots are limited', () => this.id);
+      invariant(neighbours.size <= peerLimits.neighbours, 'neighbours are limited', () => this.id);
     }
   }
 

@@ -10,7 +10,7 @@ import { type Content, contentOf, pieceSizeOf } from './content.ts';
 import { FluidNetwork, type Transfer } from './fluid-network.ts';
 import { type Behaviour, SwarmHost, type TrackerMessage } from './swarm-host.ts';
 
-/** One host of a simulation; rates in bytes per millisecond. */
+/** The configuration of one simulated host. Rates are in bytes per millisecond. */
 export interface HostPlan {
   readonly upRate: number;
   readonly downRate: number;
@@ -24,18 +24,18 @@ export interface SwarmWorldOptions {
   readonly sizeBytes: number;
   /** Bytes per millisecond. */
   readonly originRate: number;
-  /** Where to fetch it; undefined when only holders have it. */
+  /** The upstream repository, or undefined if only holders have the blob. */
   readonly origin: string | undefined;
-  /** One way between two hosts; pairs differ, up to twice this. Milliseconds. */
+  /** The base one-way latency. Each pair of hosts gets between half and twice this value. */
   readonly latencyMs: number;
-  /** Of messages between two hosts. */
+  /** The probability that a message between two hosts is lost. */
   readonly lossProbability?: number;
 }
 
 const ORIGIN = 'origin';
-/** A connection on which nothing comes is given up after this. Milliseconds. */
+/** The timeout for a connection that delivers no data. */
 const STALL_MS = 10_000;
-/** A death is known to others after this and up to a second more. Milliseconds. */
+/** Other hosts detect a death after this time plus up to one second. */
 const DEATH_KNOWN_MS = 2_000;
 
 interface Request {
@@ -46,7 +46,7 @@ interface Request {
   isOver: boolean;
 }
 
-/** Hosts, their links, one upstream and a virtual clock. A run is a function of its options. */
+/** Simulates hosts, their links and one upstream on a virtual clock. The same options always give the same run. */
 export class SwarmWorld {
   readonly options: SwarmWorldOptions;
   readonly content: Content;
@@ -64,9 +64,9 @@ export class SwarmWorld {
   originBytes = 0;
   isOriginUp = true;
   messages = 0;
-  /** Of those, offers that were for nothing. */
+  /** How many of the messages were declines. */
   declines = 0;
-  /** Bytes that came from peers, and those of them that were for nothing. */
+  /** Bytes received from peers, and how many of them were wasted. */
   peerBytes = 0;
   wastedBytes = 0;
 
@@ -103,7 +103,7 @@ export class SwarmWorld {
     this.#queue.push(this.#nowMs + delayMs, action);
   }
 
-  /** Lets time pass until the condition holds; undefined when it does not within `atMostMs`. Checked after every event. */
+  /** Advances time until the condition holds, checking after every event. Returns undefined if `atMostMs` passes first. */
   runUntil(condition: () => boolean, atMostMs: number): number | undefined {
     const endMs = this.#nowMs + atMostMs;
     while (!condition()) {
@@ -234,7 +234,9 @@ export class SwarmWorld {
     const { digest } = this.content;
     if (piece === undefined || !this.isOriginUp) {
       fetch.isOver = true;
-      const failure = this.isOriginUp ? undefined : { code: 'upstream-unavailable', detail: 'It does not answer.' };
+      const failure = this.isOriginUp
+        ? undefined
+        : { code: 'upstream-unavailable', detail: 'The registry cannot be reached.' };
       this.host(by).track({ type: 'origin-ended', digest, failure });
       return;
     }
@@ -255,14 +257,14 @@ export class SwarmWorld {
     this.originBytes += fetch.transfer.sentBytes;
   }
 
-  /** Who fetches from the upstream now. */
+  /** The hosts that are currently fetching from the upstream. */
   get fetchers(): readonly HostId[] {
     return [...this.#origins].filter(([, { isOver }]) => !isOver).map(([id]) => id);
   }
 
   // Faults
 
-  /** As a power cut does; others see connections end at once, and know of the death later. */
+  /** Simulates a power failure. Connections close immediately, and other hosts detect the death later. */
   kill(id: HostId): void {
     const host = this.host(id);
     host.isUp = false;
@@ -272,14 +274,14 @@ export class SwarmWorld {
     this.#membersChanged();
   }
 
-  /** Starts again with what is on its disk. */
+  /** Restarts a host with its existing disk. */
   restart(id: HostId): void {
     this.note(() => `${id} starts again`);
     this.host(id).boot(this.#reachableFrom(id));
     this.#membersChanged();
   }
 
-  /** All others take it for dead for so long; it works all the time. */
+  /** Makes all other hosts consider a running host dead for `ms`. */
   mistakeForDead(id: HostId, ms: number): void {
     this.note(() => `${id} is taken for dead`);
     for (const host of this.hosts) {
@@ -289,7 +291,7 @@ export class SwarmWorld {
     }
   }
 
-  /** Hosts of one group hear each other only; the upstream hears all. */
+  /** Splits the hosts into groups that cannot reach each other. All can still reach the upstream. */
   partition(groups: readonly (readonly HostId[])[]): void {
     this.#sides = new Map(groups.flatMap((group, side) => group.map((id) => [id, side] as const)));
     this.#breakTransfers((by, from) => this.#sides.get(by) !== this.#sides.get(from));

@@ -7,11 +7,11 @@ const PIECES = 5;
 
 describe('a reader of a partial blob', () => {
   it.each([
-    { name: 'pieces in a row at once', have: [0, 1, 2], from: 0, most: 2, until: 2 },
-    { name: 'nothing behind a gap', have: [0, 1, 3], from: 0.5, most: 4, until: 2 },
+    { name: 'consecutive pieces at once', have: [0, 1, 2], from: 0, most: 2, until: 2 },
+    { name: 'nothing after a gap', have: [0, 1, 3], from: 0.5, most: 4, until: 2 },
     { name: 'all but the last piece', have: [0, 1, 2, 3, 4], from: 0, most: 5, until: 4 },
-    { name: 'no more than it takes', have: [0, 1], from: 0.25, most: 0.5, until: 0.75 },
-  ])('is given $name', async ({ have, from, most, until }) => {
+    { name: 'no more than its chunk size', have: [0, 1], from: 0.25, most: 0.5, until: 0.75 },
+  ])('receives $name', async ({ have, from, most, until }) => {
     const progress = new BlobProgress(PIECES * PIECE, new PieceSet(PIECES), false);
     for (const piece of have) progress.add(piece);
     const range = { start: from * PIECE, end: PIECES * PIECE };

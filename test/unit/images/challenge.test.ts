@@ -35,14 +35,14 @@ describe('WWW-Authenticate', () => {
       service: 'a"b',
       scope: undefined,
     },
-  ])('asks for a token: $header', ({ header, realm, service, scope }) => {
+  ])('parses a Bearer challenge: $header', ({ header, realm, service, scope }) => {
     const challenge = parseChallenge(header);
     expect(challenge).toMatchObject({ scheme: 'bearer', service, scope });
     expect(challenge?.scheme === 'bearer' && challenge.realm.href).toBe(realm);
   });
 
   it.each(['Basic', 'basic realm="Registry, bearer of news"'.replace('bearer', 'giver'), 'Negotiate x, Basic realm=y'])(
-    'asks for a password: %s',
+    'parses a Basic challenge: %s',
     (header) => {
       expect(parseChallenge(header)).toEqual({ scheme: 'basic' });
     },
@@ -58,12 +58,12 @@ describe('WWW-Authenticate', () => {
     'Bearer realm="ftp://x/"',
     'Bearer realm="javascript:1"',
     `Bearer realm="https://x/${'y'.repeat(10_000)}"`,
-  ])('asks for nothing that is known: %s', (header) => {
+  ])('has no supported challenge: %s', (header) => {
     expect(parseChallenge(header)).toBeUndefined();
   });
 });
 
-describe('a login', () => {
+describe('credentials', () => {
   it.each([
     { access: 'https://r.example', target: 'https://auth.example/token', may: true },
     { access: 'https://r.example', target: 'http://auth.example/token', may: false },
@@ -71,7 +71,7 @@ describe('a login', () => {
     { access: 'https://r.example', target: 'http://127.0.0.1:9/token', may: true },
     { access: 'https://r.example', target: 'http://[::1]/token', may: true },
     { access: 'http://r.example', target: 'http://auth.example/token', may: true },
-  ])('for $access may go to $target: $may', ({ access, target, may }) => {
+  ])('for $access may be sent to $target: $may', ({ access, target, may }) => {
     expect(canSendCredentials(access, new URL(target))).toBe(may);
   });
 });

@@ -11,7 +11,7 @@ const hostId = (number: number) => `host-${number}` as HostId;
 const [maker, other] = [hostId(1), hostId(2)];
 const PIECE_MS = 300;
 
-/** A host that wants a blob, with neighbours that have nothing yet. */
+/** Creates a host that wants a blob and has neighbours with no pieces. */
 function newcomer({ pieces = 100, neighbours = 7 } = {}) {
   const state = createPeer({ self: hostId(0) });
   const step = (event: PeerEvent): PeerEffect[] => stepPeer(state, event, { nowMs: 0, rng: () => 0.5 });
@@ -39,12 +39,12 @@ const offeredIn = (effects: readonly PeerEffect[]): number[] => [
 
 describe('a received piece', () => {
   it.each([
-    { name: 'from its maker', from: maker },
+    { name: 'from its signer', from: maker },
     { name: 'from another neighbour', from: other },
     { name: 'in a large swarm', from: other, neighbours: peerLimits.neighboursWanted },
     { name: 'of a small blob', from: other, pieces: 16 },
     { name: 'within a tick', from: other, tookMs: 0 },
-  ])('$name is offered at once', ({ from, tookMs, name: _, ...swarm }) => {
+  ])('$name is offered immediately', ({ from, tookMs, name: _, ...swarm }) => {
     expect(offeredIn(newcomer(swarm).get(5, from, tookMs))).toEqual([5]);
   });
 });

@@ -19,7 +19,7 @@ function world() {
 }
 
 describe('a blob that was sent whole', () => {
-  it('is checked once when the same client asks again', async () => {
+  it('is verified once if the same client requests it again', async () => {
     const { checked, send } = world();
     await send(1);
     await send(1, 'another');
@@ -29,7 +29,7 @@ describe('a blob that was sent whole', () => {
     expect(checked).toEqual([digestOf(1)]);
   });
 
-  it('is forgotten after ten minutes, and a later one is not', async () => {
+  it('is forgotten after ten minutes, while a later one is kept', async () => {
     const { clock, checked, send } = world();
     await send(1);
     await clock.advance(5 * MINUTE_MS);
@@ -40,7 +40,7 @@ describe('a blob that was sent whole', () => {
     expect(checked).toEqual([digestOf(2)]);
   });
 
-  it('makes room for thousands of later ones', async () => {
+  it('is forgotten after thousands of later ones', async () => {
     const { checked, send } = world();
     for (let number = 0; number <= 5_000; number++) await send(number);
     await send(0);

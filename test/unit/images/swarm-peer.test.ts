@@ -11,7 +11,7 @@ const empty = new Uint8Array(1);
 const hostId = (number: number) => `host-${number}` as HostId;
 const context = { nowMs: 0, rng: () => 0.5 };
 
-/** A host that wants a blob of four pieces, and that met eight others which have nothing yet. */
+/** Creates a host that wants a four-piece blob and has eight neighbours with no pieces. */
 function newcomer() {
   const state = createPeer({ self: hostId(0) });
   const step = (event: PeerEvent): PeerEffect[] => stepPeer(state, event, context);
@@ -34,7 +34,7 @@ const offer = (piece: number) =>
   }) as const;
 
 describe('a host without any piece', () => {
-  it('stays with its neighbours while the first pieces are on their way to anybody, and then looks for others', () => {
+  it('keeps its neighbours while first pieces may be in flight, and then looks for others', () => {
     const { step, pass } = newcomer();
     pass(firstPieceMs(sizeBytes) - 1_000);
     expect(step({ type: 'peers', digest, peers: [hostId(9)] })).toEqual([]);
@@ -44,14 +44,14 @@ describe('a host without any piece', () => {
 });
 
 describe('an offer', () => {
-  it('is welcome from a neighbour, once', () => {
+  it('is accepted from a neighbour, once', () => {
     const { state, step } = newcomer();
     expect(wouldAccept(state, hostId(1), offer(2))).toBe(true);
     step({ type: 'message', from: hostId(1), message: offer(2) });
     expect(wouldAccept(state, hostId(2), offer(2))).toBe(false);
   });
 
-  it('is not welcome from a stranger, of a piece that there is not, or of a blob that nobody wants', () => {
+  it('is not accepted from a non-neighbour, for an invalid piece, or for an unwanted blob', () => {
     const { state } = newcomer();
     expect(wouldAccept(state, hostId(9), offer(2))).toBe(false);
     expect(wouldAccept(state, hostId(1), offer(4))).toBe(false);
@@ -59,8 +59,8 @@ describe('an offer', () => {
   });
 });
 
-describe('a piece that two neighbours send at once at the end', () => {
-  it('frees the slots of both when one of them has brought it', () => {
+describe('an endgame piece that two neighbours send at once', () => {
+  it('frees both slots when the first copy arrives', () => {
     const { step, pass } = newcomer();
     for (const piece of [0, 1, 2, 3]) step({ type: 'message', from: hostId(1), message: offer(piece) });
     pass(10_000);
@@ -91,27 +91,29 @@ describe('a neighbour that wants another blob from this host', () => {
     return host;
   }
 
-  it('hears the news of the first blob along with the answer, and nobody else does', () => {
+  it('gets the announcements of the first blob piggybacked on the reply, and no other peer does', () => {
     const host = newcomer();
     host.step({ type: 'message', from: hostId(1), message: offer(2) });
-    const news = askForOther(host).filter((effect) => effect.type === 'send' && effect.message.digest === digest);
-    expect(news).toMatchObject([{ to: from, message: { type: 'swarm-have', getting: [2] } }]);
+    const announcements = askForOther(host).filter(
+      (effect) => effect.type === 'send' && effect.message.digest === digest,
+    );
+    expect(announcements).toMatchObject([{ to: from, message: { type: 'swarm-have', getting: [2] } }]);
   });
 
-  it('and had no room is offered it again when it has got a piece of any blob', () => {
+  it('and was at capacity gets a new offer after it finishes a piece of any blob', () => {
     const message = { type: 'swarm-have', digest, got: [1], getting: [], dropped: [] } as const;
     expect(withoutRoom().step({ type: 'message', from, message })).toContainEqual(offered);
   });
 
-  it('and had no room is offered it again after a while, also when it says nothing', () => {
+  it('and was at capacity gets a new offer after a timeout, even if it stays silent', () => {
     expect(withoutRoom().pass(peerLimits.fullMs)).toContainEqual(offered);
   });
 });
 
-describe('a host that fetches another blob from the upstream', () => {
+describe('a seed of another blob', () => {
   const blob = { digest: `sha256:${'c'.repeat(64)}` as Digest, sizeBytes: 2 * sizeBytes, have: empty };
 
-  /** Whom of three neighbours it gives six pieces, while it gets pieces of the first blob that these hosts made. */
+  /** Returns which of three neighbours get its six pieces while it downloads the first blob from the given signers. */
   function takersBeside(makers: readonly HostId[]): HostId[] {
     const { step } = newcomer();
     for (const [piece, maker] of makers.entries())
@@ -129,10 +131,10 @@ describe('a host that fetches another blob from the upstream', () => {
   }
 
   it.each([
-    { name: 'in turn', makers: [], takers: [1, 2, 3, 1, 2, 3] },
-    { name: 'to those that do not feed a blob themselves', makers: [1], takers: [2, 3, 2, 3, 2, 3] },
-    { name: 'to all when most do', makers: [1, 2], takers: [1, 2, 3, 1, 2, 3] },
-  ])('deals first copies out $name', ({ makers, takers }) => {
+    { name: 'round-robin', makers: [], takers: [1, 2, 3, 1, 2, 3] },
+    { name: 'to peers that are not seeding another blob', makers: [1], takers: [2, 3, 2, 3, 2, 3] },
+    { name: 'to all peers if most are seeding', makers: [1, 2], takers: [1, 2, 3, 1, 2, 3] },
+  ])('sends first copies $name', ({ makers, takers }) => {
     expect(takersBeside(makers.map(hostId))).toEqual(takers.map(hostId));
   });
 });

@@ -15,7 +15,7 @@ const have = (...pieces: number[]) => {
   return set.bits;
 };
 
-/** A tracker that has been one for long. */
+/** A tracker that has already settled. */
 class Tracker {
   readonly state = createTracker({ self: host('self') });
 
@@ -48,14 +48,14 @@ const peers = (effects: readonly TrackerEffect[]) =>
   effects.flatMap((effect) => (effect.type === 'joined' ? [...effect.peers].sort() : []));
 
 describe('a tracker', () => {
-  it('fetches what nobody has, once', () => {
+  it('fetches a blob that no host has, exactly once', () => {
     const tracker = new Tracker();
     expect(fetched(tracker.join('a', { have: have(1) }))).toEqual([[0, 2, 3]]);
     expect(fetched(tracker.join('b'))).toEqual([]);
     expect(fetched(tracker.ticks(2_000))).toEqual([]);
   });
 
-  it('leaves it to the member in charge to fetch, and names it, unless nobody gets anywhere', () => {
+  it('leaves the fetch to the member in charge and returns it as a peer, unless the swarm is stuck', () => {
     const tracker = new Tracker();
     const inCharge = host('steward');
     const asked = tracker.join('a', { inCharge });
@@ -73,7 +73,7 @@ describe('a tracker', () => {
     expect(fetched(stuck)).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('fetches once it is in charge itself', () => {
+  it('fetches once it is in charge', () => {
     const tracker = new Tracker();
     tracker.join('a', { inCharge: host('steward') });
     tracker.step({ type: 'gone', peer: host('steward') });
@@ -81,7 +81,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.ticks(trackerLimits.graceMs))).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('fetches nothing for those who may be with another member again, until they say that they are not', () => {
+  it('waits for a new join after a membership change before it fetches', () => {
     const tracker = new Tracker();
     tracker.step({ type: 'members-changed' });
     tracker.join('a');
@@ -91,7 +91,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.join('a'))).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('waits for what others have when the last holder is gone, but not for ever while members come and go', () => {
+  it('waits for announcements when the last holder is gone, but not forever while members keep changing', () => {
     const tracker = new Tracker();
     tracker.announce('holder');
     expect(fetched(tracker.join('a'))).toEqual([]);
@@ -104,7 +104,7 @@ describe('a tracker', () => {
     expect(fetched(effects)).toHaveLength(1);
   });
 
-  it('names the host that fetches, holders and participants', () => {
+  it('returns the seed, holders and participants as peers', () => {
     const tracker = new Tracker();
     expect(peers(tracker.join('a'))).toEqual(['self']);
     expect(peers(tracker.join('b'))).toEqual(['a', 'self']);
@@ -114,7 +114,7 @@ describe('a tracker', () => {
     expect(peers(other.join('b'))).toEqual(['a', 'h']);
   });
 
-  it('names holders of the zone of who asks first', () => {
+  it('prefers holders in the zone of the requester', () => {
     const tracker = new Tracker();
     for (const name of ['a1', 'a2', 'a3', 'a4']) tracker.announce(name, 'a');
     for (const name of ['b1', 'b2']) tracker.announce(name, 'b');
@@ -124,7 +124,7 @@ describe('a tracker', () => {
     expect(zonesFor('b').map((name) => name.charAt(0))).toEqual(['a', 'b', 'b']);
   });
 
-  it('waits for others when it has just become one, until all have joined again when somebody has pieces', () => {
+  it('waits for announcements after it starts, and for all rejoins if a host has pieces', () => {
     const cold = new Tracker();
     cold.step({ type: 'members-changed' });
     expect(fetched(cold.join('a'))).toEqual([]);
@@ -137,7 +137,7 @@ describe('a tracker', () => {
     expect(fetched(begun.ticks(500))).toEqual([[2, 3]]);
   });
 
-  it('calls the fetch off when somebody has it whole after all, or nobody wants it any more', () => {
+  it('cancels the fetch when a holder appears or no host wants the blob any more', () => {
     const tracker = new Tracker();
     tracker.join('a');
     expect(tracker.announce('h')).toEqual([{ type: 'cancel-origin', digest }]);
@@ -146,7 +146,7 @@ describe('a tracker', () => {
     expect(other.step({ type: 'leave', from: host('a'), digest })).toEqual([{ type: 'cancel-origin', digest }]);
   });
 
-  it('has nothing to do any more once those who wanted it hold the whole', () => {
+  it('is idle once all participants have the blob', () => {
     const tracker = new Tracker();
     tracker.announce('h');
     tracker.join('a');
@@ -155,7 +155,7 @@ describe('a tracker', () => {
     expect(isTrackerIdle(tracker.state)).toBe(true);
   });
 
-  it('fetches again what went with a host, a little later', () => {
+  it('fetches lost pieces again after a short delay', () => {
     const tracker = new Tracker();
     tracker.join('a');
     for (const piece of [0, 1, 2, 3]) tracker.step({ type: 'origin-piece', digest, piece });
@@ -165,7 +165,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.ticks(1_000))).toEqual([[2, 3]]);
   });
 
-  it('tells a failure for some seconds, then tries again', () => {
+  it('reports a failure for a few seconds and then retries', () => {
     const tracker = new Tracker();
     tracker.join('a');
     const failure = { code: 'upstream-denied', detail: 'No.' };
@@ -175,7 +175,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.ticks(200))).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('tells many to join seldom, waits for them as long, and keeps a failure until all have heard it', () => {
+  it('lengthens the rejoin interval in a large swarm, and keeps participants and failures for as long', () => {
     const tracker = new Tracker();
     const crowd = Array.from({ length: 50 }, (_, index) => `p${index}`);
     const joined = crowd.flatMap((name) => tracker.join(name));
@@ -191,7 +191,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.ticks(200))).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('does not mix blobs of two sizes', () => {
+  it('rejects a join with a different blob size', () => {
     const tracker = new Tracker();
     tracker.join('a');
     expect(tracker.join('b', { sizeBytes: sizeBytes + 1 })).toMatchObject([
@@ -199,7 +199,7 @@ describe('a tracker', () => {
     ]);
   });
 
-  it('lets go of a size that nothing came of', () => {
+  it('accepts a different size after a fetch produced nothing', () => {
     const tracker = new Tracker();
     tracker.join('liar', { sizeBytes: sizeBytes + 1 });
     tracker.ticks(5_000);
@@ -211,7 +211,7 @@ describe('a tracker', () => {
     expect(fetched(tracker.join('a'))).toEqual([[0, 1, 2, 3]]);
   });
 
-  it('forgets swarms and hosts that are gone', () => {
+  it('forgets finished swarms and departed hosts', () => {
     const tracker = new Tracker();
     tracker.announce('h');
     tracker.join('a');
@@ -221,7 +221,7 @@ describe('a tracker', () => {
     expect([tracker.state.swarms.size, tracker.state.holders.size, tracker.state.heldBy.size]).toEqual([0, 0, 0]);
   });
 
-  it('gives all participants about as many neighbours', () => {
+  it('gives all participants a similar number of neighbours', () => {
     const tracker = new Tracker();
     for (let index = 0; index < 200; index++) tracker.join(`p${index}`);
     const named = [...(tracker.state.swarms.get(digest)?.participants.values() ?? [])].map((one) => one.named);

@@ -4,8 +4,8 @@ import { FakeClock } from '../../../../agent/lib/clock-fake.ts';
 
 const MiB = 1_048_576;
 
-describe('a pool of buffers', () => {
-  it('lends so many bytes, and what was given back again', () => {
+describe('BufferPool', () => {
+  it('returns a buffer of the requested size and reuses released ones', () => {
     const pool = new BufferPool(new FakeClock());
     const first = pool.take(MiB - 1);
     expect(first.bytes).toHaveLength(MiB - 1);
@@ -15,7 +15,7 @@ describe('a pool of buffers', () => {
     expect(again.bytes.buffer).toBe(first.bytes.buffer);
   });
 
-  it('never lends one to two: neither what is out, nor what was given back twice', () => {
+  it('never hands out one buffer twice, even if it was released twice', () => {
     const pool = new BufferPool(new FakeClock());
     const first = pool.take(MiB);
     expect(pool.take(MiB).bytes.buffer).not.toBe(first.bytes.buffer);
@@ -25,7 +25,7 @@ describe('a pool of buffers', () => {
     expect(second.bytes.buffer).not.toBe(third.bytes.buffer);
   });
 
-  it('keeps 16 MiB at most, and nothing once nobody took any for a while', async () => {
+  it('keeps at most 16 MiB, and nothing after it has been idle', async () => {
     const clock = new FakeClock();
     const pool = new BufferPool(clock);
     for (const loan of Array.from({ length: 20 }, () => pool.take(MiB))) loan.release();

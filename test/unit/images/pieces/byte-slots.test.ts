@@ -4,7 +4,7 @@ import { ByteSlots } from '../../../../agent/images/pieces/byte-slots.ts';
 const never = new AbortController().signal;
 const settle = () => new Promise<void>((resolve) => setImmediate(resolve));
 
-/** Takes room and notes in `started` when it was given. */
+/** Reserves capacity and records the name in `started` once it is granted. */
 function transfer(slots: ByteSlots, started: string[], name: string, bytes: number, signal = never) {
   return slots.take(name.slice(0, 1), bytes, signal).then((release) => {
     if (release !== undefined) started.push(name);
@@ -12,8 +12,8 @@ function transfer(slots: ByteSlots, started: string[], name: string, bytes: numb
   });
 }
 
-describe('slots by bytes', () => {
-  it('keeps all transfers together within the bound, and serves in order', async () => {
+describe('ByteSlots', () => {
+  it('keeps all transfers within the total limit and serves them in order', async () => {
     const slots = new ByteSlots({ bytes: 10, bytesPerPeer: 10, waiting: 10 });
     const started: string[] = [];
     const a = await transfer(slots, started, 'a', 8);
@@ -26,7 +26,7 @@ describe('slots by bytes', () => {
     expect(started).toEqual(['a', 'b', 'c']);
   });
 
-  it('does not let one peer hold all of it', async () => {
+  it('does not let one peer use all capacity', async () => {
     const slots = new ByteSlots({ bytes: 10, bytesPerPeer: 4, waiting: 10 });
     const started: string[] = [];
     const first = await transfer(slots, started, 'a1', 4);
@@ -38,12 +38,12 @@ describe('slots by bytes', () => {
     expect(started).toEqual(['a1', 'b1', 'a2']);
   });
 
-  it('lets one go that is larger than the bound when it is alone', async () => {
+  it('allows a transfer over the limit if it is the only one', async () => {
     const slots = new ByteSlots({ bytes: 10, bytesPerPeer: 4, waiting: 10 });
     expect(await slots.take('a', 100, never)).toBeDefined();
   });
 
-  it('says so when too many wait, and forgets one that gives up', async () => {
+  it('rejects a transfer when the queue is full, and removes one that is aborted', async () => {
     const slots = new ByteSlots({ bytes: 1, bytesPerPeer: 1, waiting: 1 });
     const release = await slots.take('a', 1, never);
     const gone = new AbortController();
