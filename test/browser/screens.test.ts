@@ -266,7 +266,7 @@ it('uses Chinese for a Chinese browser, and switches to English on request', asy
   await page.getByRole('heading', { name: '登录' }).waitFor();
   await page.getByLabel('API 令牌').fill('shoal_wrong');
   await page.getByRole('button', { name: '登录' }).click();
-  await page.getByText('令牌无效').waitFor();
+  await page.getByText('需要有效的令牌').waitFor();
   expect(await page.getByRole('alert').textContent()).not.toMatch(/[a-z]{4,} [a-z]{2,}/);
   await page.getByRole('button', { name: 'English' }).click();
   await page.getByRole('heading', { name: 'Sign in to the mesh' }).waitFor();

@@ -742,7 +742,7 @@ export const zh: Messages = {
   'signIn.action': '登录',
   'signIn.again': '令牌已失效，请重新登录。',
   'signIn.hint': '保存至此地址的最后一个标签页关闭',
-  'signIn.refused': '令牌无效',
+  'signIn.refused': '需要有效的令牌',
   'signIn.refusedDescription': '网络中没有此 API 令牌。它可能已被吊销，或复制不完整。',
   'signIn.title': '登录',
   'signIn.token': 'API 令牌',
