@@ -1,9 +1,9 @@
 import { type CommandKind, commandKinds } from './schemas/commands.ts';
 
-/** What needs a right without being a command. */
+/** Actions that need permission but are not commands of the API. */
 const plainActions = ['read', 'image.pull', 'shell.open', 'recording.read', 'recording.delete'] as const;
 
-/** What somebody does: reads anything, pulls an image, opens a shell, or gives a command. */
+/** Something that an actor can be allowed to do. Every command kind is an action. */
 export type AccessAction = (typeof plainActions)[number] | CommandKind;
 
 export const accessActions: readonly AccessAction[] = [...plainActions, ...commandKinds];

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { createApi } from '../agent/daemon/api.ts';
 import { readConsoleFiles } from '../agent/daemon/console-files.ts';
-import { createApi } from '../agent/http/server.ts';
 import { silentLog } from '../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../test/framework/browser.ts';
 import { ADMIN_TOKEN } from '../test/framework/fake-platform.ts';

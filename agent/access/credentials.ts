@@ -2,19 +2,20 @@ import { timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Credential, CredentialRecord } from '../../protocol/schemas/credential.ts';
+import type { CommandContext, CommandResult } from '../catalog/api.ts';
 import type { Catalog, Stored } from '../catalog/catalog.ts';
-import type { CommandService } from '../catalog/command-service.ts';
-import type { Actor, CommandContext, CommandResult } from '../daemon/platform.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
+import type { CommandRunner } from '../catalog/command-runner.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import { hashOf, newApiToken } from './api-token.ts';
 import { credentialView } from './core/credentials.ts';
+import { credentialRecords } from './records.ts';
 
 /** Whom a token stood for, and which credential it was of. */
 export type Holder = Pick<Actor, 'id' | 'revision'>;
 
 export interface CredentialsParts {
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
-  readonly commands: Pick<CommandService, 'run'>;
+  readonly runner: Pick<CommandRunner, 'submit'>;
 }
 
 /** Whom API tokens stand for. */
@@ -43,16 +44,16 @@ export class Credentials {
 
   /** Also when another was made under the same name since. A member that has not heard of the credential yet does not know. */
   isRevoked({ id, revision }: Holder): boolean {
-    const known = this.#parts.catalog.record(keys.credential(id))?.hlc;
+    const known = this.#parts.catalog.record(credentialRecords.key(id))?.hlc;
     return known !== undefined && revision !== undefined && known > revision;
   }
 
   /** Makes a token, which is shown once. */
   async create(command: CommandOf<'credential.create'>, context: CommandContext): Promise<CommandResult> {
     const { token, secretHash } = newApiToken();
-    const result = await this.#parts.commands.run(command, { ...context, tokenSecretHash: secretHash });
+    const result = await this.#parts.runner.submit(command, { ...context, tokenSecretHash: secretHash });
     // A try of ours that was stored although no answer came counts as this one.
-    const stored = this.#parts.catalog.get<CredentialRecord>(keys.credential(command.credential))?.value;
+    const stored = this.#parts.catalog.get(credentialRecords.key(command.credential))?.value;
     if (result.replayed && stored?.secretHash !== secretHash) {
       const detail = `"${command.credential}" was made by an earlier try; its token is shown only once. Revoke it and make another.`;
       throw new ShoalError('conflict', detail);
@@ -61,6 +62,6 @@ export class Credentials {
   }
 
   #all(): readonly Stored<CredentialRecord>[] {
-    return this.#parts.catalog.list<CredentialRecord>(prefixes.credentials);
+    return this.#parts.catalog.list(credentialRecords.prefix());
   }
 }

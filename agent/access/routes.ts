@@ -1,19 +1,23 @@
 import Type from 'typebox';
 import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
+import type { CatalogApi } from '../catalog/api.ts';
 import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import type { AccessApi } from './api.ts';
 import { actionsOf } from './core/access.ts';
 
 const params = Type.Object({ credential: CredentialRequest.properties.id });
 const tags = ['credentials'];
 
 /** API tokens, and whom they stand for. */
-export const credentialRoutes: Routes = (app, { platform }) => {
+export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform }) => {
   app.get(
     '/v1/me',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'getMe',
         description: 'Whom the token of this request stands for, and what that allows.',
@@ -30,6 +34,7 @@ export const credentialRoutes: Routes = (app, { platform }) => {
   app.get(
     '/v1/credentials',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listCredentials',
         tags,
@@ -43,6 +48,7 @@ export const credentialRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/credentials',
     {
+      config: requires('credential.create', 'mesh'),
       schema: {
         operationId: 'createCredential',
         description: 'The answer holds the API token itself, this once.',
@@ -61,6 +67,7 @@ export const credentialRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/credentials/:credential',
     {
+      config: requires('credential.revoke', 'mesh'),
       schema: {
         operationId: 'revokeCredential',
         description:

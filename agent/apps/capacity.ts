@@ -1,18 +1,17 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { App } from '../../protocol/schemas/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
-import type { Version } from '../../protocol/schemas/version.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { countByHost } from '../hosts/count-by-host.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
+import { clusterRecords } from '../hosts/records.ts';
 import { requirementOf } from '../placement/auctioneer.ts';
 import { freeCapacity } from '../placement/core/free-capacity.ts';
 import type { Requirement } from '../placement/core/types.ts';
+import { appRecords, versionRecords } from './records.ts';
 
 export interface CapacityParts {
   readonly hostId: HostId;
@@ -30,7 +29,7 @@ const ALL_HOSTS = 'default';
 export function capacityOf(parts: CapacityParts, asked: CapacityRequest): CapacityResponse {
   const { catalog, view, hostId } = parts;
   const cluster = asked.cluster ?? ALL_HOSTS;
-  const selector = cluster === ALL_HOSTS ? [] : catalog.get<Cluster>(keys.cluster(cluster))?.value.selector;
+  const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
   if (selector === undefined) throw notFound(`cluster "${cluster}"`, '/cluster');
   const requirement = needsOf(parts, asked, cluster, selector);
   const countOn = countByHost(view.containers());
@@ -67,8 +66,8 @@ function needsOf(
 ): Requirement {
   const [group, name] = asked.app?.split('/') ?? [];
   if (group !== undefined && name !== undefined) {
-    const app = catalog.get<App>(keys.app(group, name))?.value;
-    const version = catalog.list<Version>(prefixes.versionsOf(group, name)).at(-1)?.value;
+    const app = catalog.get(appRecords.key(group, name))?.value;
+    const version = catalog.list(versionRecords.prefix(group, name)).at(-1)?.value;
     if (app === undefined || version === undefined) throw notFound(`app "${asked.app}" with a version`, '/app');
     return requirementOf(app, { cluster }, version, selector);
   }

@@ -2,34 +2,35 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
-import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, modelViewOf } from '../catalog/catalog.ts';
+import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
 import { overlay } from '../catalog/core/overlay.ts';
 import type { Accepted, ModelContext, ModelView } from '../catalog/core/verdict.ts';
-import { decide, type ModelCommand } from '../daemon/decide.ts';
-import type { PlanContext } from '../daemon/platform.ts';
 import { isSettled, type PlacedContainer } from '../hosts/core/actual.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { clusterRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
+import type { PlanContext } from './api.ts';
 import { hasVolume, isAllOrNothing, mayMakeRoom, planShare, STOPS_FOR_VOLUMES } from './controller/plan-share.ts';
 import type { PlaceAction, Plan } from './core/deploy/plan.ts';
 import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
 import { resolvePolicy } from './core/rollout/policy.ts';
 import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout/rollout.ts';
+import { appRecords, groupRecords, versionRecords } from './records.ts';
 
 export interface DeploymentPlannerParts {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'containersOf' | 'surroundings' | 'host'>;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
+  readonly commandTable: CommandTable;
   readonly clock: Clock;
 }
 
@@ -71,7 +72,7 @@ export class DeploymentPlanner {
     return {
       cluster: deployment.cluster,
       version: deployment.version,
-      isNewVersion: before.get(keys.version(app.group, app.name, deployment.version)) === undefined,
+      isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
       replicas: deployment.replicas,
       fits: rollout?.canGo ?? isPlaced,
       ...this.#runningBefore(command, before, verdict),
@@ -89,16 +90,12 @@ export class DeploymentPlanner {
 
   /** The catalog as this member has it; with the group that people make first, if they say so. */
   #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): ModelView {
-    const { catalog } = this.#parts;
-    const view: ModelView = {
-      get: <T>(key: string) => catalog.get<T>(key)?.value,
-      list: <T>(prefix: string) => catalog.list<T>(prefix),
-    };
-    if (!context.withGroup || view.get(keys.group(group)) !== undefined) return view;
+    const view = modelViewOf(this.#parts.catalog);
+    if (!context.withGroup || view.get(groupRecords.key(group)) !== undefined) return view;
     return overlay(view, this.#decide({ kind: 'group.put', group }, view, context).writes);
   }
 
-  #decide(command: ModelCommand, view: ModelView, { actor }: PlanContext): Accepted {
+  #decide(command: AnyCommand, view: ModelView, { actor }: PlanContext): Accepted {
     const { clock, hostId } = this.#parts;
     const context: ModelContext = {
       nowMs: clock.nowMs(),
@@ -107,7 +104,7 @@ export class DeploymentPlanner {
       acceptedBy: hostId,
       hash: (content) => createHash('sha256').update(content).digest('hex'),
     };
-    const verdict = decide(command, view, context);
+    const verdict = this.#parts.commandTable.decide(command, view, context);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     return verdict;
   }
@@ -115,13 +112,13 @@ export class DeploymentPlanner {
   #shareOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: ModelView): Share {
     const { view } = this.#parts;
     const { group, app: name, cluster } = command;
-    const app = after.get<App>(keys.app(group, name));
+    const app = after.get(appRecords.key(group, name));
     const deployment = app?.deployments.find((one) => one.cluster === cluster);
     if (app === undefined || deployment === undefined) throw new Error('an accepted deploy leaves a deployment');
     const isRunning = operation !== undefined && isAppOperation(operation) && operation.state === 'running';
     return {
       ...{ app, deployment },
-      version: after.get<Version>(keys.version(group, name, deployment.version)),
+      version: after.get(versionRecords.key(group, name, deployment.version)),
       operation: isRunning ? operation : undefined,
       containers: view.containersOf(group, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
       policy: deployment.rollout ?? resolvePolicy(app.rollout ?? {}, deployment.replicas),
@@ -131,7 +128,7 @@ export class DeploymentPlanner {
   #next(share: Share, after: ModelView): Plan {
     const { app, deployment, operation } = share;
     const { rollout } = deployment;
-    const versionOf = (number: number) => after.get<Version>(keys.version(app.group, app.name, number));
+    const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
     return planShare(share, {
       hasVolumes: (number) => hasVolume(versionOf(number)),
       // How long a container has worked only its steward knows; what works now is taken for good.
@@ -146,9 +143,9 @@ export class DeploymentPlanner {
   async #dryRun(share: Share, action: PlaceAction, after: ModelView, signal: AbortSignal): Promise<PlannedAuction> {
     const { app, deployment } = share;
     const { replicas, home, avoid, leaving } = action;
-    const version = after.get<Version>(keys.version(app.group, app.name, action.version));
+    const version = after.get(versionRecords.key(app.group, app.name, action.version));
     const { cluster } = deployment;
-    const selector = cluster === ALL_HOSTS ? [] : after.get<Cluster>(keys.cluster(cluster))?.selector;
+    const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
     if (version === undefined || selector === undefined) {
       throw new ShoalError(
         'not-found',
@@ -170,7 +167,7 @@ export class DeploymentPlanner {
     before: ModelView,
     { writes, operation }: Accepted,
   ): Pick<DeploymentPlan, 'joins' | 'supersedes'> {
-    const current = before.get<App>(keys.app(group, app))?.deployments.find((one) => one.cluster === cluster);
+    const current = before.get(appRecords.key(group, app))?.deployments.find((one) => one.cluster === cluster);
     const running = current === undefined ? undefined : runningOperation(before, current);
     if (running === undefined) return {};
     return writes.length === 0 && operation?.id === running.id ? { joins: running.id } : { supersedes: running.id };

@@ -4,14 +4,15 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { Name } from '../../protocol/schemas/common.ts';
-import { FileDigest, type FileRecord } from '../../protocol/schemas/file.ts';
+import { FileDigest } from '../../protocol/schemas/file.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { historyOf } from '../catalog/core/record-kind.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import type { Transport } from '../mesh/transport.ts';
+import { appRecords, fileRecords } from './records.ts';
 
 /** Members asked in one round. The app's steward made the record, its heirs and the one that took the request have it too. */
 const ASKED_MAX = 4;
@@ -49,8 +50,8 @@ export class FileContents {
   /** As this member has it. One whose deletion won over another version of the app is found among the losers. */
   held({ group, app, sha256 }: FileName): Uint8Array | undefined {
     const { catalog } = this.#parts;
-    const key = keys.file(group, app, sha256);
-    const record = catalog.get<FileRecord>(key) ?? catalog.list<FileRecord>(prefixes.historyOf(key))[0];
+    const key = fileRecords.key(group, app, sha256);
+    const record = catalog.get(key) ?? catalog.list(historyOf(key))[0];
     return record === undefined ? undefined : Buffer.from(record.value.contentBase64, 'base64');
   }
 
@@ -74,7 +75,7 @@ export class FileContents {
   async #fromOthers(name: FileName, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const { transport, aliveIds } = this.#parts;
     const others = aliveIds().filter((hostId) => hostId !== transport.hostId);
-    for (const hostId of rank(keys.app(name.group, name.app), others, ASKED_MAX)) {
+    for (const hostId of rank(appRecords.key(name.group, name.app), others, ASKED_MAX)) {
       try {
         const content = await transport.call(hostId, 'files.get', encodeJson(name), { timeoutMs: CALL_MS, signal });
         if (createHash('sha256').update(content).digest('hex') === name.sha256) return content;

@@ -1,9 +1,10 @@
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import type { Write } from './core/verdict.ts';
+import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
+import type { ModelView, Write } from './core/verdict.ts';
 
 /** A record as services read it: parsed, with its stamp as revision. */
 export interface Stored<T> {
-  readonly key: string;
+  readonly key: RecordKey<T>;
   readonly value: T;
   /** The catalog stamp; an ETag for people, `ifMatch` for writers. */
   readonly revision: string;
@@ -11,9 +12,9 @@ export interface Stored<T> {
 
 /** This member's copy of what people want. Reads are local and immediate; writes go through the record's steward. */
 export interface Catalog {
-  get<T>(key: string): Stored<T> | undefined;
+  get<T>(key: RecordKey<T>): Stored<T> | undefined;
   /** In key order. */
-  list<T>(prefix: string): readonly Stored<T>[];
+  list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
   /** The record as it travels; also a tombstone. */
   record(key: string): CatalogRecord | undefined;
   /** Stamps writes with this member's clock; changes nothing yet. */
@@ -22,3 +23,9 @@ export interface Catalog {
   commit(records: readonly CatalogRecord[]): Promise<void>;
   onChange(handler: (keys: readonly string[]) => void): () => void;
 }
+
+/** Presents a catalog in the form that pure decisions read. */
+export const modelViewOf = (catalog: Pick<Catalog, 'get' | 'list'>): ModelView => ({
+  get: (key) => catalog.get(key)?.value,
+  list: (prefix) => catalog.list(prefix),
+});

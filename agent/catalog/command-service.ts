@@ -1,23 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
-import type { Command } from '../../protocol/schemas/commands.ts';
-import type { CommandContext, CommandResult } from '../daemon/platform.ts';
-import { keysReferredTo, stewardKeyOfCommand } from '../daemon/steward-key.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import type { Transport } from '../mesh/transport.ts';
+import type { CommandContext, CommandResult } from './api.ts';
 import type { Catalog } from './catalog.ts';
+import type { AnyCommand, CommandTable } from './core/command.ts';
 import { encodeJson } from './record-body.ts';
-import {
-  type Admit,
-  type CommandOutcome,
-  type CommandRequest,
-  decodeOutcome,
-  decodeRequest,
-  memoryKeyOf,
-} from './request.ts';
+import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, memoryKeyOf } from './request.ts';
 import { Slots } from './slots.ts';
 import type { Steward } from './steward.ts';
 
@@ -37,7 +28,8 @@ const worthAnotherTry: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'n
 export interface CommandParts {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
   readonly catalog: Pick<Catalog, 'record' | 'commit'>;
-  readonly view: Pick<MeshView, 'aliveIds' | 'stewardOf'>;
+  readonly commandTable: CommandTable;
+  readonly view: { aliveIds(): readonly HostId[]; stewardOf(key: string): HostId | undefined };
   readonly steward: Pick<Steward, 'execute'>;
   readonly clock: Clock;
 }
@@ -63,10 +55,7 @@ export class CommandService {
   }
 
   /** @throws ShoalError the code of the steward's refusal, or why no steward answered within 12 s */
-  async run(
-    command: Command | Admit,
-    context: CommandContext & { readonly tokenSecretHash?: string },
-  ): Promise<CommandResult> {
+  async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
     const outcome = await this.#throughSteward(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
     return {
@@ -78,15 +67,15 @@ export class CommandService {
     };
   }
 
-  #requestOf(
-    command: Command | Admit,
-    context: CommandContext & { readonly tokenSecretHash?: string },
-  ): CommandRequest {
+  #requestOf(command: AnyCommand, context: CommandContext): CommandRequest {
     const { catalog, transport } = this.#parts;
     const actor = { id: context.actor.id, role: context.actor.role };
     const identity = this.#identityOf(command, context);
     // Also an answer given before: the steward that gave it may be gone.
-    const known = [memoryKeyOf({ actor, ...identity }), ...keysReferredTo(command)];
+    const known = [
+      memoryKeyOf({ actor, ...identity }),
+      ...this.#parts.commandTable.rulesOf(command).references(command),
+    ];
     return {
       command,
       actor,
@@ -100,7 +89,7 @@ export class CommandService {
 
   /** By what a steward knows the request again. */
   #identityOf(
-    command: Command | Admit,
+    command: AnyCommand,
     { idempotencyKey, asked }: CommandContext,
   ): Pick<CommandRequest, 'idempotencyKey' | 'requestHash' | 'slot'> {
     if (idempotencyKey === undefined) {
@@ -180,8 +169,8 @@ export class CommandService {
   }
 
   #stewardOf(request: CommandRequest): HostId {
-    const { transport, view } = this.#parts;
-    return view.stewardOf(stewardKeyOfCommand(request.command)) ?? transport.hostId;
+    const { transport, view, commandTable } = this.#parts;
+    return view.stewardOf(commandTable.rulesOf(request.command).stewardKey(request.command)) ?? transport.hostId;
   }
 }
 

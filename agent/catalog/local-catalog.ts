@@ -6,11 +6,13 @@ import { draft } from '../mesh/core/records/draft.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Catalog, Stored } from './catalog.ts';
+import type { AnyRecordKind, KeyPrefix, RecordKey } from './core/record-kind.ts';
 import type { Write } from './core/verdict.ts';
-import { faultOfValue } from './families.ts';
+import { createRecordValidator, type RecordValidator } from './record-validator.ts';
 
 export interface LocalCatalogParts {
   readonly mesh: Pick<MeshService, 'state' | 'commit'>;
+  readonly recordKinds: readonly AnyRecordKind[];
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -25,10 +27,12 @@ const values = new WeakMap<CatalogRecord, object | undefined>();
 export class LocalCatalog implements Catalog {
   readonly #parts: LocalCatalogParts;
   readonly #handlers = new Set<(keys: readonly string[]) => void>();
+  readonly #validate: RecordValidator;
   #unreadable = 0;
 
   constructor(parts: LocalCatalogParts) {
     this.#parts = parts;
+    this.#validate = createRecordValidator(parts.recordKinds);
   }
 
   /** Versions of records met since the start whose value does not fit. */
@@ -41,12 +45,12 @@ export class LocalCatalog implements Catalog {
     return this.#state.records.size;
   }
 
-  get<T>(key: string): Stored<T> | undefined {
+  get<T>(key: RecordKey<T>): Stored<T> | undefined {
     const record = getRecord(this.#state, key);
     return record === undefined ? undefined : this.#stored(record);
   }
 
-  list<T>(prefix: string): readonly Stored<T>[] {
+  list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[] {
     return listRecords(this.#state, prefix).flatMap((record) => this.#stored<T>(record) ?? []);
   }
 
@@ -56,7 +60,7 @@ export class LocalCatalog implements Catalog {
 
   draft(writes: readonly Write[]): readonly CatalogRecord[] {
     for (const { key, value } of writes) {
-      const fault = value === undefined ? undefined : faultOfValue(key, value);
+      const fault = value === undefined ? undefined : this.#validate(key, value);
       if (fault !== undefined) throw unstorable('invalid-request', key, fault);
     }
     const texts = writes.map(({ key, value, isFollowUp = false }) => ({
@@ -98,12 +102,14 @@ export class LocalCatalog implements Catalog {
 
   #stored<T>(record: CatalogRecord): Stored<T> | undefined {
     const value = values.has(record) ? values.get(record) : this.#read(record);
-    return value === undefined ? undefined : { key: record.key, value: value as T, revision: record.hlc };
+    return value === undefined
+      ? undefined
+      : { key: record.key as RecordKey<T>, value: value as T, revision: record.hlc };
   }
 
   #read(record: CatalogRecord): object | undefined {
     const value = JSON.parse(record.value) as object;
-    const fault = faultOfValue(record.key, value);
+    const fault = this.#validate(record.key, value);
     if (fault !== undefined) {
       this.#unreadable += 1;
       this.#parts.log.warn({ key: record.key, author: record.author }, 'a catalog record does not fit and is ignored');

@@ -1,29 +1,17 @@
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { limits } from '../../protocol/limits.ts';
+import { AdmitCommand } from '../../protocol/schemas/admission.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
-import { HostIdSchema, Name } from '../../protocol/schemas/common.ts';
+import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import { Role } from '../../protocol/schemas/credential.ts';
-import { keys } from '../mesh/core/records/keys.ts';
+import type { RecordKey } from './core/record-kind.ts';
 import { CatalogRecordSchema, decodeJson } from './record-body.ts';
-
-/** Admission of a host, asked by the member that the joiner reached. Not a command of the API. */
-const Admit = Type.Object(
-  {
-    kind: Type.Literal('member.admit'),
-    tokenId: Type.String({ maxLength: 64 }),
-    secretHash: Type.String({ maxLength: 64 }),
-    hostId: HostIdSchema,
-    name: Name,
-    addresses: Type.Array(Type.String({ maxLength: 256 }), { minItems: 1, maxItems: 16 }),
-  },
-  { additionalProperties: false },
-);
-export type Admit = Type.Static<typeof Admit>;
+import { type IdempotencyRecord, idempotencyRecords, retrySlotRecords, StoredResult } from './records.ts';
 
 /** What the member that took a request sends to the record's steward. */
 export const CommandRequest = Type.Object({
-  command: Type.Union([Command, Admit]),
+  command: Type.Union([Command, AdmitCommand]),
   actor: Type.Object({ id: Type.String({ maxLength: 128 }), role: Role }),
   /** Scopes the answer to one request: the client's Idempotency-Key, or one made for this request. */
   idempotencyKey: Type.String({ minLength: 1, maxLength: 256 }),
@@ -42,29 +30,18 @@ export type CommandRequest = Type.Static<typeof CommandRequest>;
 
 /** The steward's answer; the asking member stores `records` before it answers its client. */
 export const CommandOutcome = Type.Object({
-  result: Type.Object({
-    body: Type.Unknown(),
-    revision: Type.Optional(Type.String()),
-    operationId: Type.Optional(Type.String()),
-    isNew: Type.Optional(Type.Boolean()),
-    replayed: Type.Boolean(),
-  }),
+  result: StoredResult,
   records: Type.Array(CatalogRecordSchema, { maxItems: 4_096 }),
 });
 export type CommandOutcome = Type.Static<typeof CommandOutcome>;
 
-/** First answer to an Idempotency-Key, as stored. */
-export const IdempotencyRecord = Type.Object({
-  requestHash: Type.String({ maxLength: 64 }),
-  result: CommandOutcome.properties.result,
-  /** What the answer rests on, so that a retry through another member can be stored there too. */
-  keys: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 4_096 }),
-});
-export type IdempotencyRecord = Type.Static<typeof IdempotencyRecord>;
-
 /** Where the answer to a request is remembered. */
-export const memoryKeyOf = (request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'slot'>): string =>
-  request.slot === undefined ? keys.idempotency(request.actor.id, request.idempotencyKey) : keys.slot(request.slot);
+export const memoryKeyOf = (
+  request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'slot'>,
+): RecordKey<IdempotencyRecord> =>
+  request.slot === undefined
+    ? idempotencyRecords.key(request.actor.id, request.idempotencyKey)
+    : retrySlotRecords.key(request.slot);
 
 const request = Compile(CommandRequest);
 const outcome = Compile(CommandOutcome);

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { limits } from '../../protocol/limits.ts';
 import type { Clock } from '../lib/clock.ts';
 import { hlcMs } from '../mesh/core/records/hlc.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { Catalog } from './catalog.ts';
+import { retrySlotRecords } from './records.ts';
 
 /** Requests at once whose slots are used again. */
 const FREE_MAX = 64;
@@ -39,7 +39,7 @@ export class Slots {
   }
 
   #isRecent(slot: string): boolean {
-    const answer = this.#catalog.record(keys.slot(slot));
+    const answer = this.#catalog.record(retrySlotRecords.key(slot));
     return answer !== undefined && this.#clock.nowMs() - hlcMs(answer.hlc) < REUSE_WITHIN_MS;
   }
 }

@@ -1,24 +1,23 @@
 import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { isAppOperation } from '../../protocol/schemas/operation.ts';
-import { decide } from '../daemon/decide.ts';
-import { stewardKeyOfCommand } from '../daemon/steward-key.ts';
-import { decideAdmission } from '../hosts/core/admission.ts';
 import type { Clock } from '../lib/clock.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import type { Catalog } from './catalog.ts';
-import type { Accepted, ModelContext, ModelView, Verdict, Write } from './core/verdict.ts';
+import { type Catalog, modelViewOf } from './catalog.ts';
+import type { CommandTable } from './core/command.ts';
+import type { RecordKey } from './core/record-kind.ts';
+import type { ModelContext, Verdict, Write } from './core/verdict.ts';
+import { type IdempotencyRecord, operationRecords } from './records.ts';
 import type { CommitOptions, Replicator } from './replicator.ts';
-import { type CommandOutcome, type CommandRequest, type IdempotencyRecord, memoryKeyOf } from './request.ts';
+import { type CommandOutcome, type CommandRequest, memoryKeyOf } from './request.ts';
 
 const MAX_WAITING_PER_KEY = 256;
 
 export interface StewardParts {
   readonly catalog: Catalog;
   readonly replicator: Pick<Replicator, 'commit'>;
+  readonly commandTable: CommandTable;
   readonly clock: Clock;
   /** False until this member has compared its catalog with another's (or is alone): it would decide on old facts. */
   readonly isReady: () => boolean;
@@ -41,11 +40,15 @@ export class Steward {
    * @param options whether the asking member is another one, which stores the records before it answers its client
    * @throws ShoalError with the code of the refusal; nothing is changed then
    */
-  execute(request: CommandRequest, options: { answersRemotely: boolean }): Promise<CommandOutcome> {
-    return this.#queue.run(stewardKeyOfCommand(request.command), async () => {
+  async execute(request: CommandRequest, options: { answersRemotely: boolean }): Promise<CommandOutcome> {
+    const { command } = request;
+    const rules = this.#parts.commandTable.definitionOf(command).steward;
+    if (rules === undefined)
+      throw new ShoalError('invalid-request', `The command ${command.kind} is not decided by a steward.`);
+    return this.#queue.run(rules.stewardKey(command), async () => {
       if (!this.#parts.isReady()) throw new ShoalError('not-ready', 'This member has not caught up with the mesh yet');
       await this.#learn(request.known);
-      const copies = copiesOf(request, options.answersRemotely);
+      const copies = copiesOf(request, options.answersRemotely, rules.excludedMember?.(command));
       return (await this.#replay(request, copies)) ?? this.#decideAndStore(request, copies);
     });
   }
@@ -75,7 +78,7 @@ export class Steward {
   async #replay(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome | undefined> {
     const { catalog, replicator } = this.#parts;
     const key = memoryKeyOf(request);
-    const known = catalog.get<IdempotencyRecord>(key)?.value;
+    const known = catalog.get(key)?.value;
     if (known === undefined) return undefined;
     if (known.requestHash !== request.requestHash) {
       if (request.slot !== undefined) return undefined;
@@ -88,17 +91,22 @@ export class Steward {
   }
 
   async #decideAndStore(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome> {
-    const { catalog, replicator } = this.#parts;
+    const { catalog, replicator, commandTable } = this.#parts;
     const verdict = this.#decide(request);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
-    const before = catalog.get(verdict.primaryKey);
+    const before = catalog.get(verdict.primaryKey as RecordKey<unknown>);
     if (request.ifMatch !== undefined && before?.revision !== request.ifMatch) {
       throw new ShoalError('precondition-failed', 'It was changed meanwhile; read it again and repeat the change.');
     }
     const drafts = catalog.draft(verdict.writes);
     const written = new Set(drafts.map(({ key }) => key));
     // What the answer speaks of without writing it, such as an operation that was joined, has to be safe as well.
-    const others = this.#held(keysAnswered(verdict).filter((key) => !written.has(key)));
+    const mentioned = [
+      verdict.primaryKey,
+      ...(verdict.operation === undefined ? [] : [operationRecords.key(verdict.operation.id)]),
+      ...(commandTable.rulesOf(request.command).responseKeys?.(verdict) ?? []),
+    ];
+    const others = this.#held(mentioned.filter((key) => !written.has(key)));
     const revision = drafts.find((record) => record.key === verdict.primaryKey)?.hlc ?? before?.revision;
     const result: CommandOutcome['result'] = {
       body: verdict.body,
@@ -122,11 +130,7 @@ export class Steward {
   }
 
   #decide(request: CommandRequest): Verdict {
-    const { catalog, clock } = this.#parts;
-    const view: ModelView = {
-      get: <T>(key: string) => catalog.get<T>(key)?.value,
-      list: <T>(prefix: string) => catalog.list<T>(prefix),
-    };
+    const { catalog, clock, commandTable } = this.#parts;
     const context: ModelContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
@@ -135,31 +139,13 @@ export class Steward {
       hash: sha256,
       ...(request.tokenSecretHash === undefined ? {} : { tokenSecretHash: request.tokenSecretHash }),
     };
-    const { command } = request;
-    switch (command.kind) {
-      case 'member.admit':
-        return decideAdmission(command, view, context);
-      case 'container.power':
-        throw new ShoalError('invalid-request', 'Power operations go to the host of the container');
-      default:
-        return decide(command, view, context);
-    }
+    return commandTable.decide(request.command, modelViewOf(catalog), context);
   }
 }
 
-/** A member that is being evicted keeps no copy that counts. */
-function copiesOf({ command, acceptedBy }: CommandRequest, answersRemotely: boolean): CommitOptions {
-  const except: HostId | undefined = command.kind === 'member.evict' ? command.hostId : undefined;
+/** @param except a member whose copy does not count */
+function copiesOf({ acceptedBy }: CommandRequest, answersRemotely: boolean, except: HostId | undefined): CommitOptions {
   return { copiesElsewhere: answersRemotely && acceptedBy !== except ? 1 : 0, except };
-}
-
-/** Records that an answer speaks of. */
-function keysAnswered({ primaryKey, operation }: Accepted): readonly string[] {
-  if (operation === undefined) return [primaryKey];
-  if (!isAppOperation(operation)) return [primaryKey, keys.operation(operation.id)];
-  const { id, group, app, version } = operation;
-  const versions = version === undefined ? [] : [keys.version(group, app, version)];
-  return [primaryKey, keys.operation(id), ...versions];
 }
 
 const sha256 = (content: string | Uint8Array): string => createHash('sha256').update(content).digest('hex');

@@ -1,6 +1,6 @@
-import type { Topic } from '../daemon/platform.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
+import type { Topic } from './core/topics.ts';
 
 /** At most 20 calls a second, whatever the rate of changes. */
 const COALESCE_MS = 50;

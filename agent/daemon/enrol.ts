@@ -6,13 +6,14 @@ import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
+import { credentialRecords } from '../access/records.ts';
 import { MESH_KEY_BYTES } from '../catalog/sealing.ts';
+import { memberRecords } from '../hosts/records.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
 import { newCatalog } from '../mesh/core/records/catalog.ts';
 import { draft } from '../mesh/core/records/draft.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { LevelStore } from '../mesh/level/level-store.ts';
 import { loadIdentity } from '../mesh/libp2p/identity.ts';
@@ -46,8 +47,8 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   const drafted = draft(
     newCatalog(),
     [
-      { key: keys.member(hostId), value: JSON.stringify(member) },
-      { key: keys.credential(admin.id), value: JSON.stringify(admin) },
+      { key: memberRecords.key(hostId), value: JSON.stringify(member) },
+      { key: credentialRecords.key(admin.id), value: JSON.stringify(admin) },
     ],
     hostId,
     systemClock.nowMs(),

@@ -1,5 +1,5 @@
-import { createApi } from '../http/server.ts';
 import { silentLog } from '../lib/log.ts';
+import { createApi } from './api.ts';
 import type { Platform } from './platform.ts';
 
 /** The OpenAPI 3.1 document of the API, the same text for the same routes. */

@@ -1,9 +1,10 @@
 import { readFile, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
-import { createApi } from '../http/server.ts';
+import { memberRecords } from '../hosts/records.ts';
 import type { Api } from '../http/typed.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
@@ -14,7 +15,6 @@ import { createPinoLog } from '../lib/pino-log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { NetCollectors } from '../logs/forwarding/net-collectors.ts';
 import * as gossipCodec from '../mesh/codec/gossip.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import { LevelStore } from '../mesh/level/level-store.ts';
 import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
@@ -23,11 +23,13 @@ import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
+import { createApi } from './api.ts';
 import { apiAddress } from './api-address.ts';
 import { assemble } from './assemble.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
+import { retentionRules } from './modules.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** A running agent. */
@@ -60,8 +62,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       log,
       clock,
     });
-    const disk = await loadMesh(store, clock, log);
-    if (disk.catalog.records.get(keys.member(identity.hostId)) === undefined) throw lostOnDisk(config.dataDir);
+    const disk = await loadMesh(store, clock, log, retentionRules);
+    if (disk.catalog.records.get(memberRecords.key(identity.hostId)) === undefined) throw lostOnDisk(config.dataDir);
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
     const services = assemble({
       meshId,
@@ -86,11 +88,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       blobs: thread.blobs,
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
       meshKey: await readMeshKey(config.dataDir),
-      folders: {
-        recordings: new DiskFolder(dataFiles.recordings(config.dataDir)),
-        lastOutput: new DiskFolder(dataFiles.lastOutput(config.dataDir)),
-        forward: new DiskFolder(dataFiles.forward(config.dataDir)),
-      },
+      openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),
       collectors: new NetCollectors(),
     });
     await services.start();

@@ -4,7 +4,7 @@ import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { keys } from '../mesh/core/records/keys.ts';
+import { eventRecords } from './records.ts';
 
 const FLUSH_MS = 500;
 /** One host must not fill the timeline of the mesh, nor one app that of its host. */
@@ -75,7 +75,7 @@ export class EventRecorder {
     this.#queue = [];
     if (batch.length === 0) return;
     try {
-      await catalog.commit(catalog.draft(batch.map((event) => ({ key: keys.event(event.id), value: event }))));
+      await catalog.commit(catalog.draft(batch.map((event) => ({ key: eventRecords.key(event.id), value: event }))));
     } catch (error) {
       log.warn({ error, count: batch.length }, 'events could not be stored');
     }

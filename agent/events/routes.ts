@@ -2,12 +2,14 @@ import Type from 'typebox';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { Event } from '../../protocol/schemas/event.ts';
-import type { Platform } from '../daemon/platform.ts';
+import type { CatalogApi } from '../catalog/api.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { momentOf } from '../http/moment.ts';
 import type { Page } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { answers, eventStream, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import type { EventsApi } from './api.ts';
 
 const time = (description: string) =>
   Type.String({
@@ -30,12 +32,13 @@ const filters = {
   text: Type.Optional(Type.String({ minLength: 1, maxLength: 256, description: 'part of the message, in any case' })),
 };
 const tags = ['events'];
-type Filter = Parameters<Platform['events']>[0];
+type Filter = Parameters<EventsApi['events']>[0];
 
-export const eventRoutes: Routes = (app, { platform, streams }) => {
+export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, streams }) => {
   app.get(
     '/v1/events',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listEvents',
         description:
@@ -69,6 +72,7 @@ export const eventRoutes: Routes = (app, { platform, streams }) => {
   app.get(
     '/v1/events/stream',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'watchEvents',
         description: 'Server-sent events named `event`, from now on, or after `after` or the header `Last-Event-ID`.',
@@ -96,7 +100,12 @@ const filterOf = ({ since, until, ...filter }: NonNullable<Filter>): Filter => (
 const LATE_EVENTS_MAX = 256;
 
 /** Sends what is new. Ids are sorted by their author's clock, so what was sent lately is remembered one by one. */
-function follow(platform: Platform, filter: Filter, after: string | undefined, stream: EventStream): () => void {
+function follow(
+  platform: EventsApi & CatalogApi,
+  filter: Filter,
+  after: string | undefined,
+  stream: EventStream,
+): () => void {
   const old = platform.events(filter).filter(({ id }) => after === undefined || id <= after);
   const recent = new Set(old.slice(-LATE_EVENTS_MAX).map(({ id }) => id));
   let since = old.at(-LATE_EVENTS_MAX - 1)?.id;

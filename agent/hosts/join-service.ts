@@ -2,24 +2,27 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { TokenRecord } from '../../protocol/schemas/join-token.ts';
+import type { AdmitCommand } from '../../protocol/schemas/admission.ts';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '../../protocol/version.ts';
+import { credentialRecords } from '../access/records.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { isTokenValid } from './core/admission.ts';
 import type { MeshView } from './mesh-view.ts';
+import { evictionRecords, hostIntentRecords, memberRecords, tokenRecords } from './records.ts';
 
 export interface JoinServiceParts {
   readonly meshId: MeshId;
   readonly transport: Transport;
   readonly commands: CommandService;
+  readonly commandTable: CommandTable;
   readonly catalog: Catalog;
   readonly view: MeshView;
   readonly events: EventRecorder;
@@ -41,11 +44,11 @@ export class JoinService {
   /** Whether strangers may connect at all. Also while there is a token that is used up, so that its holder is told. */
   isOpen(): boolean {
     const { catalog, clock } = this.#parts;
-    return catalog.list<TokenRecord>(prefixes.tokens).some(({ value }) => isTokenValid(value, clock.nowMs()));
+    return catalog.list(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
   }
 
   async #join(from: HostId, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    const { commands, meshId, events, log } = this.#parts;
+    const { commands, commandTable, meshId, events, log } = this.#parts;
     const request = joinRequestCodec.decode(body);
     if (request.protocolVersion < PROTOCOL_VERSION_MIN || request.protocolVersion > PROTOCOL_VERSION + 1) {
       throw new ShoalError(
@@ -53,25 +56,18 @@ export class JoinService {
         `This mesh speaks protocol ${PROTOCOL_VERSION}, the host ${request.protocolVersion}. Install the same release.`,
       );
     }
-    await commands.run(
-      {
-        kind: 'member.admit',
-        tokenId: request.tokenId,
-        secretHash: createHash('sha256').update(request.secret).digest('hex'),
-        hostId: from,
-        name: request.name,
-        addresses: [...request.addresses],
-      },
-      // No idempotency key: a host that joins again is judged again.
-      { actor: { id: request.tokenId, role: 'admin' }, signal },
-    );
+    const command: AdmitCommand = {
+      kind: 'member.admit',
+      tokenId: request.tokenId,
+      secretHash: createHash('sha256').update(request.secret).digest('hex'),
+      hostId: from,
+      name: request.name,
+      addresses: [...request.addresses],
+    };
+    // No idempotency key: a host that joins again is judged again.
+    await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
     log.info({ hostId: from }, 'a host joined the mesh');
-    events.record({
-      kind: 'host.joined',
-      message: `${request.name} joined the mesh`,
-      host: from,
-      actor: request.tokenId,
-    });
+    events.record({ ...commandTable.eventOf(command, () => request.name), actor: request.tokenId });
     return joinReplyCodec.encode({
       meshId,
       records: this.#snapshot(from),
@@ -85,8 +81,10 @@ export class JoinService {
    */
   #snapshot(joiner: HostId): CatalogRecord[] {
     const { catalog, view } = this.#parts;
-    const members = new Set([joiner, ...view.memberIds()].map(keys.member));
-    const others = [prefixes.credentials, prefixes.hosts, prefixes.evictions].flatMap((prefix) => catalog.list(prefix));
+    const members = new Set([joiner, ...view.memberIds()].map(memberRecords.key));
+    const others = [credentialRecords.prefix(), hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap(
+      (prefix) => catalog.list(prefix),
+    );
     const records = [...members, ...others.map(({ key }) => key)].flatMap((key) => catalog.record(key) ?? []);
     let leftBytes = limits.joinBodyBytes / 2;
     return records.filter((record) => {

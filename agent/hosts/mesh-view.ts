@@ -1,12 +1,11 @@
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
-import type { MemberRecord } from '../../protocol/schemas/member.ts';
-import type { RebalanceRecord } from '../../protocol/schemas/move.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
+import type { LivenessView } from '../mesh/mesh-service.ts';
 import { type PlacedContainer, type Surroundings, standingOf } from './core/actual.ts';
+import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord } from './records.ts';
 
 /** Keys whose steward is remembered. */
 const STEWARDS_MAX = 10_000;
@@ -30,12 +29,6 @@ export interface HostView {
   readonly drainedAt: string | undefined;
   /** Absent until its first record arrives. */
   readonly record: HostRecord | undefined;
-}
-
-/** Liveness of the admitted members, as the membership core sees it. */
-export interface LivenessView {
-  status(hostId: HostId): { readonly status: Liveness; readonly sinceMs: number; readonly incarnation: number };
-  isIsolated(): boolean;
 }
 
 /**
@@ -117,7 +110,7 @@ export class MeshView {
 
   /** What operators want of a host. */
   intentOf(hostId: HostId): HostIntent | undefined {
-    return this.#catalog.get<HostIntent>(keys.host(hostId))?.value;
+    return this.#catalog.get(hostIntentRecords.key(hostId))?.value;
   }
 
   /** `group/app` of every managed container of this host. */
@@ -131,22 +124,22 @@ export class MeshView {
 
   /** Where to reach a member's agent, its own newest word first. Multiaddrs without the peer id. */
   addressesOf(hostId: HostId): readonly string[] {
-    const admitted = this.#catalog.get<MemberRecord>(keys.member(hostId))?.value.addresses ?? [];
+    const admitted = this.#catalog.get(memberRecords.key(hostId))?.value.addresses ?? [];
     return [...new Set([...(this.#records.get(hostId)?.addresses ?? []), ...admitted])];
   }
 
   isEvicted(hostId: string): boolean {
-    return this.#catalog.get(keys.eviction(hostId as HostId)) !== undefined;
+    return this.#catalog.get(evictionRecords.key(hostId as HostId)) !== undefined;
   }
 
   isMember(hostId: string): boolean {
-    return this.#catalog.get(keys.member(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
+    return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
   }
 
   /** Admitted and not evicted, by host id. */
   memberIds(): readonly HostId[] {
     this.#members ??= this.#catalog
-      .list<MemberRecord>(prefixes.members)
+      .list(memberRecords.prefix())
       .map((member) => member.value.hostId as HostId)
       .filter((hostId) => !this.isEvicted(hostId));
     return this.#members;
@@ -168,6 +161,23 @@ export class MeshView {
     return steward;
   }
 
+  /** Returns a host's name, or its id if it is not a member. */
+  nameOf(hostId: HostId): string {
+    return this.host(hostId)?.name ?? hostId;
+  }
+
+  /** Returns the other live members. Other zones come first, so that a second copy survives the loss of a zone. Suspects come last. */
+  replicationTargets(self: HostId): readonly HostId[] {
+    const ownZone = this.host(self)?.labels.zone;
+    const penalty = (hostId: HostId): number => {
+      const host = this.host(hostId);
+      return (host?.status === 'alive' ? 0 : 2) + (host?.labels.zone === ownZone ? 1 : 0);
+    };
+    return this.aliveIds()
+      .filter((hostId) => hostId !== self)
+      .sort((a, b) => penalty(a) - penalty(b));
+  }
+
   /** What a controller must know of the mesh around it before it acts. */
   surroundings(): Surroundings {
     const members = this.memberIds();
@@ -186,7 +196,7 @@ export class MeshView {
   }
 
   #mustLeave(): Surroundings['mustLeave'] {
-    const moved = new Set<ContainerId>(this.#catalog.get<RebalanceRecord>(keys.rebalance)?.value.moves);
+    const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
     // A drain may be known to be over before the last container of the host is known to be gone.
     const isLeft = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
     return ({ id, hostId }) => moved.has(id) || isLeft(this.host(hostId));
@@ -195,7 +205,7 @@ export class MeshView {
   host(hostId: HostId): HostView | undefined {
     const known = this.#views.get(hostId);
     if (known !== undefined) return known;
-    const member = this.#catalog.get<MemberRecord>(keys.member(hostId));
+    const member = this.#catalog.get(memberRecords.key(hostId));
     if (member === undefined || this.isEvicted(hostId)) return undefined;
     const intent = this.intentOf(hostId);
     const record = this.#records.get(hostId);
@@ -271,7 +281,7 @@ export class MeshView {
   }
 
   #onCatalogChanged(changed: readonly string[]): void {
-    const isAdmission = (key: string) => key.startsWith(prefixes.members) || key.startsWith(prefixes.evictions);
+    const isAdmission = (key: string) => memberRecords.owns(key) || evictionRecords.owns(key);
     if (changed.some(isAdmission)) {
       this.#members = undefined;
       this.#alive = undefined;
@@ -282,7 +292,7 @@ export class MeshView {
       this.#containers = undefined;
     }
     for (const key of changed) {
-      if (key.startsWith(prefixes.hosts)) this.#drop(key.slice(prefixes.hosts.length) as HostId);
+      if (hostIntentRecords.owns(key)) this.#drop(key.slice(hostIntentRecords.prefix().length) as HostId);
     }
   }
 

@@ -2,13 +2,13 @@ import { createHash, randomBytes } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import type { Token, TokenRecord } from '../../protocol/schemas/join-token.ts';
+import type { Token } from '../../protocol/schemas/join-token.ts';
 import { encodeJoinToken } from '../../protocol/token.ts';
+import type { CommandContext, CommandResult } from '../catalog/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import type { CommandService } from '../catalog/command-service.ts';
-import type { CommandContext, CommandResult } from '../daemon/platform.ts';
-import { keys } from '../mesh/core/records/keys.ts';
+import type { CommandRunner } from '../catalog/command-runner.ts';
 import type { MeshView } from './mesh-view.ts';
+import { tokenRecords } from './records.ts';
 
 /** A joiner needs one of these to answer; more would only make the token longer. */
 const MAX_ADDRESSES = 8;
@@ -16,7 +16,7 @@ const MAX_ADDRESSES = 8;
 export interface TokenIssuerParts {
   readonly meshId: MeshId;
   readonly hostId: HostId;
-  readonly commands: CommandService;
+  readonly runner: Pick<CommandRunner, 'submit'>;
   readonly catalog: Pick<Catalog, 'get'>;
   readonly view: MeshView;
   readonly addresses: () => readonly string[];
@@ -31,13 +31,13 @@ export class TokenIssuer {
   }
 
   async create(command: CommandOf<'token.create'>, context: CommandContext): Promise<CommandResult> {
-    const { catalog, commands, meshId } = this.#parts;
+    const { catalog, runner, meshId } = this.#parts;
     const secret = randomBytes(32);
     const tokenSecretHash = createHash('sha256').update(secret).digest('hex');
-    const result = await commands.run(command, { ...context, tokenSecretHash });
+    const result = await runner.submit(command, { ...context, tokenSecretHash });
     const record = result.body as Token;
     // A try of ours that was stored although no answer came counts as this one.
-    const stored = catalog.get<TokenRecord>(keys.token(record.id))?.value;
+    const stored = catalog.get(tokenRecords.key(record.id))?.value;
     if (result.replayed && stored?.secretHash !== tokenSecretHash) {
       const detail = `Token ${record.id} was made by an earlier try; its secret is shown only once. Revoke it and make another.`;
       throw new ShoalError('conflict', detail);

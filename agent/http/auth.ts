@@ -1,10 +1,10 @@
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
-import { namespaceOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
-import { may } from '../access/core/access.ts';
-import type { Actor, Platform } from '../daemon/platform.ts';
+import type { Actor, Authorize } from '../catalog/core/permission.ts';
+import { actorOf } from './command.ts';
+import { resourceOf } from './permission.ts';
 import type { Api } from './typed.ts';
 
 declare module 'fastify' {
@@ -13,11 +13,17 @@ declare module 'fastify' {
     actor: Actor | undefined;
   }
   interface FastifyContextConfig {
-    /** Answered without a token. */
-    isOpen?: boolean;
     /** Changes no record: it takes neither `Idempotency-Key` nor `If-Match`. */
     isNoCommand?: boolean;
   }
+}
+
+/** Checks API tokens. The `access` module provides it. */
+export interface Authenticator {
+  /** Returns the actor that a bearer token belongs to, or undefined. Takes constant time with respect to the secret. */
+  authenticate(token: string): Promise<Actor | undefined>;
+  /** Checks whether the token that authenticated an actor has been revoked since. */
+  isRevoked(actor: Actor): boolean;
 }
 
 const WINDOW_MS = 60_000;
@@ -29,12 +35,15 @@ const TOKEN_MAX = 512;
  * Requires a bearer token (RFC 6750) on everything but open routes, also on routes that don't exist: a stranger can't
  * tell what is there. Only failures count against an address, so a valid token works behind a shared one.
  */
-export async function registerAuth(app: Api, platform: Platform): Promise<void> {
+export async function registerAuth(app: Api, platform: Authenticator, authorize: Authorize): Promise<void> {
   await app.register(rateLimit, { global: false, cache: ADDRESSES_MAX });
   const countFailure = app.createRateLimit({ max: limits.apiFailedLogins, timeWindow: WINDOW_MS });
   app.decorateRequest('actor', undefined);
+  app.addHook('onRoute', ({ method, url, config }) => {
+    if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
+  });
   app.addHook('onRequest', async (request, reply) => {
-    if (request.routeOptions.config.isOpen === true) return;
+    if (request.routeOptions.config.permission === 'public') return;
     const token = bearerToken(request);
     request.actor = token === undefined ? undefined : await platform.authenticate(token);
     if (request.actor !== undefined) return;
@@ -47,19 +56,14 @@ export async function registerAuth(app: Api, platform: Platform): Promise<void> 
     throw new ShoalError('unauthenticated', 'Send "Authorization: Bearer TOKEN" with a valid API token.');
   });
   app.addHook('preHandler', async (request) => {
-    if (request.method === 'GET' && request.actor !== undefined) checkRead(request.actor, request);
+    const { permission } = request.routeOptions.config;
+    // Only the handler for unknown paths has no permission.
+    if (permission === undefined || permission === 'public') return;
+    authorize(actorOf(request), permission.action, resourceOf(permission.resource, request));
   });
 }
 
 function bearerToken(request: FastifyRequest): string | undefined {
   const header = request.headers.authorization ?? '';
   return /^bearer +([\x21-\x7e]+)$/i.exec(header.slice(0, TOKEN_MAX))?.[1];
-}
-
-/** Commands are checked where they are run, whichever way they come; reads have only this way. */
-function checkRead(actor: Actor, request: FastifyRequest): void {
-  const { group, app, host, repository } = { ...Object(request.query), ...Object(request.params) };
-  const namespace = typeof repository === 'string' ? { namespace: namespaceOf(repository) } : {};
-  const access = may(actor, 'read', { group, app, host, ...namespace });
-  if (!access.ok) throw new ShoalError('forbidden', access.detail);
 }

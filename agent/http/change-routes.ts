@@ -1,28 +1,21 @@
 import Type from 'typebox';
 import { Mesh } from '../../protocol/schemas/member.ts';
-import type { Topic } from '../daemon/platform.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+import type { Topic } from '../catalog/core/topics.ts';
+import { topics } from '../catalog/core/topics.ts';
 import type { EventStream } from './event-stream.ts';
-import type { RouteContext, Routes } from './route-context.ts';
+import { requires } from './permission.ts';
+import type { RouteContext, Routes, ServingMember } from './route-context.ts';
 import { answers, eventStream } from './schemas.ts';
-
-/** Every topic: what whoever begins to watch has to read. */
-const ALL: ReadonlySet<Topic> = new Set<Topic>([
-  'hosts',
-  'containers',
-  'apps',
-  'operations',
-  'events',
-  'members',
-  'images',
-]);
 
 const { protocolVersion: _unused, ...meshProperties } = Mesh.properties;
 const Changes = Type.Object({ topics: Type.Array(Type.String()), ...meshProperties });
 
-export const changeRoutes: Routes = (app, context) => {
+export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (app, context) => {
   app.get(
     '/v1/changes',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'watchChanges',
         description:
@@ -37,7 +30,10 @@ export const changeRoutes: Routes = (app, context) => {
 };
 
 /** A reader that lags gets what it missed as one event: topics add up, so nothing is lost and nothing piles up. */
-function follow({ platform }: RouteContext, stream: EventStream): () => void {
+function follow(
+  { platform }: RouteContext<ServingMember & Pick<CatalogApi, 'watch'>>,
+  stream: EventStream,
+): () => void {
   const { hostId, hostName, meshId, agentVersion } = platform;
   const missed = new Set<Topic>();
   const sendMissed = (): void => {
@@ -46,15 +42,18 @@ function follow({ platform }: RouteContext, stream: EventStream): () => void {
       stream.whenRead(sendMissed);
       return;
     }
-    const topics = [...missed].sort();
+    const changed = [...missed].sort();
     missed.clear();
-    stream.send({ event: 'changes', data: { topics, hostId, hostName, meshId, agentVersion, ...platform.view() } });
+    stream.send({
+      event: 'changes',
+      data: { topics: changed, hostId, hostName, meshId, agentVersion, ...platform.view() },
+    });
   };
-  const add = (topics: ReadonlySet<Topic>): void => {
-    for (const topic of topics) missed.add(topic);
+  const add = (changed: ReadonlySet<Topic>): void => {
+    for (const topic of changed) missed.add(topic);
     sendMissed();
   };
   const unwatch = platform.watch(add);
-  add(ALL);
+  add(new Set(topics));
   return unwatch;
 }

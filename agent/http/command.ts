@@ -1,15 +1,14 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { AccessAction } from '../../protocol/actions.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
-import { may } from '../access/core/access.ts';
-import type { Actor, CommandResult, Platform, Revisioned } from '../daemon/platform.ts';
+import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 
 /** Runs a request's command with what its headers say: who, once only (`Idempotency-Key`), and only if (`If-Match`). */
 export async function run(
-  platform: Platform,
+  platform: Pick<CatalogApi, 'run'>,
   request: FastifyRequest,
   reply: FastifyReply,
   command: Command,
@@ -28,32 +27,10 @@ export async function run(
   return result;
 }
 
-/** Before work is done for a command that somebody may not give. @throws ShoalError forbidden */
-export function checkMay(request: FastifyRequest, action: AccessAction): void {
-  const access = may(actorOf(request), action, {});
-  if (!access.ok) throw new ShoalError('forbidden', access.detail);
-}
-
 /** Who asks. */
 export function actorOf(request: FastifyRequest): Actor {
   if (request.actor === undefined) throw new ShoalError('unauthenticated', 'This needs an API token.');
   return request.actor;
-}
-
-/** Runs a command that starts an operation: 202 with where to watch it. */
-export async function runOperation(
-  platform: Platform,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  command: Command,
-): Promise<FastifyReply> {
-  const { operationId, body } = await run(platform, request, reply, command);
-  if (operationId === undefined) return reply.send(body);
-  const location = `/v1/operations/${operationId}`;
-  return reply
-    .code(202)
-    .header('location', location)
-    .send(platform.operation(operationId) ?? body);
 }
 
 /** Answers with one thing and its revision, or 404. */

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
+import { publicRoute } from './permission.ts';
 import type { Api } from './typed.ts';
 
 /** The built console: path below the root, such as `index.html` or `assets/main-3fa9.js`, and what the file holds. */
@@ -56,7 +57,7 @@ export function consoleRoutes(app: Api, files: ConsoleFiles): void {
     return reply.header('content-encoding', 'gzip').send(gzipped(name, content));
   };
 
-  const open = { config: { isOpen: true }, schema: { hide: true } } as const;
+  const open = { config: publicRoute, schema: { hide: true } } as const;
   app.get('/', open, (request, reply) => send(request, reply, 'index.html'));
   for (const name of files.keys()) {
     if (name !== 'index.html') app.get(`/${name}`, open, (request, reply) => send(request, reply, name));

@@ -2,7 +2,9 @@ import { Readable } from 'node:stream';
 import type { FastifyReply } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { Actor, Platform } from '../daemon/platform.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { Authenticator } from './auth.ts';
 
 /** A comment keeps proxies from closing a quiet stream, tells us when the client is gone, and the client when we hang. */
 export const HEARTBEAT_MS = 5_000;
@@ -73,13 +75,13 @@ export class EventStream extends Readable {
 
 /** The open streams of a server, so that it can end them all when it stops. */
 export class EventStreams {
-  readonly #platform: Pick<Platform, 'watch' | 'isRevoked'>;
+  readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
   /** Each with whom it is for. */
   readonly #open = new Map<EventStream | Readable, Actor | undefined>();
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(platform: Pick<Platform, 'watch' | 'isRevoked'>) {
+  constructor(platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>) {
     this.#platform = platform;
   }
 

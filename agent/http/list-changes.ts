@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { Platform, Topic } from '../daemon/platform.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+import type { Topic } from '../catalog/core/topics.ts';
 
 /** More than this is not sent as changes: reading the list again costs no more. */
 const CHANGES_MAX = 500;
@@ -24,7 +25,7 @@ interface Known<T> {
 }
 
 interface ListOptions<T> {
-  readonly platform: Pick<Platform, 'watch'>;
+  readonly platform: Pick<CatalogApi, 'watch'>;
   readonly topics: readonly Topic[];
   readonly items: () => readonly T[];
   readonly idOf: (item: T) => string;

@@ -1,164 +1,22 @@
 import { STATUS_CODES } from 'node:http';
 import Type, { type Static, type TSchema } from 'typebox';
 import { limits } from '../../protocol/limits.ts';
-import {
-  App,
-  AppChange,
-  Deployment,
-  DeployRequest,
-  KillRequest,
-  RollbackRequest,
-  RolloutRequest,
-  ScaleRequest,
-  VersionRequest,
-} from '../../protocol/schemas/app.ts';
-import { CapacityResponse } from '../../protocol/schemas/capacity.ts';
-import { Cluster, ClusterChange } from '../../protocol/schemas/cluster.ts';
 import { Problem } from '../../protocol/schemas/common.ts';
-import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
-import { Event } from '../../protocol/schemas/event.ts';
-import { Group, GroupChange } from '../../protocol/schemas/group.ts';
-import { Container, Host, HostChange, Member } from '../../protocol/schemas/host.ts';
-import { HostInventory } from '../../protocol/schemas/host-inventory.ts';
-import {
-  BlobLocation,
-  Descriptor,
-  HostImageUsage,
-  Image,
-  ImageDetail,
-  ImageSettings,
-  ManifestRecord,
-  Namespace,
-  Repository,
-  Transfer,
-  Upstream,
-} from '../../protocol/schemas/image.ts';
-import {
-  CollectRequest,
-  ImageSettingsChange,
-  NamespaceChange,
-  PreheatRequest,
-  RepositoryChange,
-  UpstreamChange,
-  VerifyRequest,
-} from '../../protocol/schemas/image-requests.ts';
-import { CreatedToken, Token, TokenRequest } from '../../protocol/schemas/join-token.ts';
-import { LogForward, LogForwardChange, LogForwardState } from '../../protocol/schemas/log-forward.ts';
-import { LogEntry, LogLine, LogMissing } from '../../protocol/schemas/logs.ts';
-import { EvictRequest, Mesh } from '../../protocol/schemas/member.ts';
-import { CodedMessage } from '../../protocol/schemas/message.ts';
-import { DrainRequest, RebalanceRequest } from '../../protocol/schemas/move.ts';
-import {
-  AppOperation,
-  Decision,
-  ImageOperation,
-  Move,
-  MoveOperation,
-  OfferView,
-  Operation,
-  Refusal,
-} from '../../protocol/schemas/operation.ts';
-import { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
-import { Recording, ShellSettings, ShellSettingsChange } from '../../protocol/schemas/recording.ts';
-import { NoRequest } from '../../protocol/schemas/request.ts';
-import { Rollout, RolloutPolicy, RolloutView } from '../../protocol/schemas/rollout.ts';
-import { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
-import { ContainerUsage, HostUsage, Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
-import { StoredSpec, Version, VersionSpec } from '../../protocol/schemas/version.ts';
-import { VersionDiff } from '../../protocol/schemas/version-diff.ts';
 
-/** Schemas that the OpenAPI document names; each occurrence elsewhere becomes a reference to it. */
-export const namedSchemas: readonly object[] = [
-  CodedMessage,
-  Problem,
-  Group,
-  CapacityResponse,
-  RolloutPolicy,
-  Rollout,
-  RolloutView,
-  Deployment,
-  App,
-  VersionSpec,
-  StoredSpec,
-  Version,
-  VersionDiff,
-  Cluster,
-  HostInventory,
-  Host,
-  Member,
-  Container,
-  OfferView,
-  Refusal,
-  Decision,
-  PlannedAuction,
-  PlannedRollout,
-  DeploymentPlan,
-  AppOperation,
-  ImageOperation,
-  Move,
-  MoveOperation,
-  Operation,
-  Event,
-  LogLine,
-  LogMissing,
-  LogEntry,
-  ShellRequest,
-  ShellSession,
-  ShellTicket,
-  ShellSettings,
-  Recording,
-  LogForwardState,
-  LogForward,
-  UsageHistory,
-  HostUsage,
-  ContainerUsage,
-  Usage,
-  Repository,
-  Descriptor,
-  ManifestRecord,
-  Image,
-  ImageDetail,
-  BlobLocation,
-  Transfer,
-  HostImageUsage,
-  ImageSettings,
-  Namespace,
-  Upstream,
-  AppChange,
-  ClusterChange,
-  CollectRequest,
-  CreatedCredential,
-  CreatedToken,
-  Credential,
-  CredentialRequest,
-  DeployRequest,
-  DrainRequest,
-  EvictRequest,
-  GroupChange,
-  HostChange,
-  ImageSettingsChange,
-  KillRequest,
-  LogForwardChange,
-  Me,
-  Mesh,
-  NamespaceChange,
-  NoRequest,
-  PreheatRequest,
-  RebalanceRequest,
-  RepositoryChange,
-  RollbackRequest,
-  RolloutRequest,
-  ScaleRequest,
-  ShellSettingsChange,
-  Token,
-  TokenRequest,
-  UpstreamChange,
-  VerifyRequest,
-  VersionRequest,
-].map((schema) => withReferences(schema, schema));
+/** Every schema that a route has referred to, directly or through another schema, by `$id`. */
+const named = new Map<string, object>();
 
-/** A reference to a named schema, with its static type. */
-export const ref = <T extends TSchema>(schema: T) => Type.Unsafe<Static<T>>({ $ref: `${idOf(schema)}#` });
+/** Returns the schemas that the OpenAPI document names, sorted by name. Call it after all routes are registered. */
+export const namedSchemas = (): readonly object[] => [...named.keys()].sort().flatMap((id) => named.get(id) ?? []);
+
+/** Returns a reference to a schema with an `$id`, keeping its static type. The schema becomes a component of the OpenAPI document. */
+export const ref = <T extends TSchema>(schema: T) => Type.Unsafe<Static<T>>(referenceTo(schema));
+
+function referenceTo(schema: object): { $ref: string } {
+  const id = idOf(schema);
+  if (!named.has(id)) named.set(id, withReferences(schema, schema));
+  return { $ref: `${id}#` };
+}
 
 function idOf(schema: object): string {
   if ('$id' in schema && typeof schema.$id === 'string') return schema.$id;
@@ -167,7 +25,7 @@ function idOf(schema: object): string {
 
 /** A copy of the schema in which every other named schema is replaced by a reference. */
 function withReferences(part: object, root: object): object {
-  if (part !== root && '$id' in part) return { $ref: `${idOf(part)}#` };
+  if (part !== root && '$id' in part) return referenceTo(part);
   const copy = (value: unknown): unknown =>
     typeof value === 'object' && value !== null ? withReferences(value, root) : value;
   if (Array.isArray(part)) return part.map(copy);

@@ -4,98 +4,43 @@ import websocket from '@fastify/websocket';
 import Fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
-import { credentialRoutes } from '../access/routes.ts';
-import { appRoutes } from '../apps/routes/apps.ts';
-import { capacityRoutes } from '../apps/routes/capacity.ts';
-import { deploymentRoutes } from '../apps/routes/deployments.ts';
-import { drainRoutes } from '../apps/routes/drains.ts';
-import { fileRoutes } from '../apps/routes/files.ts';
-import { groupRoutes } from '../apps/routes/groups.ts';
-import { rolloutRoutes } from '../apps/routes/rollouts.ts';
-import { versionRoutes } from '../apps/routes/versions.ts';
-import type { Platform } from '../daemon/platform.ts';
-import { eventRoutes } from '../events/routes.ts';
-import { clusterRoutes } from '../hosts/routes/clusters.ts';
-import { hostRoutes } from '../hosts/routes/hosts.ts';
-import { memberRoutes } from '../hosts/routes/members.ts';
-import { meshRoutes } from '../hosts/routes/mesh.ts';
-import { tokenRoutes } from '../hosts/routes/tokens.ts';
-import { imageSettingsRoutes } from '../images/routes/image-settings.ts';
-import { imageWorkRoutes } from '../images/routes/image-work.ts';
-import { imageRoutes } from '../images/routes/images.ts';
-import { namespaceRoutes } from '../images/routes/namespaces.ts';
-import { repositoryRoutes } from '../images/routes/repositories.ts';
-import { transferRoutes } from '../images/routes/transfers.ts';
-import { upstreamRoutes } from '../images/routes/upstreams.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+import type { Authorize } from '../catalog/core/permission.ts';
 import type { Log } from '../lib/log.ts';
-import { logForwardRoutes } from '../logs/routes/log-forwards.ts';
-import { logRoutes } from '../logs/routes/logs.ts';
-import { usageRoutes } from '../metrics/routes.ts';
-import { operationRoutes } from '../operations/routes.ts';
-import { containerRoutes } from '../runtime/routes.ts';
-import { recordingRoutes } from '../terminal/routes/recordings.ts';
-import { shellRoutes } from '../terminal/routes/shells.ts';
-import { MESSAGE_BYTES_MAX } from '../terminal/shell-socket.ts';
-import { registerAuth } from './auth.ts';
+import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
 import { onClientError } from './client-errors.ts';
 import { type ConsoleFiles, consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
 import { openApiOptions } from './openapi.ts';
 import { errorHandler, sendProblem } from './problems.ts';
-import type { Routes } from './route-context.ts';
+import type { Routes, ServingMember } from './route-context.ts';
 import { namedSchemas } from './schemas.ts';
 import type { Api, SchemaTypes } from './typed.ts';
 import { lazyValidation } from './validation.ts';
-
-/** The nouns in the order of the OpenAPI document. */
-const nouns: readonly Routes[] = [
-  meshRoutes,
-  changeRoutes,
-  groupRoutes,
-  appRoutes,
-  versionRoutes,
-  fileRoutes,
-  deploymentRoutes,
-  containerRoutes,
-  logRoutes,
-  logForwardRoutes,
-  shellRoutes,
-  recordingRoutes,
-  usageRoutes,
-  operationRoutes,
-  clusterRoutes,
-  hostRoutes,
-  capacityRoutes,
-  drainRoutes,
-  rolloutRoutes,
-  memberRoutes,
-  tokenRoutes,
-  credentialRoutes,
-  eventRoutes,
-  repositoryRoutes,
-  imageRoutes,
-  imageWorkRoutes,
-  transferRoutes,
-  imageSettingsRoutes,
-  namespaceRoutes,
-  upstreamRoutes,
-];
 
 /** A client that sends its request more slowly than this is cut off. Milliseconds. */
 const REQUEST_MS = 30_000;
 /** How often slow clients are looked for. Milliseconds. */
 const LOOK_MS = 5_000;
+/** The largest WebSocket message that a client may send. */
+const WEBSOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
-export interface ApiOptions {
-  readonly platform: Platform;
+/** What the server itself needs of the platform. */
+type ServerPlatform = ServingMember & Authenticator & Pick<CatalogApi, 'watch'>;
+
+export interface ServerOptions<P> {
+  readonly platform: P;
+  readonly routes: readonly Routes<P>[];
+  readonly authorize: Authorize;
   readonly log: Log;
   /** The built console; absent: the API alone. */
   readonly console?: ConsoleFiles;
 }
 
 /** The HTTP API of one member: `listen()` on it, or `inject()` requests into it; `close()` ends streams and connections. */
-export async function createApi({ platform, log, console = new Map() }: ApiOptions): Promise<Api> {
+export async function createServer<P extends ServerPlatform>(options: ServerOptions<P>): Promise<Api> {
+  const { platform, routes, authorize, log, console = new Map() } = options;
   const app = newServer(log);
   const streams = new EventStreams(platform);
   app.addHook('preClose', async () => streams.close());
@@ -103,12 +48,12 @@ export async function createApi({ platform, log, console = new Map() }: ApiOptio
     markAnswer(platform, reply);
     checkUrl(request);
   });
-  await app.register(websocket, { options: { maxPayload: MESSAGE_BYTES_MAX } });
-  await registerAuth(app, platform);
+  await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
+  await registerAuth(app, platform, authorize);
   app.addHook('preValidation', async (request) => readLoosely(request));
-  for (const schema of namedSchemas) app.addSchema(schema);
   await app.register(swagger, openApiOptions);
-  for (const routes of nouns) routes(app, { platform, streams });
+  for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
+  for (const schema of namedSchemas()) app.addSchema(schema);
   consoleRoutes(app, console);
   app.setNotFoundHandler((request, reply) =>
     sendProblem(
@@ -158,7 +103,7 @@ function acceptOnlyJson(app: Api): void {
 }
 
 /** Says on every answer whose view of the mesh it is: the member, and how many of how many members it sees alive. */
-function markAnswer(platform: Platform, reply: FastifyReply): void {
+function markAnswer(platform: ServingMember, reply: FastifyReply): void {
   const { alive, members } = platform.view();
   reply.header('x-shoal-host', platform.hostName).header('x-shoal-view', `${alive}/${members}`);
 }

@@ -2,10 +2,11 @@ import type { Digest } from '../../protocol/digest.ts';
 import { upstreamOf } from '../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../protocol/schemas/image.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { historyOf } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
-import { manifestsOf, tagsOf } from './core/records.ts';
+import { manifestsOf, tagsOf } from './core/repository-contents.ts';
 import { blobsOf } from './core/sizes.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
 /** Repositories whose blobs' sizes are remembered between two changes of the catalog. */
 const SIZES_MAX = 256;
@@ -20,22 +21,22 @@ export class ImageCatalog {
   constructor(catalog: Pick<Catalog, 'get' | 'list' | 'onChange'>) {
     this.#catalog = catalog;
     catalog.onChange((changed) => {
-      if (!changed.some((key) => key.startsWith(prefixes.manifests) || key.startsWith(prefixes.tags))) return;
+      if (!changed.some((key) => manifestRecords.owns(key) || tagRecords.owns(key))) return;
       this.#sizes.clear();
       this.#repositories = undefined;
     });
   }
 
   tag(repository: string, tag: string): TagRecord | undefined {
-    return this.#catalog.get<TagRecord>(keys.tag(repository, tag))?.value;
+    return this.#catalog.get(tagRecords.key(repository, tag))?.value;
   }
 
   manifest(repository: string, digest: Digest): ManifestRecord | undefined {
-    return this.#catalog.get<ManifestRecord>(keys.manifest(repository, digest))?.value;
+    return this.#catalog.get(manifestRecords.key(repository, digest))?.value;
   }
 
   settingsOf(repository: string): RepositoryRecord | undefined {
-    return this.#catalog.get<RepositoryRecord>(keys.repository(repository))?.value;
+    return this.#catalog.get(repositoryRecords.key(repository))?.value;
   }
 
   /** In lexical order. */
@@ -48,16 +49,16 @@ export class ImageCatalog {
   }
 
   allManifests(): readonly ManifestRecord[] {
-    return this.#catalog.list<ManifestRecord>(prefixes.manifests).map(({ value }) => value);
+    return this.#catalog.list(manifestRecords.prefix()).map(({ value }) => value);
   }
 
   allTags(): readonly TagRecord[] {
-    return this.#catalog.list<TagRecord>(prefixes.tags).map(({ value }) => value);
+    return this.#catalog.list(tagRecords.prefix()).map(({ value }) => value);
   }
 
   /** What tags stood for on the side of a partition that lost them, as long as the catalog remembers. */
   lostTags(): readonly TagRecord[] {
-    return this.#catalog.list<TagRecord>(prefixes.historyOf('tags')).map(({ value }) => value);
+    return this.#catalog.list(historyOf(tagRecords.prefix())).map(({ value }) => value);
   }
 
   /** Names of all that have a manifest, sorted. */

@@ -1,17 +1,18 @@
 import type { HostId } from '../../protocol/ids.ts';
-import { type ImageOperationRecord, isImageOperation, type OperationRecord } from '../../protocol/schemas/operation.ts';
+import { type ImageOperationRecord, isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { operationRecords } from '../catalog/records.ts';
 import type { Steward } from '../catalog/steward.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import { runningImageOperations } from './core/image-operations.ts';
 import { judgeImageOperation } from './core/task-progress.ts';
 import type { ImagePeers } from './image-peers.ts';
+import { imageSettingsRecord } from './records.ts';
 
 /** Hosts tell of their parts as they go; this finds those that went silent. */
 const SWEEP_MS = 5_000;
@@ -60,16 +61,16 @@ export class ImageOperations {
 
   #own(): readonly ImageOperationRecord[] {
     const { catalog, peers, isReady } = this.#parts;
-    if (!isReady() || stewardOf(keys.imageSettings, peers.alive()) !== peers.hostId) return [];
+    if (!isReady() || stewardOf(imageSettingsRecord.key(), peers.alive()) !== peers.hostId) return [];
     return runningImageOperations(catalog);
   }
 
   async #judge({ id }: ImageOperationRecord): Promise<void> {
     const { catalog, steward, view, clock, events } = this.#parts;
     let ended: ImageOperationRecord | undefined;
-    await steward.change(keys.imageSettings, () => {
+    await steward.change(imageSettingsRecord.key(), () => {
       ended = undefined;
-      const current = catalog.get<OperationRecord>(keys.operation(id))?.value;
+      const current = catalog.get(operationRecords.key(id))?.value;
       if (current === undefined || !isImageOperation(current) || current.state !== 'running') return [];
       const judgement = judgeImageOperation(current, {
         hostOf: (hostId: HostId) => view.host(hostId),
@@ -77,7 +78,7 @@ export class ImageOperations {
       });
       if (judgement.state === 'running') return [];
       ended = judgement.record;
-      return [{ key: keys.operation(id), value: ended }];
+      return [{ key: operationRecords.key(id), value: ended }];
     });
     if (ended === undefined) return;
     const { kind, state, image, problem } = ended;

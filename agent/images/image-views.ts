@@ -10,25 +10,24 @@ import type {
   ImageSettings,
   ManifestRecord,
   Namespace,
-  NamespaceRecord,
   Repository,
   TagRecord,
   Transfer,
   Upstream,
-  UpstreamRecord,
 } from '../../protocol/schemas/image.ts';
+import type { ResolvedImage } from '../apps/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Sealing } from '../catalog/sealing.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
-import { keys, prefixes } from '../mesh/core/records/keys.ts';
+import type { ImagePlatform } from './api.ts';
 import type { ImageCalls } from './calls.ts';
 import { countedIn } from './core/quotas.ts';
 import { blobsOf, reachedFrom, sizeOfDifferent } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { COPIES, type ImagePeers } from './image-peers.ts';
-import type { ImagePlatform, ResolvedImage } from './image-platform.ts';
+import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
 import type { Replication } from './replication/replication.ts';
 import type { ImageResolver } from './resolver.ts';
 
@@ -58,7 +57,7 @@ export class ImageViews implements ImagePlatform {
 
   repositories(): readonly Repository[] {
     const { catalog, images } = this.#parts;
-    const named = catalog.list<{ name: string }>(prefixes.repositories).map(({ value }) => value.name);
+    const named = catalog.list<{ name: string }>(repositoryRecords.prefix()).map(({ value }) => value.name);
     const names = [...new Set([...images.repositories(), ...named])].sort(compareText);
     const tags = Map.groupBy(images.allTags(), ({ repository }) => repository);
     const manifests = Map.groupBy(images.allManifests(), ({ repository }) => repository);
@@ -154,7 +153,7 @@ export class ImageViews implements ImagePlatform {
     const { catalog, images } = this.#parts;
     const own = images.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
     const byName = Map.groupBy(own, ({ repository }) => namespaceOf(repository));
-    const records = catalog.list<NamespaceRecord>(prefixes.namespaces).map(({ value }) => value);
+    const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
     const names = new Set([...byName.keys(), ...records.map(({ name }) => name)]);
     return [...names].sort(compareText).map((name) => {
       const manifests = byName.get(name) ?? [];
@@ -169,14 +168,14 @@ export class ImageViews implements ImagePlatform {
   }
 
   upstreams(): readonly Upstream[] {
-    return this.#parts.catalog.list<UpstreamRecord>(prefixes.upstreams).map(({ value }) => {
+    return this.#parts.catalog.list(upstreamRecords.prefix()).map(({ value }) => {
       const { sealedPassword, ...shown } = value;
       return { ...shown, hasLogin: sealedPassword !== undefined };
     });
   }
 
   settings(): ImageSettings {
-    return this.#parts.catalog.get<ImageSettings>(keys.imageSettings)?.value ?? {};
+    return this.#parts.catalog.get(imageSettingsRecord.key())?.value ?? {};
   }
 
   resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {

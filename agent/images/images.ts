@@ -3,34 +3,36 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../protocol/image-reference.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
-import type { ImageSettings } from '../../protocol/schemas/image.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import { operationRecords } from '../catalog/records.ts';
 import type { Sealing } from '../catalog/sealing.ts';
 import type { Steward } from '../catalog/steward.ts';
-import type { Actor } from '../daemon/platform.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { hostIntentRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { isNewRun } from '../mesh/core/membership/liveness.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { Identity } from '../mesh/identity.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { HostImages } from '../runtime/options.ts';
+import type { ImagePlatform } from './api.ts';
 import type { Blobs } from './blobs.ts';
 import { ImageCalls } from './calls.ts';
 import { neededOnHosts } from './core/image-use.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { ImageOperations } from './image-operations.ts';
 import { ImagePeers } from './image-peers.ts';
-import type { ImagePlatform } from './image-platform.ts';
 import { ImageTasks } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
+import { imageSettingsRecord, manifestRecords } from './records.ts';
 import { Garbage } from './replication/garbage.ts';
 import { Holdings } from './replication/holdings.ts';
 import { Keeper } from './replication/keeper.ts';
@@ -56,6 +58,7 @@ export interface ImagesParts {
   readonly catalog: Catalog;
   readonly view: MeshView;
   readonly commands: CommandService;
+  readonly commandTable: CommandTable;
   readonly steward: Steward;
   readonly events: EventRecorder;
   readonly engine: Pick<Engine, 'pull' | 'findImage'>;
@@ -261,13 +264,13 @@ export class Images implements HostImages {
     this.#operations.wake();
   }
 
-  catalogChanged(families: ReadonlySet<string>): void {
-    if (families.has('operations')) {
+  catalogChanged(keys: readonly string[]): void {
+    if (keys.some(operationRecords.owns)) {
       this.#tasks.wake();
       this.#operations.wake();
     }
-    if (families.has('manifests') || families.has('hosts')) this.#keeper.wake();
-    if (families.has('settings')) void this.#applySettings();
+    if (keys.some(manifestRecords.owns) || keys.some(hostIntentRecords.owns)) this.#keeper.wake();
+    if (keys.some(imageSettingsRecord.owns)) void this.#applySettings();
   }
 
   async #isOnOwnEngine(reference: string, signal: AbortSignal): Promise<boolean> {
@@ -303,8 +306,7 @@ export class Images implements HostImages {
 
   async #applySettings(): Promise<void> {
     const { blobs, catalog, log } = this.#parts;
-    const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } =
-      catalog.get<ImageSettings>(keys.imageSettings)?.value ?? {};
+    const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = catalog.get(imageSettingsRecord.key())?.value ?? {};
     try {
       await blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
     } catch (error) {

@@ -4,25 +4,25 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../protocol/schemas/image.ts';
+import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { may } from '../access/core/access.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
-import { actOf } from '../daemon/act-events.ts';
-import type { Actor } from '../daemon/platform.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { humanBytes } from '../lib/core/format.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import type { Blobs } from './blobs.ts';
 import { artifactTypeOf, revisionOfConfig } from './core/manifest-facts.ts';
 import { countedIn } from './core/quotas.ts';
 import { blobsOf, sizeOfDifferent } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { readManifest } from './manifest-bytes.ts';
+import { namespaceRecords } from './records.ts';
 import type { PutManifest, Referrer, RegistryAccess, RegistryBackend, ResolvedManifest } from './registry-backend.ts';
 import type { Garbage } from './replication/garbage.ts';
 import type { Holdings } from './replication/holdings.ts';
@@ -53,6 +53,7 @@ export interface MeshRegistryParts {
   readonly prefetch: Prefetch;
   readonly garbage: Pick<Garbage, 'dropEverywhere'>;
   readonly commands: Pick<CommandService, 'run'>;
+  readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
   /** Whom an API token stands for. */
   readonly actorOf: (token: string) => Actor | undefined;
@@ -82,8 +83,8 @@ export class MeshRegistry implements RegistryBackend {
   async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
     const actor = this.#parts.actorOf(password);
     if (actor === undefined) return undefined;
-    if (may(actor, 'image.push', {}).ok) return 'push';
-    return may(actor, 'image.pull', {}).ok ? 'pull' : undefined;
+    if (may(actor, 'image.push', { type: 'mesh' }).ok) return 'push';
+    return may(actor, 'image.pull', { type: 'mesh' }).ok ? 'pull' : undefined;
   }
 
   async resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined> {
@@ -233,7 +234,7 @@ export class MeshRegistry implements RegistryBackend {
     if (sizeBytes === 0) return;
     const { catalog, images, holdings } = this.#parts;
     const namespace = namespaceOf(repository);
-    const quotaBytes = catalog.get<NamespaceRecord>(keys.namespace(namespace))?.value.quotaBytes;
+    const quotaBytes = catalog.get(namespaceRecords.key(namespace))?.value.quotaBytes;
     if (quotaBytes === undefined) return;
     const usedBytes = sizeOfDifferent([
       ...countedIn(namespace, images.allManifests()).flatMap(blobsOf),
@@ -358,9 +359,9 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>): Promise<void> {
-    const { commands, events } = this.#parts;
+    const { commands, commandTable, events } = this.#parts;
     await commands.run(command, { actor: LOCAL, signal: deadlineAfter(limits.apiCommandMs) });
-    events.record({ ...actOf(command, (hostId) => hostId), actor: LOCAL.id });
+    events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: LOCAL.id });
   }
 }
 

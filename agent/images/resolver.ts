@@ -1,8 +1,8 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import { DOCKER_HUB, fullName, parseImageReference, upstreamOf } from '../../protocol/image-reference.ts';
+import type { ResolvedImage } from '../apps/api.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { ResolvedImage } from './image-platform.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
 const DEFAULT_TAG = 'latest';

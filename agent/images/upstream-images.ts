@@ -7,7 +7,6 @@ import type { ManifestRecord } from '../../protocol/schemas/image.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { keys } from '../mesh/core/records/keys.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { Blobs } from './blobs.ts';
 import type { ImageCalls, RequestOf } from './calls.ts';
@@ -15,6 +14,7 @@ import { isToRenew } from './core/reachable.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { readManifest } from './manifest-bytes.ts';
+import { repositoryRecords } from './records.ts';
 import type { Origins } from './swarm/origins.ts';
 import type { ListPath, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
 
@@ -90,7 +90,7 @@ export class UpstreamImages {
     const asked: HostId[] = [];
     while (asked.length < STEWARDS) {
       const others = peers.alive().filter((hostId) => !asked.includes(hostId));
-      const steward = stewardOf(keys.repository(repository), others);
+      const steward = stewardOf(repositoryRecords.key(repository), others);
       if (steward === undefined) break;
       asked.push(steward);
       try {
@@ -114,7 +114,7 @@ export class UpstreamImages {
     const { peers, calls, log } = this.#parts;
     const own = this.#known(repository, reference);
     if (own !== undefined && isDigest(reference)) return own;
-    const steward = stewardOf(keys.repository(repository), peers.alive()) ?? peers.hostId;
+    const steward = stewardOf(repositoryRecords.key(repository), peers.alive()) ?? peers.hostId;
     try {
       const bounds = { timeoutMs: ANSWER_MS, signal };
       const { record } = await calls.call(steward, 'images.resolve', { repository, reference, refetch: false }, bounds);

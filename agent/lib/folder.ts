@@ -19,3 +19,6 @@ export interface Folder {
   /** Deletes a file if it exists. @throws ShoalError not-stored */
   remove(name: string): Promise<void>;
 }
+
+/** Opens a folder in the agent's data directory. */
+export type OpenFolder = (name: string) => Folder;

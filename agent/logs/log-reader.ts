@@ -14,12 +14,12 @@ import {
   type LogRequest,
 } from '../../protocol/schemas/logs.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import { askAll } from '../hosts/ask-all.ts';
 import { checkInSight } from '../hosts/check-in-sight.ts';
 import type { HostLoss } from '../hosts/host-loss.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import { askAll } from '../mesh/ask-all.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { LastOutputs } from './last-output.ts';
 import { LOG_STREAM, type LogSource } from './log-source.ts';

@@ -8,8 +8,9 @@ import { START_STEP } from './core/membership/liveness.ts';
 import { type CatalogState, newCatalog } from './core/records/catalog.ts';
 import { encodeRecord, loadRecord } from './core/records/codec.ts';
 import { type DecodeHostRecord, HostRecordStore } from './core/records/host-records.ts';
-import { keys } from './core/records/keys.ts';
+import { EVICTION_PREFIX, MEMBER_PREFIX } from './core/records/keys.ts';
 import type { CatalogRecord } from './core/records/record.ts';
+import type { RetentionRule } from './core/records/retention.ts';
 import { LastAddresses } from './last-addresses.ts';
 import type { Store, StoreOp } from './store.ts';
 
@@ -35,17 +36,22 @@ export interface LoadedMesh {
 }
 
 /** Loads the catalog and the members' addresses. Host records are not stored, because hosts republish them. */
-export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<LoadedMesh> {
+export async function loadMesh(
+  store: Store,
+  clock: Clock,
+  log: Log,
+  retention: readonly RetentionRule[],
+): Promise<LoadedMesh> {
   const nowMs = clock.nowMs();
   const writer = new BatchWriter(store, clock, log);
-  const catalog = await loadCatalog(store, writer, nowMs);
+  const catalog = await loadCatalog(newCatalog(retention), store, writer, nowMs);
   const count = catalog.quarantine.list().length;
   if (count > 0) log.warn({ count }, 'stored records cannot be read');
   const startIncarnation = nextIncarnation(await store.get(INCARNATION), nowMs);
   const addresses = new LastAddresses(writer);
   await addresses.load(store, (hostId) => {
     const { records } = catalog;
-    return records.has(keys.member(hostId)) && !records.has(keys.eviction(hostId));
+    return records.has(MEMBER_PREFIX + hostId) && !records.has(EVICTION_PREFIX + hostId);
   });
   const disk: LoadedMesh = {
     catalog,
@@ -64,8 +70,12 @@ export async function loadMesh(store: Store, clock: Clock, log: Log): Promise<Lo
 }
 
 /** Loads one record at a time. Reading all at once needs several times the memory, which the process never releases. */
-async function loadCatalog(store: Store, writer: BatchWriter, nowMs: number): Promise<CatalogState> {
-  const catalog = newCatalog();
+async function loadCatalog(
+  catalog: CatalogState,
+  store: Store,
+  writer: BatchWriter,
+  nowMs: number,
+): Promise<CatalogState> {
   for await (const [key, bytes] of store.entries(CATALOG)) {
     const outdated = loadRecord(catalog, key.slice(CATALOG.length), bytes, nowMs);
     writer.add(opsOf([], outdated));

@@ -1,7 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { HostRecord, Liveness } from '../../protocol/schemas/host.ts';
-import type { LivenessView } from '../hosts/mesh-view.ts';
-import { isSwarmMessage, type SwarmMessage } from '../images/core/swarm/messages.ts';
 import type { Clock } from '../lib/clock.ts';
 import { assertNever } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
@@ -16,6 +14,7 @@ import { compareVersions } from './core/records/host-records.ts';
 import type { Conflict } from './core/records/merge.ts';
 import type { CatalogRecord } from './core/records/record.ts';
 import { createMesh, type MeshState } from './core/state.ts';
+import { isSwarmMessage, type SwarmMessage } from './core/swarm-messages.ts';
 import { summaryOf } from './core/sync/respond.ts';
 import { TICK_MS } from './core/tick-clock.ts';
 import type { Identity } from './identity.ts';
@@ -35,6 +34,12 @@ export interface MeshListener {
   onConflict(conflict: Conflict): void;
   /** Another machine publishes records under this one's identity, and goes on doing so. */
   onTwin(): void;
+}
+
+/** Liveness of the admitted members, as the membership core sees it. */
+export interface LivenessView {
+  status(hostId: HostId): { readonly status: Liveness; readonly sinceMs: number; readonly incarnation: number };
+  isIsolated(): boolean;
 }
 
 export interface MeshServiceParts {

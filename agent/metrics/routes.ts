@@ -1,10 +1,13 @@
 import Type from 'typebox';
 import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import { noSuch } from '../http/command.ts';
+import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { answers, containerParams, query, ref } from '../http/schemas.ts';
+import type { MetricsPlatform } from './api.ts';
 
 const tags = ['metrics'];
+const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 const hostParams = Type.Object({
   host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'host id or name' }),
 });
@@ -12,10 +15,26 @@ const description =
   'CPU, memory, network and disk in columns, oldest first: 5 s apart for ten minutes, 30 s for two hours, 5 min for a day. Without ' +
   '`step` the finest that goes back to `since`. Kept in the memory of the host: it begins with its agent.';
 
-export const usageRoutes: Routes = (app, { platform }) => {
+export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
+  app.get(
+    '/metrics',
+    {
+      config: requires('read', 'mesh'),
+      schema: {
+        operationId: 'getMetrics',
+        tags: ['mesh'],
+        response: answers({
+          200: { description: 'Prometheus text', content: { 'text/plain': { schema: Type.String() } } },
+        }),
+      },
+    },
+    async (_request, reply) => reply.type(prometheusText).send(await platform.metrics()),
+  );
+
   app.get(
     '/v1/usage',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'getUsage',
         description:
@@ -30,6 +49,7 @@ export const usageRoutes: Routes = (app, { platform }) => {
   app.get(
     '/v1/hosts/:host/metrics',
     {
+      config: requires('read', 'host'),
       schema: {
         operationId: 'getHostMetrics',
         description,
@@ -49,6 +69,7 @@ export const usageRoutes: Routes = (app, { platform }) => {
   app.get(
     '/v1/containers/:container/metrics',
     {
+      config: requires('read', 'container'),
       schema: {
         operationId: 'getContainerMetrics',
         description,

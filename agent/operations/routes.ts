@@ -13,21 +13,25 @@ import {
   OperationState,
 } from '../../protocol/schemas/operation.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
-import { noSuch, runOperation } from '../http/command.ts';
+import { noSuch } from '../http/command.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { pageOfItems } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import { answers, eventStream, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import type { OperationsPlatform } from './api.ts';
+import { runOperation } from './run-operation.ts';
 
 const params = Type.Object({ operation: OperationIdSchema });
 const tags = ['operations'];
 
-export const operationRoutes: Routes = (app, context) => {
+export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
   const { platform, streams } = context;
 
   app.get(
     '/v1/operations',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listOperations',
         description: 'Newest first. With a group or an app, none on images.',
@@ -56,13 +60,17 @@ export const operationRoutes: Routes = (app, context) => {
 
   app.get(
     '/v1/operations/:operation',
-    { schema: { operationId: 'getOperation', tags, params, response: answers({ 200: ref(Operation) }) } },
+    {
+      config: requires('read', 'operation'),
+      schema: { operationId: 'getOperation', tags, params, response: answers({ 200: ref(Operation) }) },
+    },
     (request) => find(context, request.params.operation),
   );
 
   app.get(
     '/v1/operations/:operation/decisions',
     {
+      config: requires('read', 'operation'),
       schema: {
         operationId: 'listDecisions',
         description: 'Why here and why not there: the offers, refusals and awards of each auction.',
@@ -80,6 +88,7 @@ export const operationRoutes: Routes = (app, context) => {
   app.get(
     '/v1/operations/:operation/events',
     {
+      config: requires('read', 'operation'),
       schema: {
         operationId: 'watchOperation',
         description:
@@ -98,6 +107,7 @@ export const operationRoutes: Routes = (app, context) => {
   app.post(
     '/v1/operations/:operation/cancel',
     {
+      config: requires('operation.cancel', 'operation'),
       schema: {
         operationId: 'cancelOperation',
         description:
@@ -127,14 +137,14 @@ function cancellationOf(operation: Operation): Command {
   return { kind: 'operation.cancel', group: operation.group, app: operation.app, operationId };
 }
 
-function find({ platform }: RouteContext, id: string): Operation {
+function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {
   const operation = platform.operation(id);
   if (operation === undefined) throw noSuch(`operation ${id}`);
   return operation;
 }
 
 /** Sends the operation whenever it looks different, until it has finished. Returns what ends the watch. */
-function follow({ platform }: RouteContext, id: string, stream: EventStream): () => void {
+function follow({ platform }: RouteContext<OperationsPlatform>, id: string, stream: EventStream): () => void {
   let sent = '';
   let sequence = 0;
   const sendIfChanged = (): void => {

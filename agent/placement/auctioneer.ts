@@ -3,16 +3,16 @@ import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
 import type { Affinity, Version } from '../../protocol/schemas/version.ts';
-import { resolvedSpec } from '../apps/core/versions.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
-import type { HostCalls } from '../runtime/host-calls.ts';
+import type { AuctionCalls } from './auction-calls.ts';
 import { Auction } from './core/auction.ts';
 import type { AuctionEffect, AuctionOutcome, AwardReply } from './core/auction-types.ts';
 import { chooseCandidates } from './core/filter.ts';
+import { resolvedSpec } from './core/resolved-spec.ts';
 import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 
 const TICK_MS = 50;
@@ -39,7 +39,7 @@ export interface PlacementRequest {
 export interface AuctioneerDeps {
   readonly hostId: HostId;
   readonly view: Pick<MeshView, 'hosts' | 'containersOf'>;
-  readonly hosts: Pick<HostCalls, 'ask' | 'quote' | 'award' | 'release'>;
+  readonly hosts: AuctionCalls;
   readonly clock: Clock;
   readonly log: Log;
 }

@@ -2,9 +2,9 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { parseImageReference } from '../../protocol/image-reference.ts';
 import type { Engine } from '../docker/engine.ts';
-import { digestsOf } from '../images/core/reachable.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
+import { digestsOf } from './core/image-digests.ts';
 import type { HostImages } from './options.ts';
 
 const LOOK_EVERY_MS = 3_600_000;

@@ -4,9 +4,11 @@ import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { Container } from '../../protocol/schemas/host.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
+import type { HostsPlatform } from '../hosts/api.ts';
 import { noSuch, run } from '../http/command.ts';
 import { ListChanges } from '../http/list-changes.ts';
 import { pageOfItems } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import {
   answers,
@@ -25,7 +27,7 @@ const filters = {
 };
 const tags = ['containers'];
 
-export const containerRoutes: Routes = (app, context) => {
+export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
   const { platform } = context;
   const changes = new ListChanges<Container>({
     platform,
@@ -38,6 +40,7 @@ export const containerRoutes: Routes = (app, context) => {
   app.get(
     '/v1/containers',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listContainers',
         description: 'With `since` what has changed among all containers, whatever the filters.',
@@ -55,7 +58,10 @@ export const containerRoutes: Routes = (app, context) => {
 
   app.get(
     '/v1/containers/:container',
-    { schema: { operationId: 'getContainer', tags, params, response: answers({ 200: ref(Container) }) } },
+    {
+      config: requires('read', 'container'),
+      schema: { operationId: 'getContainer', tags, params, response: answers({ 200: ref(Container) }) },
+    },
     (request) => find(context, request.params.container),
   );
 
@@ -64,6 +70,7 @@ export const containerRoutes: Routes = (app, context) => {
     app.post(
       `/v1/containers/:container/${action}`,
       {
+        config: requires('container.power', 'container'),
         schema: {
           operationId: `${action}Container`,
           tags,
@@ -83,6 +90,7 @@ export const containerRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/containers/:container',
     {
+      config: requires('container.power', 'container'),
       schema: {
         operationId: 'removeContainer',
         description: 'The app is brought back to its wanted replicas by another container.',
@@ -98,7 +106,7 @@ export const containerRoutes: Routes = (app, context) => {
   );
 };
 
-function find({ platform }: RouteContext, idOrName: string): Container {
+function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Container {
   const container = platform.container(idOrName);
   if (container === undefined) throw noSuch(`container "${idOrName}", or more than one begins like that`);
   return container;

@@ -3,8 +3,9 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import { may } from '../access/core/access.ts';
-import type { Actor, ShellAttach, ShellContext, ShellPlatform } from '../daemon/platform.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import { checkInSight } from '../hosts/check-in-sight.ts';
+import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
 
 /** Shells as the API sees them: finds the container's host, and asks whether the actor may. */
@@ -56,7 +57,7 @@ export class MeshShells implements ShellPlatform {
     const container = this.#find(idOrName);
     if (container === undefined) throw new ShoalError('not-found', `There is no container "${idOrName}".`);
     const { group, app } = container;
-    const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { group, app });
+    const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { type: 'app', group, app });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
     checkInSight(container);
     return container;

@@ -13,9 +13,6 @@ const FRAME_BYTES_MAX = 64 * 1024;
 const PREFIX_BYTES = 4;
 const SIGN_OF_LIFE = encodeShellFrame({ type: 'output', bytes: new Uint8Array(0) });
 
-/** The largest message that a client may send. Bytes. */
-export const MESSAGE_BYTES_MAX = FRAME_BYTES_MAX;
-
 /**
  * Passes frames on between a client and the stream of a session, one message a frame. Holds little: a slow client stops the stream, a
  * slow session the client. A client that answers no ping is gone.

@@ -1,3 +1,4 @@
+import { retentionRules } from '../../agent/daemon/modules.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { encodeRecord, loadRecord } from '../../agent/mesh/core/records/codec.ts';
 import { expire } from '../../agent/mesh/core/records/expire.ts';
@@ -26,7 +27,7 @@ const onDisk = (make: (nowMs: number) => readonly CatalogRecord[]) =>
 
 function measure(disk: ReturnType<typeof onDisk>) {
   const before = heapBytes();
-  const catalog = newCatalog();
+  const catalog = newCatalog(retentionRules);
   const loadMs = timeMs(() => {
     for (const [name, bytes] of disk) loadRecord(catalog, name, bytes, NOW_MS);
   });

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
-import { createApi } from '../../agent/http/server.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';

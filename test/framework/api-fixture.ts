@@ -1,6 +1,6 @@
 import type { InjectOptions } from 'fastify';
 import { afterEach } from 'vitest';
-import { createApi } from '../../agent/http/server.ts';
+import { createApi } from '../../agent/daemon/api.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { ADMIN_TOKEN, FakePlatform } from './fake-platform.ts';
 

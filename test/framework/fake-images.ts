@@ -1,8 +1,15 @@
-import { manifestsOf, tagsOf } from '../../agent/images/core/records.ts';
+import type { ResolvedImage } from '../../agent/apps/api.ts';
+import type { ImagePlatform } from '../../agent/images/api.ts';
+import { manifestsOf, tagsOf } from '../../agent/images/core/repository-contents.ts';
 import { blobsOf, sizeOfDifferent } from '../../agent/images/core/sizes.ts';
 import { upstreamView } from '../../agent/images/core/upstreams.ts';
-import type { ImagePlatform, ResolvedImage } from '../../agent/images/image-platform.ts';
-import { keys, prefixes } from '../../agent/mesh/core/records/keys.ts';
+import {
+  imageSettingsRecord,
+  manifestRecords,
+  namespaceRecords,
+  repositoryRecords,
+  upstreamRecords,
+} from '../../agent/images/records.ts';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import type { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
@@ -39,15 +46,15 @@ export class FakeImages implements ImagePlatform {
 
   repositories(): readonly Repository[] {
     const names = [
-      ...this.#world.list<ManifestRecord>(prefixes.manifests).map(({ value }) => value.repository),
-      ...this.#world.list<RepositoryRecord>(prefixes.repositories).map(({ value }) => value.name),
+      ...this.#world.list<ManifestRecord>(manifestRecords.prefix()).map(({ value }) => value.repository),
+      ...this.#world.list<RepositoryRecord>(repositoryRecords.prefix()).map(({ value }) => value.name),
     ];
     return [...new Set(names)].flatMap((name) => this.repository(name) ?? []);
   }
 
   repository(name: string): Repository | undefined {
     const manifests = manifestsOf(this.#world, name);
-    const record = this.#world.get<RepositoryRecord>(keys.repository(name));
+    const record = this.#world.get<RepositoryRecord>(repositoryRecords.key(name));
     if (manifests.length === 0 && record === undefined) return undefined;
     const { updatedAt: _at, ...wanted } = record ?? { name, updatedAt: '' };
     return {
@@ -88,7 +95,7 @@ export class FakeImages implements ImagePlatform {
 
   namespaces(): readonly Namespace[] {
     const own = this.repositories().filter(({ origin }) => origin === 'mesh');
-    const records = this.#world.list<NamespaceRecord>(prefixes.namespaces).map(({ value }) => value);
+    const records = this.#world.list<NamespaceRecord>(namespaceRecords.prefix()).map(({ value }) => value);
     const names = new Set([...own.map(({ name }) => namespaceOf(name)), ...records.map(({ name }) => name)]);
     return [...names].map((name) => {
       const { updatedAt: _at, ...wanted } = records.find((record) => record.name === name) ?? { name, updatedAt: '' };
@@ -98,11 +105,11 @@ export class FakeImages implements ImagePlatform {
   }
 
   upstreams(): readonly Upstream[] {
-    return this.#world.list<UpstreamRecord>(prefixes.upstreams).map(({ value }) => upstreamView(value));
+    return this.#world.list<UpstreamRecord>(upstreamRecords.prefix()).map(({ value }) => upstreamView(value));
   }
 
   settings(): ImageSettings {
-    return this.#world.get<ImageSettings>(keys.imageSettings) ?? { updatedAt: '1970-01-01T00:00:00.000Z' };
+    return this.#world.get<ImageSettings>(imageSettingsRecord.key()) ?? { updatedAt: '1970-01-01T00:00:00.000Z' };
   }
 
   async resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {

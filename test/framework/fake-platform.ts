@@ -1,21 +1,19 @@
 import { may } from '../../agent/access/core/access.ts';
 import { credentialView } from '../../agent/access/core/credentials.ts';
+import { credentialRecords } from '../../agent/access/records.ts';
+import type { PlanContext } from '../../agent/apps/api.ts';
 import { composeMoves } from '../../agent/apps/core/moves/view.ts';
 import { composeOperation } from '../../agent/apps/core/operation-view.ts';
 import { diffVersions } from '../../agent/apps/core/version-diff.ts';
-import type {
-  Actor,
-  CommandContext,
-  CommandResult,
-  PlanContext,
-  Platform,
-  ShellPlatform,
-  Topic,
-} from '../../agent/daemon/platform.ts';
+import { fileRecords } from '../../agent/apps/records.ts';
+import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
+import type { Actor } from '../../agent/catalog/core/permission.ts';
+import type { Topic } from '../../agent/catalog/core/topics.ts';
+import type { Platform } from '../../agent/daemon/platform.ts';
 import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.ts';
 import { tokenView } from '../../agent/hosts/core/tokens.ts';
 import { composeImageOperation, type SeenHost } from '../../agent/images/core/image-operation-view.ts';
-import { keys } from '../../agent/mesh/core/records/keys.ts';
+import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
@@ -116,7 +114,7 @@ export class FakePlatform implements Platform {
     if (command.kind === 'container.power') {
       return { body: this.container(command.containerId), isNew: false, replayed: false };
     }
-    const access = may(context.actor, command.kind, {});
+    const access = may(context.actor, command.kind, { type: 'mesh' });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
     const verdict = this.world.ask(command);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
@@ -147,7 +145,7 @@ export class FakePlatform implements Platform {
     return before === undefined || after === undefined ? undefined : diffVersions(before, after);
   };
   file = (group: string, app: string, sha256: string) => {
-    const record = this.world.get<FileRecord>(keys.file(group, app, sha256));
+    const record = this.world.get<FileRecord>(fileRecords.key(group, app, sha256));
     return record === undefined ? undefined : Buffer.from(record.contentBase64, 'base64');
   };
   clusters = () => this.#list<Cluster>('clusters/');
@@ -229,8 +227,8 @@ function worldWithCredentials(): World {
   const world = newWorld();
   const about = { secretHash: '', createdAt: '2030-01-01T00:00:00.000Z' };
   world.apply([
-    { key: keys.credential('admin'), value: { id: 'admin', role: 'admin', ...about } },
-    { key: keys.credential('grafana'), value: { id: 'grafana', role: 'guest', ...about } },
+    { key: credentialRecords.key('admin'), value: { id: 'admin', role: 'admin', ...about } },
+    { key: credentialRecords.key('grafana'), value: { id: 'grafana', role: 'guest', ...about } },
   ]);
   return world;
 }

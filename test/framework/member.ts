@@ -1,4 +1,5 @@
 import { LocalCatalog } from '../../agent/catalog/local-catalog.ts';
+import { recordKinds, retentionRules } from '../../agent/daemon/modules.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/lib/log.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
@@ -25,13 +26,13 @@ export class CatalogMember {
     this.hostId = hostIdOf(name);
     this.clock = clock;
     const hosts = new HostRecordStore(() => ({ ok: false, reason: 'not in this test' }));
-    const state = createMesh({ self: this.hostId, startIncarnation: 1, catalog: newCatalog(), hosts });
+    const state = createMesh({ self: this.hostId, startIncarnation: 1, catalog: newCatalog(retentionRules), hosts });
     const commit = async (records: readonly CatalogRecord[]): Promise<void> => {
       const { changed, removed } = merge(state.catalog, records, this.clock.nowMs());
       this.committed.push(...records);
       this.catalog.changed([...changed.map(({ key }) => key), ...removed]);
     };
-    this.catalog = new LocalCatalog({ mesh: { state, commit }, clock, log: this.log });
+    this.catalog = new LocalCatalog({ mesh: { state, commit }, recordKinds, clock, log: this.log });
   }
 
   get log(): Log {

@@ -1,5 +1,5 @@
 import type { Services } from '../../agent/daemon/assemble.ts';
-import type { ShoalPlatform } from '../../agent/daemon/shoal-platform.ts';
+import type { Platform } from '../../agent/daemon/platform.ts';
 import type { MemoryEngine } from '../../agent/docker/engine-fake.ts';
 import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
@@ -22,7 +22,7 @@ export class MemoryHost {
   readonly layers: FakeBlobStore;
   /** The config files that are mounted into containers. */
   readonly files: MemoryMountFiles;
-  readonly folders = { recordings: new FakeFolder(), lastOutput: new FakeFolder(), forward: new FakeFolder() };
+  readonly #folders = new Map<string, FakeFolder>();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */
@@ -55,6 +55,13 @@ export class MemoryHost {
     this.files = files;
   }
 
+  /** Returns a folder of the agent's data directory. */
+  folder(name: string): FakeFolder {
+    const folder = this.#folders.get(name) ?? new FakeFolder();
+    this.#folders.set(name, folder);
+    return folder;
+  }
+
   get name(): string {
     return `h${this.number}`;
   }
@@ -68,7 +75,7 @@ export class MemoryHost {
     return this.agent.services;
   }
 
-  get platform(): ShoalPlatform {
+  get platform(): Platform {
     return this.services.platform;
   }
 

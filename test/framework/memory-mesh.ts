@@ -1,6 +1,8 @@
+import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import { assemble } from '../../agent/daemon/assemble.ts';
-import type { CommandContext, CommandResult } from '../../agent/daemon/platform.ts';
+import { retentionRules } from '../../agent/daemon/modules.ts';
 import { MemoryEngine } from '../../agent/docker/engine-fake.ts';
+import { memberRecords } from '../../agent/hosts/records.ts';
 import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
@@ -12,7 +14,6 @@ import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../agent/mesh/core/records/draft.ts';
 import { type DecodeHostRecord, HostRecordStore } from '../../agent/mesh/core/records/host-records.ts';
-import { keys } from '../../agent/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
 import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
@@ -184,7 +185,7 @@ export class MemoryMesh {
       prober: this.prober,
       mountFiles: process.wrap(host.files),
       meter: new MemoryUsageMeter(),
-      disk: { ...(await loadMesh(store, clock, silentLog)), hosts: new HostRecordStore(this.#decode) },
+      disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,
       log: silentLog,
       zone: '',
@@ -195,7 +196,7 @@ export class MemoryMesh {
       blobs: process.wrap(blobs),
       registryHost: '127.0.0.1:5000',
       meshKey: MESH_KEY,
-      folders: host.folders,
+      openFolder: (name) => host.folder(name),
       collectors: this.collectors,
     });
     host.agent = { process, services, transport, blobs };
@@ -278,7 +279,7 @@ export class MemoryMesh {
     const joinedAt = new Date(this.clock.nowMs()).toISOString();
     const author: HostId = this.host(1).id;
     const writes = this.hosts.map(({ id, name }) => ({
-      key: keys.member(id),
+      key: memberRecords.key(id),
       value: JSON.stringify({ hostId: id, name, addresses: [`/memory/${name}`], joinedAt, joinedWith: 'init' }),
     }));
     const drafted = draft(newCatalog(), writes, author, this.clock.nowMs());

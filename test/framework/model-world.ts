@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
+import type { RecordKey } from '../../agent/catalog/core/record-kind.ts';
 import type { Accepted, ModelContext, ModelView, Verdict, Write } from '../../agent/catalog/core/verdict.ts';
-import { decide, type ModelCommand } from '../../agent/daemon/decide.ts';
+import { createRecordValidator } from '../../agent/catalog/record-validator.ts';
+import { commandTable, recordKinds } from '../../agent/daemon/modules.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import type { Command } from '../../protocol/schemas/commands.ts';
 
 const hostIds = ['a', 'b', 'c'].map((tail) => `12D3KooWhost${'1'.repeat(30)}${tail}` as HostId);
 export const [hostA, hostB, hostC] = hostIds as [HostId, HostId, HostId];
@@ -21,11 +24,11 @@ export class World implements ModelView {
     return structuredClone(this.records.get(key)) as T | undefined;
   }
 
-  list<T>(prefix: string): readonly { readonly key: string; readonly value: T }[] {
+  list<T>(prefix: string): readonly { readonly key: RecordKey<T>; readonly value: T }[] {
     return [...this.records.keys()]
       .filter((key) => key.startsWith(prefix))
       .sort()
-      .map((key) => ({ key, value: this.get<T>(key) as T }));
+      .map((key) => ({ key: key as RecordKey<T>, value: this.get<T>(key) as T }));
   }
 
   context(): ModelContext {
@@ -47,19 +50,19 @@ export class World implements ModelView {
   }
 
   /** Decides a command without carrying it out. */
-  ask(command: ModelCommand): Verdict {
-    return decide(command, this, this.context());
+  ask(command: Command): Verdict {
+    return commandTable.decide(command, this, this.context());
   }
 
   /** Decides a command and makes its writes. */
-  try(command: ModelCommand): Verdict {
+  try(command: Command): Verdict {
     const verdict = this.ask(command);
     if (verdict.ok) this.apply(verdict.writes);
     return verdict;
   }
 
   /** As `try`, for commands that a test needs to be accepted. */
-  do(command: ModelCommand): Accepted {
+  do(command: Command): Accepted {
     const verdict = this.try(command);
     if (!verdict.ok) throw new Error(`${command.kind} was refused: ${verdict.code} ${verdict.detail}`);
     return verdict;
@@ -97,3 +100,6 @@ export function newWorld(clock?: () => number): World {
   world.do({ kind: 'group.put', group: 'web', defaultMemoryBytes: 64 * 1024 * 1024 });
   return world;
 }
+
+/** Returns why the catalog would reject a value under a key, or undefined. */
+export const validateRecord = createRecordValidator(recordKinds);

@@ -1,7 +1,8 @@
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Platform, ShellPlatform } from '../../agent/daemon/platform.ts';
+import type { Platform } from '../../agent/daemon/platform.ts';
 import { humanBytes } from '../../agent/lib/core/format.ts';
+import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { framed } from '../../agent/terminal/frame-stream.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { ulid } from '../../protocol/ids.ts';

@@ -1,22 +1,6 @@
 import { type AccessAction, accessActions } from '../../../protocol/actions.ts';
-import type { Role } from '../../../protocol/schemas/credential.ts';
+import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { assertNever } from '../../lib/core/context.ts';
-
-/** What it is done to, as far as it is known. All absent: the mesh itself. */
-export interface AccessResource {
-  readonly group?: string;
-  readonly app?: string;
-  readonly cluster?: string;
-  readonly host?: string;
-  /** Of images: the first component of the repository's name. */
-  readonly namespace?: string;
-}
-
-/** Who asks. */
-export interface AccessSubject {
-  readonly id: string;
-  readonly role: Role;
-}
 
 /** Whoever is refused is told why, under the code `forbidden`. */
 export type AccessVerdict = { readonly ok: true } | { readonly ok: false; readonly detail: string };
@@ -25,7 +9,7 @@ export type AccessVerdict = { readonly ok: true } | { readonly ok: false; readon
 const guestActions: ReadonlySet<AccessAction> = new Set<AccessAction>(['read', 'image.pull']);
 
 /** The one place where access is decided. */
-export function may(subject: AccessSubject, action: AccessAction, _resource: AccessResource): AccessVerdict {
+export function may(subject: Actor, action: AccessAction, _resource: Resource): AccessVerdict {
   switch (subject.role) {
     case 'admin':
       return { ok: true };
@@ -38,5 +22,5 @@ export function may(subject: AccessSubject, action: AccessAction, _resource: Acc
 }
 
 /** All that somebody may do in the whole mesh. */
-export const actionsOf = (subject: AccessSubject): readonly AccessAction[] =>
-  accessActions.filter((action) => may(subject, action, {}).ok);
+export const actionsOf = (subject: Actor): readonly AccessAction[] =>
+  accessActions.filter((action) => may(subject, action, { type: 'mesh' }).ok);

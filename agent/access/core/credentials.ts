@@ -2,7 +2,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Credential, CredentialRecord } from '../../../protocol/schemas/credential.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { credentialRecords } from '../records.ts';
 
 /** What people see of a credential: never its token, not even hashed. */
 export const credentialView = ({ secretHash: _hidden, ...credential }: CredentialRecord): Credential => credential;
@@ -15,12 +15,12 @@ export function createCredential(
 ): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('credential.create needs tokenSecretHash');
   const { credential: id, role, description } = command;
-  const key = keys.credential(id);
-  if (view.get<CredentialRecord>(key) !== undefined) {
+  const key = credentialRecords.key(id);
+  if (view.get(key) !== undefined) {
     const detail = `There is a credential "${id}" already. Choose another name, or revoke it first.`;
     return refuse('already-exists', detail, [{ pointer: '/id', detail: 'this name is taken' }]);
   }
-  if (view.list(prefixes.credentials).length >= limits.credentials) {
+  if (view.list(credentialRecords.prefix()).length >= limits.credentials) {
     return refuse(
       'conflict',
       `The mesh has ${limits.credentials} credentials, the most it may have. Revoke one first.`,
@@ -38,11 +38,11 @@ export function createCredential(
 
 /** Makes an API token useless. The last admin's stays: nobody could make another. */
 export function revokeCredential({ credential: id }: CommandOf<'credential.revoke'>, view: ModelView): Verdict {
-  const key = keys.credential(id);
-  const before = view.get<CredentialRecord>(key);
+  const key = credentialRecords.key(id);
+  const before = view.get(key);
   if (before === undefined) return refuse('not-found', `There is no credential "${id}".`);
   const isAdminLeft = view
-    .list<CredentialRecord>(prefixes.credentials)
+    .list(credentialRecords.prefix())
     .some(({ value }) => value.role === 'admin' && value.id !== id);
   if (!isAdminLeft) {
     return refuse(

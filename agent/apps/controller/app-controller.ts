@@ -1,14 +1,13 @@
-import type { App } from '../../../protocol/schemas/app.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/actual.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
+import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { Removals } from './removals.ts';
@@ -73,9 +72,9 @@ export class AppController {
 
   async #bringAbout(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     const { catalog, operations } = this.#parts;
-    const key = keys.app(this.#group, this.#app);
+    const key = appRecords.key(this.#group, this.#app);
     await operations.endLosers(this.#group, this.#app);
-    const app = catalog.get<App>(key)?.value;
+    const app = catalog.get(key)?.value;
     if (app === undefined) {
       // A tombstone is a proof that it was deleted; no record at all may only mean that this member knows little.
       if (catalog.record(key)?.deleted === true) await this.#removeStrangers(containers, undefined);

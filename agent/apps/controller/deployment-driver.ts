@@ -1,14 +1,13 @@
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
-import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { PlacedContainer } from '../../hosts/core/actual.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import { clusterRecords } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { updateHomes } from '../core/deploy/homes.ts';
@@ -16,6 +15,7 @@ import { judgeFailures, type Plan } from '../core/deploy/plan.ts';
 import { toBeStopped } from '../core/deploy/stopped.ts';
 import { type ResolvedPolicy, resolvePolicy } from '../core/rollout/policy.ts';
 import { isRolling } from '../core/rollout/rollout.ts';
+import { versionRecords } from '../records.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { hasVolume, planShare, STOPS_FOR_VOLUMES } from './plan-share.ts';
 import type { Removals } from './removals.ts';
@@ -80,7 +80,7 @@ export class DeploymentDriver {
     return {
       ...{ app, deployment, containers, operation },
       version: this.#version(app, version),
-      selector: cluster === ALL_HOSTS ? [] : catalog.get<Cluster>(keys.cluster(cluster))?.value.selector,
+      selector: cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector,
       release: operation !== undefined && isRolling(deployment) ? { app, deployment, operation } : undefined,
       policy: rollout ?? this.#policyOf(app, deployment),
     };
@@ -94,7 +94,7 @@ export class DeploymentDriver {
   }
 
   #version(app: App, number: number): Version | undefined {
-    return this.#parts.catalog.get<Version>(keys.version(app.group, app.name, number))?.value;
+    return this.#parts.catalog.get(versionRecords.key(app.group, app.name, number))?.value;
   }
 
   async #drive(share: Share): Promise<void> {

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Log } from '../../lib/log.ts';
-import { prefixes } from '../../mesh/core/records/keys.ts';
+import { appRecords } from '../records.ts';
 import { AppController, type AppControllerParts } from './app-controller.ts';
 
 /** Nothing wakes an app that waits for, say, a host's clock: all are looked at this often. */
@@ -71,7 +71,7 @@ export class FleetController {
 
   #wakeAll(): void {
     const { catalog, view } = this.#parts;
-    for (const { key } of catalog.list(prefixes.apps)) this.#dirty.add(key.slice(prefixes.apps.length));
+    for (const { key } of catalog.list(appRecords.prefix())) this.#dirty.add(key.slice(appRecords.prefix().length));
     for (const hostId of view.memberIds()) for (const app of view.appsOn(hostId)) this.#dirty.add(app);
     for (const app of this.#controllers.keys()) if (!this.#dirty.has(app)) this.#forget(app);
     this.#pump();
@@ -81,7 +81,7 @@ export class FleetController {
     const { view, selfId, isReady } = this.#parts;
     for (const app of this.#dirty) {
       if (this.#busy.has(app)) continue;
-      if (view.stewardOf(`${prefixes.apps}${app}`) !== selfId) {
+      if (view.stewardOf(`${appRecords.prefix()}${app}`) !== selfId) {
         this.#dirty.delete(app);
         this.#forget(app);
         continue;

@@ -3,24 +3,21 @@ import { limits } from '../../../protocol/limits.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import {
-  type AppOperationRecord,
-  type Decision,
-  isAppOperation,
-  type OperationRecord,
-} from '../../../protocol/schemas/operation.ts';
+import { type AppOperationRecord, type Decision, isAppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
+import { historyOf, type KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/actual.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 import { withoutDeployment } from '../core/deploy/homes.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { keysOnlyOf } from '../core/files.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
+import { appRecords, fileRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
 const MAX_FAILURES = 32;
@@ -47,7 +44,7 @@ export class OperationWriter {
   }
 
   running(operationId: string): AppOperationRecord | undefined {
-    const operation = this.#parts.catalog.get<OperationRecord>(keys.operation(operationId as OperationId))?.value;
+    const operation = this.#parts.catalog.get(operationRecords.key(operationId as OperationId))?.value;
     return operation?.state === 'running' && isAppOperation(operation) ? operation : undefined;
   }
 
@@ -70,8 +67,8 @@ export class OperationWriter {
    * @returns whether it was one
    */
   async endOrphan(app: App, rolling: Rolling): Promise<boolean> {
-    const key = keys.operation(rolling.operationId as OperationId);
-    const operation = this.#parts.catalog.get<OperationRecord>(key)?.value;
+    const key = operationRecords.key(rolling.operationId as OperationId);
+    const operation = this.#parts.catalog.get(key)?.value;
     if (operation === undefined || operation.state === 'running') return false;
     return this.changeDeployment(app, rolling, (current) => {
       if (!isRolling(current)) return undefined;
@@ -108,7 +105,7 @@ export class OperationWriter {
     const { catalog, steward } = this.#parts;
     let isDone = false;
     await steward.change(appKey(app), () => {
-      const current = catalog.get<App>(appKey(app))?.value;
+      const current = catalog.get(appKey(app))?.value;
       const deployment = current?.deployments.find(
         (d) => d.cluster === seen.cluster && d.operationId === seen.operationId,
       );
@@ -163,7 +160,7 @@ export class OperationWriter {
     const { catalog, steward, events } = this.#parts;
     let isDone = false;
     await steward.change(appKey(app), () => {
-      const current = catalog.get<App>(appKey(app))?.value;
+      const current = catalog.get(appKey(app))?.value;
       if (current?.uid !== app.uid || current.state !== 'deleting') return [];
       isDone = true;
       const operation = this.running(app.deletedBy ?? '');
@@ -184,11 +181,11 @@ export class OperationWriter {
    */
   async endLosers(group: string, name: string): Promise<void> {
     const { catalog, steward } = this.#parts;
-    const key = keys.app(group, name);
-    const lost = catalog.list<App>(prefixes.historyOf(key)).flatMap(({ value }) => operationsOf(value));
+    const key = appRecords.key(group, name);
+    const lost = catalog.list(historyOf(key)).flatMap(({ value }) => operationsOf(value));
     if (!lost.some((id) => this.running(id) !== undefined)) return;
     await steward.change(key, () => {
-      const current = catalog.get<App>(key)?.value;
+      const current = catalog.get(key)?.value;
       const wanted = new Set(current === undefined ? [] : operationsOf(current));
       return [...new Set(lost)].flatMap((id) => {
         const operation = wanted.has(id) ? undefined : this.running(id);
@@ -231,10 +228,10 @@ export class OperationWriter {
     operation: AppOperationRecord,
     change: (current: AppOperationRecord) => AppOperationRecord | undefined,
   ): Promise<void> {
-    await this.#parts.steward.change(keys.app(operation.group, operation.app), () => {
+    await this.#parts.steward.change(appRecords.key(operation.group, operation.app), () => {
       const current = this.running(operation.id);
       const next = current === undefined ? undefined : change(current);
-      return next === undefined ? [] : [{ key: keys.operation(operation.id), value: next }];
+      return next === undefined ? [] : [{ key: operationRecords.key(operation.id), value: next }];
     });
   }
 
@@ -251,7 +248,7 @@ export class OperationWriter {
       const running = this.running(operation.id);
       if (running === undefined) return [];
       isDone = true;
-      const current = catalog.get<App>(appKey(app))?.value;
+      const current = catalog.get(appKey(app))?.value;
       // An app that was made anew meanwhile has nothing to do with it.
       const writes = current?.uid === app.uid ? alsoWrite(current) : [];
       return [this.#ended(running, state, problem), ...writes];
@@ -277,7 +274,7 @@ export class OperationWriter {
     if (operation.created?.version !== true || isUsed) return writes;
     const number = operation.version ?? 0;
     const made = [
-      keys.version(current.group, current.name, number),
+      versionRecords.key(current.group, current.name, number),
       ...keysOnlyOf(this.#parts.catalog, current, number),
     ];
     return [...writes, ...made.map((key) => ({ key, value: undefined }))];
@@ -286,14 +283,13 @@ export class OperationWriter {
   /** Its versions and the contents of their files. */
   #keysBelow({ group, name }: App): string[] {
     const { catalog } = this.#parts;
-    return [prefixes.versionsOf(group, name), prefixes.filesOf(group, name)].flatMap((prefix) =>
-      catalog.list(prefix).map(({ key }) => key),
-    );
+    const prefixes: KeyPrefix<unknown>[] = [versionRecords.prefix(group, name), fileRecords.prefix(group, name)];
+    return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
   }
 
   #ended(operation: AppOperationRecord, state: 'succeeded' | 'failed' | 'cancelled', problem?: Problem): Write {
     const ended = { ...operation, state, finishedAt: this.#now(), ...(problem === undefined ? {} : { problem }) };
-    return { key: keys.operation(operation.id), value: ended };
+    return { key: operationRecords.key(operation.id), value: ended };
   }
 
   #now(): string {
@@ -310,7 +306,7 @@ function reachedNow(deployment: Deployment): Deployment {
   return { ...withoutRollout(deployment), reached: all.slice(-limits.reachedVersions) };
 }
 
-const appKey = (app: App): string => keys.app(app.group, app.name);
+const appKey = (app: App) => appRecords.key(app.group, app.name);
 
 /** Operations that an app speaks of. */
 const operationsOf = ({ deployments, deletedBy }: App): string[] => [

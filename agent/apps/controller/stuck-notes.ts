@@ -5,7 +5,7 @@ import type { Write } from '../../catalog/core/verdict.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/actual.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { stuckRecords } from '../records.ts';
 
 export interface Stuck {
   readonly container: PlacedContainer;
@@ -53,20 +53,20 @@ export class StuckNotes {
         detail: detail.slice(0, 2_048),
         at: new Date(clock.nowMs()).toISOString(),
       };
-      writes.push({ key: keys.stuck(containerId), value: note satisfies StuckRecord });
+      writes.push({ key: stuckRecords.key(containerId), value: note satisfies StuckRecord });
       if (before?.rule === rule) continue;
       events.record({
         ...{ kind: 'container.stuck', message: `${container.name} can't leave its host: ${detail}` },
         ...{ host: hostId, group, app, container: containerId },
       });
     }
-    for (const id of known.keys()) if (!isStill(id)) writes.push({ key: keys.stuck(id), value: undefined });
+    for (const id of known.keys()) if (!isStill(id)) writes.push({ key: stuckRecords.key(id), value: undefined });
     if (writes.length > 0) await catalog.commit(catalog.draft(writes));
   }
 
   #known(): readonly StuckRecord[] {
     return this.#parts.catalog
-      .list<StuckRecord>(prefixes.stuck)
+      .list(stuckRecords.prefix())
       .map(({ value }) => value)
       .filter(({ group, app }) => group === this.#group && app === this.#app);
   }

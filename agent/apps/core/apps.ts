@@ -12,12 +12,13 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { appRecords } from '../records.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 
 export const readApp = (view: ModelView, group: string, app: string): App | undefined =>
-  view.get<App>(keys.app(group, app));
+  view.get(appRecords.key(group, app));
 
 const noSuchApp = (group: string, app: string): Refused =>
   refuse('not-found', `There is no app "${app}" in group "${group}". Create it, or deploy it with a spec.`, [
@@ -45,7 +46,7 @@ export function createApp(
   context: ModelContext,
 ): { ok: true; app: App } | Refused {
   if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
-  if (view.list(prefixes.appsOf(names.group)).length >= limits.appsPerGroup) {
+  if (view.list(appRecords.prefix(names.group)).length >= limits.appsPerGroup) {
     const detail = `Group "${names.group}" has ${limits.appsPerGroup} apps, the most it may have. Use another group.`;
     return refuse('conflict', detail);
   }
@@ -89,7 +90,7 @@ export function putApp(command: CommandOf<'app.put'>, view: ModelView, context: 
     ...(command.rollout === undefined ? {} : { rollout: command.rollout }),
     updatedAt: timestamp(context),
   };
-  const key = keys.app(app.group, app.name);
+  const key = appRecords.key(app.group, app.name);
   return { ok: true, writes: [{ key, value: app }], body: app, primaryKey: key };
 }
 
@@ -101,7 +102,7 @@ export function putApp(command: CommandOf<'app.put'>, view: ModelView, context: 
 export function deleteApp(command: CommandOf<'app.delete'>, view: ModelView, context: ModelContext): Verdict {
   const before = readApp(view, command.group, command.app);
   if (before === undefined) return noSuchApp(command.group, command.app);
-  const key = keys.app(before.group, before.name);
+  const key = appRecords.key(before.group, before.name);
   if (before.state === 'deleting' && before.deletedBy !== undefined) {
     const running = readOperation(view, before.deletedBy);
     if (running !== undefined) return { ok: true, writes: [], body: running, primaryKey: key, operation: running };
@@ -124,6 +125,6 @@ export function deleteApp(command: CommandOf<'app.delete'>, view: ModelView, con
     })),
     updatedAt: timestamp(context),
   };
-  const writes = [{ key, value: app }, { key: keys.operation(id), value: operation }, ...superseded];
+  const writes = [{ key, value: app }, { key: operationRecords.key(id), value: operation }, ...superseded];
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }

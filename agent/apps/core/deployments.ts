@@ -13,10 +13,11 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
 import { plural } from '../../lib/core/format.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { homesLeft } from './deploy/homes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
@@ -144,7 +145,7 @@ export interface Wish {
  */
 export function fulfil(wish: Wish, view: ModelView, context: ModelContext): Verdict {
   const { kind, target, app } = wish;
-  const primaryKey = keys.app(app.group, app.name);
+  const primaryKey = appRecords.key(app.group, app.name);
   const current = app.deployments.find(({ cluster }) => cluster === target.cluster);
   if (current === undefined && app.deployments.length >= limits.deploymentsPerApp) {
     const detail = `The app is deployed in ${limits.deploymentsPerApp} clusters, the most it may be. Undeploy it somewhere first.`;
@@ -168,7 +169,7 @@ export function fulfil(wish: Wish, view: ModelView, context: ModelContext): Verd
   const operation = operationFor(wish, current, running, start !== undefined, context);
   if (running === undefined && kind !== 'undeploy' && isReached(current, target, view)) {
     const done: AppOperationRecord = { ...operation, state: 'succeeded', finishedAt: operation.createdAt };
-    const writes = [{ key: keys.operation(done.id), value: done }];
+    const writes = [{ key: operationRecords.key(done.id), value: done }];
     return { ok: true, writes, body: done, primaryKey, operation: done };
   }
   const rollout = start === undefined ? undefined : startRollout(start);
@@ -187,7 +188,7 @@ export function fulfil(wish: Wish, view: ModelView, context: ModelContext): Verd
   const writes = [
     { key: primaryKey, value: changed },
     ...(wish.versionWrites ?? []),
-    { key: keys.operation(operation.id), value: operation },
+    { key: operationRecords.key(operation.id), value: operation },
     ...(running === undefined ? [] : [supersede(running, operation.id, context)]),
   ];
   return { ok: true, writes, body: operation, primaryKey, operation };
@@ -236,11 +237,11 @@ function refuseWaits({ canary, hold, policy, replicas }: Start): Refused | undef
 
 /** A rollout goes on with another number of replicas, and so does its operation. */
 function resizeRollout(app: App, deployment: Deployment, running: AppOperationRecord, context: ModelContext): Verdict {
-  const primaryKey = keys.app(app.group, app.name);
+  const primaryKey = appRecords.key(app.group, app.name);
   const operation: AppOperationRecord = { ...running, replicas: deployment.replicas };
   return {
     ok: true,
-    writes: [withDeployment(app, deployment, context), { key: keys.operation(running.id), value: operation }],
+    writes: [withDeployment(app, deployment, context), { key: operationRecords.key(running.id), value: operation }],
     body: operation,
     primaryKey,
     operation,
@@ -249,7 +250,7 @@ function resizeRollout(app: App, deployment: Deployment, running: AppOperationRe
 
 /** The app with another deployment in place of the one in that cluster. */
 export const withDeployment = (app: App, changed: Deployment, context: Pick<ModelContext, 'nowMs'>): Write => ({
-  key: keys.app(app.group, app.name),
+  key: appRecords.key(app.group, app.name),
   value: {
     ...app,
     deployments: app.deployments.map((deployment) => (deployment.cluster === changed.cluster ? changed : deployment)),

@@ -1,12 +1,12 @@
 import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
-import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import { activeMember } from '../../hosts/core/members.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { hostIntentRecords, memberRecords } from '../../hosts/records.ts';
 import { readOperation } from './operations.ts';
 
 const DEADLINE_MS = 10 * 60_000;
@@ -24,7 +24,7 @@ export function readMoveOperation(view: Pick<ModelView, 'get'>, id: string): Mov
 export function drainHost(command: CommandOf<'host.drain'>, view: ModelView, context: ModelContext): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
-  const key = keys.host(command.hostId);
+  const key = hostIntentRecords.key(command.hostId);
   const before = intentOf(view, command.hostId);
   const running = before.drain === undefined ? undefined : readMoveOperation(view, before.drain.operationId);
   if (running?.state === 'running') return joined(running, command, context);
@@ -52,18 +52,18 @@ export function drainHost(command: CommandOf<'host.drain'>, view: ModelView, con
   const intent: HostIntent = { ...kept, cordoned: true, drain: { operationId: id, wasCordoned: before.cordoned } };
   const writes = [
     { key, value: intent },
-    { key: keys.operation(id), value: operation },
+    { key: operationRecords.key(id), value: operation },
   ];
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }
 
 function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, context: ModelContext): Verdict {
-  const primaryKey = keys.host(command.hostId);
+  const primaryKey = hostIntentRecords.key(command.hostId);
   if (command.deadlineMs === undefined) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
   const operation = { ...running, deadlineAt: deadlineAt(command, context) };
-  const writes = [{ key: keys.operation(running.id), value: operation }];
+  const writes = [{ key: operationRecords.key(running.id), value: operation }];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 
@@ -72,7 +72,7 @@ const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, { now
 
 /** Whether no other host takes containers. One that is drained, or being drained, is cordoned. */
 function isLast(view: ModelView, hostId: string): boolean {
-  return view.list<MemberRecord>(prefixes.members).every(({ value: { hostId: id } }) => {
+  return view.list(memberRecords.prefix()).every(({ value: { hostId: id } }) => {
     const member = activeMember(view, id as HostId);
     return id === hostId || !member.ok || intentOf(view, id as HostId).cordoned;
   });
@@ -80,7 +80,7 @@ function isLast(view: ModelView, hostId: string): boolean {
 
 /** The host goes back to what it was; what has moved stays where it is. Asked again, nothing changes. */
 export function cancelDrain(command: CommandOf<'drain.cancel'>, view: ModelView): Verdict {
-  const key = keys.operation(command.operationId);
+  const key = operationRecords.key(command.operationId);
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.hostId !== command.hostId) {
     return refuse('not-found', `There is no operation ${command.operationId} that drains this host.`);

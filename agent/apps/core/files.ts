@@ -1,10 +1,9 @@
 import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
 import type { ModelContext, ModelView, Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { fileRecords, versionRecords } from '../records.ts';
 
 /** Everybody may read it and nobody may write it, which nobody could anyway. */
 const MODE = '0444';
@@ -43,7 +42,7 @@ export function keepFiles(
     }
     const { sha256, record } = read;
     files.push(storedFile(spec, sha256, record.sizeBytes));
-    const key = keys.file(app.group, app.name, sha256);
+    const key = fileRecords.key(app.group, app.name, sha256);
     writes.set(key, { key, value: record });
   }
   const totalBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
@@ -61,7 +60,9 @@ export function appFileBytes(
   app: { readonly group: string; readonly name: string },
   writes: readonly Write[],
 ): number {
-  const held = new Map(view.list<FileRecord>(prefixes.filesOf(app.group, app.name)).map((e) => [e.key, e.value]));
+  const held = new Map<string, FileRecord>(
+    view.list(fileRecords.prefix(app.group, app.name)).map((e) => [e.key, e.value]),
+  );
   for (const { key, value } of writes) if (value !== undefined) held.set(key, value as FileRecord);
   return [...held.values()].reduce((sum, record) => sum + record.sizeBytes, 0);
 }
@@ -72,12 +73,12 @@ export function keysOnlyOf(
   { group, name }: { readonly group: string; readonly name: string },
   number: number,
 ): readonly string[] {
-  const others = view.list<Version>(prefixes.versionsOf(group, name)).filter(({ value }) => value.number !== number);
+  const others = view.list(versionRecords.prefix(group, name)).filter(({ value }) => value.number !== number);
   const named = new Set(
-    others.flatMap(({ value }) => (value.spec.files ?? []).map((file) => keys.file(group, name, file.sha256))),
+    others.flatMap(({ value }) => (value.spec.files ?? []).map((file) => fileRecords.key(group, name, file.sha256))),
   );
   return view
-    .list(prefixes.filesOf(group, name))
+    .list(fileRecords.prefix(group, name))
     .map(({ key }) => key)
     .filter((key) => !named.has(key));
 }
@@ -111,7 +112,7 @@ function readContent(
     return { ok: false, field: '', detail: 'give one of content, contentBase64 and sha256' };
   }
   if (sha256 !== undefined) {
-    const record = view.get<FileRecord>(keys.file(app.group, app.name, sha256));
+    const record = view.get(fileRecords.key(app.group, app.name, sha256));
     if (record !== undefined) return { ok: true, sha256, record };
     return { ok: false, field: '/sha256', detail: 'no version of this app has that content: give the content itself' };
   }

@@ -1,5 +1,4 @@
 import { limits } from '../../../protocol/limits.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import {
@@ -10,9 +9,9 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { appRecords, groupRecords } from '../records.ts';
 
-export const readGroup = (view: ModelView, name: string): Group | undefined => view.get<Group>(keys.group(name));
+export const readGroup = (view: ModelView, name: string): Group | undefined => view.get(groupRecords.key(name));
 
 export const noSuchGroup = (name: string): Refused =>
   refuse('not-found', `There is no group "${name}". Create it first.`, [
@@ -21,9 +20,9 @@ export const noSuchGroup = (name: string): Refused =>
 
 /** Creates a group or changes what the command names; what it leaves out stays as it is. */
 export function putGroup(command: CommandOf<'group.put'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.group(command.group);
+  const key = groupRecords.key(command.group);
   const before = readGroup(view, command.group);
-  if (before === undefined && view.list(prefixes.groups).length >= limits.groups) {
+  if (before === undefined && view.list(groupRecords.prefix()).length >= limits.groups) {
     return refuse('conflict', `The mesh has ${limits.groups} groups, the most it may have. Delete one first.`);
   }
   const group: Group = {
@@ -39,10 +38,10 @@ export function putGroup(command: CommandOf<'group.put'>, view: ModelView, conte
 
 /** Deletes an empty group. */
 export function deleteGroup(command: CommandOf<'group.delete'>, view: ModelView): Verdict {
-  const key = keys.group(command.group);
+  const key = groupRecords.key(command.group);
   const group = readGroup(view, command.group);
   if (group === undefined) return noSuchGroup(command.group);
-  const apps = view.list<App>(prefixes.appsOf(command.group)).map(({ value }) => value.name);
+  const apps = view.list(appRecords.prefix(command.group)).map(({ value }) => value.name);
   if (apps.length > 0) {
     const named = apps.slice(0, 5).join(', ') + (apps.length > 5 ? ` and ${apps.length - 5} more` : '');
     return refuse('conflict', `Group "${command.group}" still has ${named}. Delete its apps first.`);

@@ -11,10 +11,10 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { operationRecords } from '../../catalog/records.ts';
 
 export const readOperation = (view: Pick<ModelView, 'get'>, id: string): OperationRecord | undefined =>
-  view.get<OperationRecord>(keys.operation(id as OperationId));
+  view.get(operationRecords.key(id as OperationId));
 
 function readAppOperation(view: ModelView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);
@@ -50,7 +50,7 @@ export function newOperation(app: App, asked: Asked, context: ModelContext): App
 export function supersede(operation: AppOperationRecord, by: OperationId, context: ModelContext): Write {
   const problem = problemOf('superseded', `Operation ${by} took its place.`, operation.id);
   const value: AppOperationRecord = { ...operation, state: 'failed', finishedAt: timestamp(context), problem };
-  return { key: keys.operation(operation.id), value };
+  return { key: operationRecords.key(operation.id), value };
 }
 
 /**
@@ -58,7 +58,7 @@ export function supersede(operation: AppOperationRecord, by: OperationId, contex
  * changes. The removal of an app can't be cancelled: part of it is gone.
  */
 export function cancelOperation(command: CommandOf<'operation.cancel'>, view: ModelView): Verdict {
-  const key = keys.operation(command.operationId);
+  const key = operationRecords.key(command.operationId);
   const before = readAppOperation(view, command.operationId);
   if (before === undefined || before.group !== command.group || before.app !== command.app) {
     return refuse('not-found', `There is no operation ${command.operationId} of "${command.group}/${command.app}".`);

@@ -3,15 +3,16 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { rebalanceRecord } from '../../hosts/records.ts';
 import { cancelMoves, readMoveOperation } from './drains.ts';
 
 /** Moves containers so that hosts are evenly used. One at a time in the mesh; one under way is answered. */
 export function startRebalance(command: CommandOf<'rebalance.start'>, view: ModelView, context: ModelContext): Verdict {
-  const current = view.get<RebalanceRecord>(keys.rebalance);
+  const current = view.get(rebalanceRecord.key());
   const running = current === undefined ? undefined : readMoveOperation(view, current.operationId);
   if (running?.state === 'running') {
-    return { ok: true, writes: [], body: running, primaryKey: keys.rebalance, operation: running };
+    return { ok: true, writes: [], body: running, primaryKey: rebalanceRecord.key(), operation: running };
   }
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const isDone = command.moves.length === 0;
@@ -29,10 +30,10 @@ export function startRebalance(command: CommandOf<'rebalance.start'>, view: Mode
   };
   const record: RebalanceRecord = { operationId: id, moves: command.moves.map(({ containerId }) => containerId) };
   const writes = [
-    { key: keys.operation(id), value: operation },
-    ...(isDone ? [] : [{ key: keys.rebalance, value: record }]),
+    { key: operationRecords.key(id), value: operation },
+    ...(isDone ? [] : [{ key: rebalanceRecord.key(), value: record }]),
   ];
-  return { ok: true, writes, body: operation, primaryKey: keys.operation(id), operation };
+  return { ok: true, writes, body: operation, primaryKey: operationRecords.key(id), operation };
 }
 
 /** Containers that have not moved stay where they are. */
@@ -41,5 +42,5 @@ export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: Mo
   if (before === undefined || before.kind !== 'rebalance') {
     return refuse('not-found', `There is no operation ${command.operationId} that evens out hosts.`);
   }
-  return cancelMoves(before, keys.operation(command.operationId));
+  return cancelMoves(before, operationRecords.key(command.operationId));
 }

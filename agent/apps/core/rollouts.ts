@@ -5,7 +5,8 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type ModelContext, type ModelView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { appRecords } from '../records.ts';
 import { deployedIn, fulfil, withDeployment } from './deployments.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { isRolling, pause, type Rolling, release, resume, revert } from './rollout/rollout.ts';
@@ -22,7 +23,7 @@ export function rollback(command: CommandOf<'app.rollback'>, view: ModelView, co
   const operation = runningOperation(view, deployment);
   if (operation !== undefined && isOnItsWay(command, deployment, operation)) {
     return operation.kind === 'rollback'
-      ? { ok: true, writes: [], body: operation, primaryKey: keys.app(app.group, app.name), operation }
+      ? { ok: true, writes: [], body: operation, primaryKey: appRecords.key(app.group, app.name), operation }
       : takeOver(app, deployment, operation, context);
   }
   const to = command.to ?? earlierVersion(deployment);
@@ -58,10 +59,10 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
   const operation = newOperation(app, asked, context);
   const writes = [
     withDeployment(app, { ...deployment, operationId: id }, context),
-    { key: keys.operation(id), value: operation },
+    { key: operationRecords.key(id), value: operation },
     supersede(former, id, context),
   ];
-  return { ok: true, writes, body: operation, primaryKey: keys.app(app.group, app.name), operation };
+  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };
 }
 
 /** Where a rollback goes unless somebody says: what a rollout under way came from, or what was reached before. */
@@ -91,7 +92,7 @@ export function actOnRollout(command: CommandOf<'app.rollout'>, view: ModelView,
   const changed = act(command.action, deployment, context);
   if ('ok' in changed) return changed;
   const writes = changed === deployment ? [] : [withDeployment(app, changed, context)];
-  return { ok: true, writes, body: operation, primaryKey: keys.app(app.group, app.name), operation };
+  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };
 }
 
 function act(

@@ -3,7 +3,7 @@ import type { Version } from '../../../protocol/schemas/version.ts';
 import type { VersionChange, VersionDiff } from '../../../protocol/schemas/version-diff.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { resolvedSpec } from './versions.ts';
+import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 
 /**
  * What differs between two versions of an app, of what hosts run: variables, labels and the like one by one, files by their

@@ -2,7 +2,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { ResolvedSpec, StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
   type ModelContext,
   type ModelView,
@@ -13,7 +13,8 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
+import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
 import { appFileBytes, keepFiles } from './files.ts';
 import { readGroup } from './groups.ts';
@@ -23,22 +24,11 @@ import { specFaults } from './spec-faults.ts';
 const SPEC_HASH_DIGITS = 16;
 
 export const readVersion = (view: ModelView, app: App, number: number): Version | undefined =>
-  view.get<Version>(keys.version(app.group, app.name, number));
+  view.get(versionRecords.key(app.group, app.name, number));
 
 /** The newest version there is. Not always number `latestVersion`: one made by a deploy that failed is gone again. */
 export const latestVersion = (view: ModelView, app: App): Version | undefined =>
-  view.list<Version>(prefixes.versionsOf(app.group, app.name)).at(-1)?.value;
-
-/** What a version comes to. Without a digest it is what it was before there were any, so that hashes stay. */
-export const resolvedSpec = ({
-  spec,
-  memoryBytes,
-  resolvedImage,
-}: Pick<Version, 'spec' | 'memoryBytes' | 'resolvedImage'>): ResolvedSpec => ({
-  ...spec,
-  memoryBytes,
-  ...(resolvedImage === undefined ? {} : { resolvedImage }),
-});
+  view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
 
 /** A version to use: an existing one, or a new one with its writes and the app that counts it. */
 export interface ChosenVersion {
@@ -98,7 +88,7 @@ export function nextVersion(
     ok: true,
     version,
     app: { ...app, latestVersion: number, updatedAt: timestamp(context) },
-    writes: [{ key: keys.version(app.group, app.name, number), value: version }, ...contents],
+    writes: [{ key: versionRecords.key(app.group, app.name, number), value: version }, ...contents],
   };
 }
 
@@ -108,8 +98,8 @@ export function createVersion(command: CommandOf<'version.create'>, view: ModelV
   if (!found.ok) return found;
   const chosen = nextVersion(view, found.app, command, context);
   if (!chosen.ok) return chosen;
-  const key = keys.app(command.group, command.app);
+  const key = appRecords.key(command.group, command.app);
   const writes = chosen.writes.length === 0 ? [] : [{ key, value: chosen.app }, ...chosen.writes];
-  const primaryKey = keys.version(command.group, command.app, chosen.version.number);
+  const primaryKey = versionRecords.key(command.group, command.app, chosen.version.number);
   return { ok: true, writes, body: chosen.version, primaryKey };
 }

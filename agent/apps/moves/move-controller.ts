@@ -4,16 +4,18 @@ import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
+import { modelViewOf } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone } from '../../hosts/core/actual.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import { hostIntentRecords, rebalanceRecord } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { judgeMoves, type MoveJudgement, type SeenContainer } from '../core/moves/judge.ts';
@@ -76,11 +78,12 @@ export class MoveController {
   #own(): readonly { stewardKey: string; operationId: OperationId }[] {
     const { catalog, view, selfId, isReady } = this.#parts;
     if (!isReady()) return [];
-    const drains = catalog.list<HostIntent>(prefixes.hosts).flatMap(({ key, value }) => {
+    const drains = catalog.list(hostIntentRecords.prefix()).flatMap(({ key, value }) => {
       return value.drain === undefined ? [] : [{ stewardKey: key, operationId: value.drain.operationId }];
     });
-    const rebalance = catalog.get<RebalanceRecord>(keys.rebalance)?.value;
-    const moves = rebalance === undefined ? [] : [{ stewardKey: keys.rebalance, operationId: rebalance.operationId }];
+    const rebalance = catalog.get(rebalanceRecord.key())?.value;
+    const moves =
+      rebalance === undefined ? [] : [{ stewardKey: rebalanceRecord.key(), operationId: rebalance.operationId }];
     return [...drains, ...moves].filter(({ stewardKey }) => view.stewardOf(stewardKey) === selfId);
   }
 
@@ -88,7 +91,7 @@ export class MoveController {
   #leftovers(): readonly SeenContainer[] {
     const { catalog, view, selfId, isReady } = this.#parts;
     if (!isReady()) return [];
-    const own = catalog.list<HostIntent>(prefixes.hosts).filter(({ key }) => view.stewardOf(key) === selfId);
+    const own = catalog.list(hostIntentRecords.prefix()).filter(({ key }) => view.stewardOf(key) === selfId);
     const drainedAt = new Map(own.map(({ value }) => [value.hostId, value.drainedAt]));
     return view
       .containers()
@@ -100,10 +103,7 @@ export class MoveController {
     const { steward, catalog, clock } = this.#parts;
     let judgement: MoveJudgement = { kind: 'wait' };
     await steward.change(stewardKey, () => {
-      const view = {
-        get: <T>(key: string) => catalog.get<T>(key)?.value,
-        list: <T>(prefix: string) => catalog.list<T>(prefix),
-      };
+      const view = modelViewOf(catalog);
       const record = readMoveOperation(view, operationId);
       // Its record is gone or ended on another side: nothing is under way any more.
       if (record?.state !== 'running') return this.#over(stewardKey, undefined);
@@ -114,7 +114,7 @@ export class MoveController {
   }
 
   #writesOf(stewardKey: string, record: MoveOperationRecord, judgement: MoveJudgement): readonly Write[] {
-    const key = keys.operation(record.id);
+    const key = operationRecords.key(record.id);
     switch (judgement.kind) {
       case 'wait':
         return [];
@@ -136,10 +136,10 @@ export class MoveController {
 
   /** What people want of the host, or of the rebalance, once it is over. */
   #over(stewardKey: string, end: Extract<MoveJudgement, { kind: 'end' }> | undefined): readonly Write[] {
-    if (stewardKey === keys.rebalance) return [{ key: stewardKey, value: undefined }];
-    const hostId = stewardKey.slice(prefixes.hosts.length) as HostId;
+    if (stewardKey === rebalanceRecord.key()) return [{ key: stewardKey, value: undefined }];
+    const hostId = stewardKey.slice(hostIntentRecords.prefix().length) as HostId;
     const { catalog, clock } = this.#parts;
-    const { drain, ...kept } = intentOf({ get: <T>(key: string) => catalog.get<T>(key)?.value }, hostId);
+    const { drain, ...kept } = intentOf(modelViewOf(catalog), hostId);
     if (drain === undefined) return [];
     const isCancelled = end === undefined || end.record.state === 'cancelled';
     const intent: HostIntent = {

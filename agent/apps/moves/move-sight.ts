@@ -1,10 +1,9 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
-import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { prefixes } from '../../mesh/core/records/keys.ts';
 import type { MoveSight } from '../core/moves/judge.ts';
+import { stuckRecords } from '../records.ts';
 
 export interface MoveSightParts {
   readonly catalog: Pick<Catalog, 'list'>;
@@ -18,7 +17,7 @@ export function seeMoves(
   nowMs: number,
 ): MoveSight {
   const { catalog, view } = parts;
-  const stuck = catalog.list<StuckRecord>(prefixes.stuck).map(({ value }) => [value.containerId, value] as const);
+  const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
   // With its engine lost nothing can be removed there any more, and what works elsewhere counts as moved.

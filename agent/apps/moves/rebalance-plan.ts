@@ -1,17 +1,15 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
-import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { countByHost } from '../../hosts/count-by-host.ts';
 import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { clusterRecords } from '../../hosts/records.ts';
 import { requirementOf } from '../../placement/auctioneer.ts';
 import { affinityLimits } from '../../placement/core/affinity.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import type { Requirement } from '../../placement/core/types.ts';
+import { appRecords, versionRecords } from '../records.ts';
 
 const ALL_HOSTS = 'default';
 
@@ -33,11 +31,11 @@ export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: n
   const settled = view.containers().filter((c) => c.ready && c.wanted === 'running' && labels.has(c.hostId));
   const countOn = countByHost(view.containers());
   const movable = settled.flatMap((container): RebalanceContainer[] => {
-    const app = catalog.get<App>(keys.app(container.group, container.app))?.value;
-    const version = catalog.get<Version>(keys.version(container.group, container.app, container.version))?.value;
+    const app = catalog.get(appRecords.key(container.group, container.app))?.value;
+    const version = catalog.get(versionRecords.key(container.group, container.app, container.version))?.value;
     const deployment = app?.deployments.find(({ cluster }) => cluster === container.cluster);
     const selector =
-      container.cluster === ALL_HOSTS ? [] : catalog.get<Cluster>(keys.cluster(container.cluster))?.value.selector;
+      container.cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(container.cluster))?.value.selector;
     const isFree = deployment !== undefined && deployment.rollout === undefined && app?.uid === container.appUid;
     if (
       !isFree ||

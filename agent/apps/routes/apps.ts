@@ -2,18 +2,22 @@ import Type from 'typebox';
 import { App, AppChange } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
-import { run, runOperation, sendItem } from '../../http/command.ts';
+import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { runOperation } from '../../operations/run-operation.ts';
+import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({ group: Name, app: Name });
 const tags = ['apps'];
 
-export const appRoutes: Routes = (app, { platform }) => {
+export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/apps',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listApps',
         tags,
@@ -29,7 +33,10 @@ export const appRoutes: Routes = (app, { platform }) => {
 
   app.get(
     '/v1/groups/:group/apps/:app',
-    { schema: { operationId: 'getApp', tags, params, response: answers({ 200: ref(App) }) } },
+    {
+      config: requires('read', 'app'),
+      schema: { operationId: 'getApp', tags, params, response: answers({ 200: ref(App) }) },
+    },
     (request, reply) => {
       const { group, app: name } = request.params;
       return sendItem(reply, platform.app(group, name), `app "${group}/${name}"`);
@@ -39,6 +46,7 @@ export const appRoutes: Routes = (app, { platform }) => {
   app.put(
     '/v1/groups/:group/apps/:app',
     {
+      config: requires('app.put', 'app'),
       schema: {
         operationId: 'putApp',
         tags,
@@ -60,6 +68,7 @@ export const appRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/groups/:group/apps/:app',
     {
+      config: requires('app.delete', 'app'),
       schema: {
         operationId: 'deleteApp',
         description: 'Removes its containers, then the app with its versions. Named volumes stay on their hosts.',

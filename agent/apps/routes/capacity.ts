@@ -1,11 +1,14 @@
 import { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/capacity.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
 
-export const capacityRoutes: Routes = (app, { platform }) => {
+export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/capacity',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'getCapacity',
         description:

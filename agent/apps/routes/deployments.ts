@@ -5,12 +5,14 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import type { Platform } from '../../daemon/platform.ts';
-import { actorOf, checkMay, noSuch, runOperation } from '../../http/command.ts';
+import { actorOf, noSuch } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, flag, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
+import { runOperation } from '../../operations/run-operation.ts';
+import type { AppsPlatform } from '../api.ts';
 import { resolveSpec } from './resolve-image.ts';
 
 const params = Type.Object({ group: Name, app: Name });
@@ -18,10 +20,11 @@ const inCluster = Type.Object({ ...params.properties, cluster: Name });
 const tags = ['deployments'];
 const path = '/v1/groups/:group/apps/:app/deployments';
 
-export const deploymentRoutes: Routes = (app, { platform }) => {
+export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     path,
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listDeployments',
         tags,
@@ -41,6 +44,7 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
   app.post(
     path,
     {
+      config: requires('app.deploy', 'app'),
       schema: {
         operationId: 'deploy',
         description:
@@ -55,7 +59,6 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      checkMay(request, 'app.deploy');
       const command = await commandOf(platform, request.params, request.body, request.signal);
       return runOperation(platform, request, reply, command);
     },
@@ -64,7 +67,7 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
   app.post(
     `${path}/plan`,
     {
-      config: { isNoCommand: true },
+      config: { ...requires('app.deploy', 'app'), isNoCommand: true },
       schema: {
         operationId: 'planDeployment',
         description:
@@ -80,7 +83,6 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
       },
     },
     async (request) => {
-      checkMay(request, 'app.deploy');
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
       const command = await commandOf(platform, request.params, request.body, signal);
       return platform.plan(command, { actor: actorOf(request), signal, withGroup: request.query.withGroup === 'true' });
@@ -90,6 +92,7 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
   app.patch(
     `${path}/:cluster`,
     {
+      config: requires('app.scale', 'app'),
       schema: {
         operationId: 'scale',
         tags,
@@ -104,14 +107,17 @@ export const deploymentRoutes: Routes = (app, { platform }) => {
 
   app.delete(
     `${path}/:cluster`,
-    { schema: { operationId: 'undeploy', tags, params: inCluster, response: answers({ 202: ref(Operation) }) } },
+    {
+      config: requires('app.undeploy', 'app'),
+      schema: { operationId: 'undeploy', tags, params: inCluster, response: answers({ 202: ref(Operation) }) },
+    },
     (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
   );
 };
 
 /** What is asked for, with what its image stands for now. */
 async function commandOf(
-  platform: Platform,
+  platform: AppsPlatform,
   app: Type.Static<typeof params>,
   { cluster = 'default', ...wanted }: Type.Static<typeof DeployRequest>,
   signal: AbortSignal,

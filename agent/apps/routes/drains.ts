@@ -4,9 +4,12 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { DrainRequest, RebalanceRequest } from '../../../protocol/schemas/move.ts';
 import { Move, Operation } from '../../../protocol/schemas/operation.ts';
-import { noSuch, run, runOperation } from '../../http/command.ts';
+import { noSuch, run } from '../../http/command.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, force, query, ref } from '../../http/schemas.ts';
+import { runOperation } from '../../operations/run-operation.ts';
+import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({
   host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'host id or name' }),
@@ -15,12 +18,13 @@ const tags = ['hosts'];
 /** Moves of one rebalance unless more are asked for. */
 const MOVES = 50;
 
-export const drainRoutes: Routes = (app, context) => {
+export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
   const { platform } = context;
 
   app.post(
     '/v1/hosts/:host/drain',
     {
+      config: requires('host.drain', 'host'),
       schema: {
         operationId: 'drainHost',
         description:
@@ -48,6 +52,7 @@ export const drainRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/hosts/:host/drain',
     {
+      config: requires('drain.cancel', 'host'),
       schema: {
         operationId: 'cancelDrain',
         description: 'The host is as before; what has moved stays where it is.',
@@ -66,6 +71,7 @@ export const drainRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/hosts/:host',
     {
+      config: requires('host.remove', 'host'),
       schema: {
         operationId: 'removeHost',
         description: 'A drained host leaves the mesh for good; with `force` any host, and what runs there is lost.',
@@ -86,6 +92,7 @@ export const drainRoutes: Routes = (app, context) => {
   app.get(
     '/v1/rebalance',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'planRebalance',
         description: 'The moves that would spread apps and use hosts evenly, and why. Nothing is moved.',
@@ -100,6 +107,7 @@ export const drainRoutes: Routes = (app, context) => {
   app.post(
     '/v1/rebalance',
     {
+      config: requires('rebalance.start', 'mesh'),
       schema: {
         operationId: 'rebalance',
         description:
@@ -116,7 +124,7 @@ export const drainRoutes: Routes = (app, context) => {
   );
 };
 
-function find({ platform }: RouteContext, idOrName: string): Host {
+function find({ platform }: RouteContext<AppsPlatform>, idOrName: string): Host {
   const host = platform.host(idOrName);
   if (host === undefined) throw noSuch(`host "${idOrName}"`);
   return host;

@@ -3,8 +3,10 @@ import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { FileDigest } from '../../../protocol/schemas/file.ts';
 import { noSuch } from '../../http/command.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers } from '../../http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
 
 /** Whoever made a version chose the bytes: a browser is to save them, and neither guess what they are nor run them. */
 const harmless = {
@@ -25,10 +27,11 @@ const bytes = {
 const typeOf = (content: Uint8Array): string =>
   isUtf8(content) && !content.includes(0) ? 'text/plain; charset=utf-8' : 'application/octet-stream';
 
-export const fileRoutes: Routes = (app, { platform }) => {
+export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/groups/:group/apps/:app/files/:sha256',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'getFile',
         description: 'The content of files of versions, by its digest.',

@@ -3,16 +3,19 @@ import { Name } from '../../../protocol/schemas/common.ts';
 import { Group, GroupChange } from '../../../protocol/schemas/group.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({ group: Name });
 const tags = ['groups'];
 
-export const groupRoutes: Routes = (app, { platform }) => {
+export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/groups',
     {
+      config: requires('read', 'group'),
       schema: {
         operationId: 'listGroups',
         tags,
@@ -30,13 +33,17 @@ export const groupRoutes: Routes = (app, { platform }) => {
 
   app.get(
     '/v1/groups/:group',
-    { schema: { operationId: 'getGroup', tags, params, response: answers({ 200: ref(Group) }) } },
+    {
+      config: requires('read', 'group'),
+      schema: { operationId: 'getGroup', tags, params, response: answers({ 200: ref(Group) }) },
+    },
     (request, reply) => sendItem(reply, platform.group(request.params.group), `group "${request.params.group}"`),
   );
 
   app.put(
     '/v1/groups/:group',
     {
+      config: requires('group.put', 'group'),
       schema: {
         operationId: 'putGroup',
         tags,
@@ -58,6 +65,7 @@ export const groupRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/groups/:group',
     {
+      config: requires('group.delete', 'group'),
       schema: {
         operationId: 'deleteGroup',
         description: 'Refused while the group has apps.',

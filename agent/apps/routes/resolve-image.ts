@@ -1,9 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { resolvedImage } from '../../../protocol/image-reference.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
-import type { Platform } from '../../daemon/platform.ts';
-import type { ResolvedImage } from '../../images/image-platform.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
+import type { AppsPlatform, ResolvedImage } from '../api.ts';
 
 /** Time for other registries to say what an image stands for. Milliseconds; the command that follows needs its own. */
 const RESOLVE_MS = 15_000;
@@ -15,7 +14,7 @@ const RESOLVE_MS = 15_000;
  * @throws ShoalError as resolveImage, at `/image` or `/spec/image`
  */
 export async function resolveSpec(
-  platform: Platform,
+  platform: Pick<AppsPlatform, 'images'>,
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
   signal: AbortSignal,
 ): Promise<{ readonly resolvedImage?: string }> {
@@ -32,7 +31,7 @@ export async function resolveSpec(
  * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable, invalid-request
  */
 export async function resolveImage(
-  platform: Platform,
+  platform: Pick<AppsPlatform, 'images'>,
   image: string,
   pointer: string,
   signal: AbortSignal,

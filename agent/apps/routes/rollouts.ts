@@ -2,17 +2,20 @@ import Type from 'typebox';
 import { RollbackRequest, RolloutAction, RolloutRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
-import { runOperation } from '../../http/command.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';
+import { runOperation } from '../../operations/run-operation.ts';
+import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({ group: Name, app: Name });
 const tags = ['rollouts'];
 
-export const rolloutRoutes: Routes = (app, { platform }) => {
+export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.post(
     '/v1/groups/:group/apps/:app/rollbacks',
     {
+      config: requires('app.rollback', 'app'),
       schema: {
         operationId: 'rollBack',
         description:
@@ -33,6 +36,7 @@ export const rolloutRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/groups/:group/apps/:app/rollout/:action',
     {
+      config: requires('app.rollout', 'app'),
       schema: {
         operationId: 'actOnRollout',
         description:

@@ -4,10 +4,12 @@ import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { checkMay, noSuch, run } from '../../http/command.ts';
+import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
 import { resolveSpec } from './resolve-image.ts';
 
 const params = Type.Object({ group: Name, app: Name });
@@ -15,7 +17,7 @@ const numberText = Type.String({ pattern: '^[1-9][0-9]{0,5}$' });
 const tags = ['versions'];
 const path = '/v1/groups/:group/apps/:app/versions';
 
-export const versionRoutes: Routes = (app, { platform }) => {
+export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   const versionsOf = ({ group, app: name }: { group: string; app: string }): readonly Version[] => {
     if (platform.app(group, name) === undefined) throw noSuch(`app "${group}/${name}"`);
     return platform.versions(group, name);
@@ -24,6 +26,7 @@ export const versionRoutes: Routes = (app, { platform }) => {
   app.get(
     path,
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listVersions',
         description: 'Newest first.',
@@ -39,6 +42,7 @@ export const versionRoutes: Routes = (app, { platform }) => {
   app.get(
     `${path}/:number`,
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'getVersion',
         tags,
@@ -57,6 +61,7 @@ export const versionRoutes: Routes = (app, { platform }) => {
   app.get(
     `${path}/:from/diff/:to`,
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'diffVersions',
         description: 'What differs between two versions: variables, labels and files one by one, contents by digest.',
@@ -78,6 +83,7 @@ export const versionRoutes: Routes = (app, { platform }) => {
   app.post(
     path,
     {
+      config: requires('version.create', 'app'),
       schema: {
         operationId: 'createVersion',
         description:
@@ -92,7 +98,6 @@ export const versionRoutes: Routes = (app, { platform }) => {
     async (request, reply) => {
       const { group, app: name } = request.params;
       const { spec } = request.body;
-      checkMay(request, 'version.create');
       const resolved = await resolveSpec(platform, { spec }, request.signal);
       const command = { kind: 'version.create', group, app: name, spec, ...resolved } as const;
       const { body } = await run(platform, request, reply, command);

@@ -4,11 +4,12 @@ import { limits } from '../../../protocol/limits.ts';
 import { formatMessage, type Message, type MessageOrText, toMessage } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
+import type { KeyPrefix, RecordKey } from './record-kind.ts';
 
 /** The steward's copy of the catalog as decisions read it: parsed values, in key order. */
 export interface ModelView {
-  get<T>(key: string): T | undefined;
-  list<T>(prefix: string): readonly { readonly key: string; readonly value: T }[];
+  get<T>(key: RecordKey<T>): T | undefined;
+  list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
 }
 
 /** Who asks, through which member, and the parts of a decision that need randomness or cryptography. */

@@ -3,7 +3,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { evictionRecords, memberRecords, tokenRecords } from '../records.ts';
 
 /** A host that shows a join token. `secretHash` is the SHA-256 of the secret it sent. */
 export interface AdmissionRequest {
@@ -19,21 +19,21 @@ export interface AdmissionRequest {
  * than it allows. The same host with the same token costs no second use: its first answer may have been lost.
  */
 export function decideAdmission(request: AdmissionRequest, view: ModelView, context: ModelContext): Verdict {
-  const token = view.get<TokenRecord>(keys.token(request.tokenId));
+  const token = view.get(tokenRecords.key(request.tokenId));
   const isRepeat = token?.usedBy.includes(request.hostId) ?? false;
   const fault = tokenFault(token, request.secretHash, isRepeat, context.nowMs);
   if (token === undefined || fault !== undefined) return refuse('token-invalid', fault ?? 'The token is unknown.');
-  if (view.get(keys.eviction(request.hostId)) !== undefined) {
+  if (view.get(evictionRecords.key(request.hostId)) !== undefined) {
     return refuse(
       'evicted',
       'This host was evicted. To bring it back, remove its data directory and join as a new host.',
     );
   }
-  const known = view.get<MemberRecord>(keys.member(request.hostId));
+  const known = view.get(memberRecords.key(request.hostId));
   const others = view
-    .list<MemberRecord>(prefixes.members)
+    .list(memberRecords.prefix())
     .map(({ value }) => value)
-    .filter(({ hostId }) => hostId !== request.hostId && view.get(keys.eviction(hostId as HostId)) === undefined);
+    .filter(({ hostId }) => hostId !== request.hostId && view.get(evictionRecords.key(hostId as HostId)) === undefined);
   if (others.some(({ name }) => name === request.name)) {
     const detail = `Another member is named ${request.name}. Choose another name, or evict that one first.`;
     return refuse('already-exists', detail);
@@ -49,12 +49,12 @@ export function decideAdmission(request: AdmissionRequest, view: ModelView, cont
     joinedWith: request.tokenId,
   };
   const used: TokenRecord = isRepeat ? token : { ...token, usedBy: [...token.usedBy, request.hostId] };
-  const primaryKey = keys.member(request.hostId);
+  const primaryKey = memberRecords.key(request.hostId);
   return {
     ok: true,
     writes: [
       { key: primaryKey, value: member },
-      { key: keys.token(token.id), value: used },
+      { key: tokenRecords.key(token.id), value: used },
     ],
     body: member,
     primaryKey,

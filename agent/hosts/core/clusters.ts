@@ -1,13 +1,11 @@
 import { limits } from '../../../protocol/limits.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { clusterRecords } from '../records.ts';
 import { constraintFaults } from './constraints.ts';
 
-export const readCluster = (view: ModelView, name: string): Cluster | undefined =>
-  view.get<Cluster>(keys.cluster(name));
+export const readCluster = (view: ModelView, name: string): Cluster | undefined => view.get(clusterRecords.key(name));
 
 const reserved = () => refuse('conflict', 'Cluster "default" is all hosts and can\'t be changed. Use another name.');
 
@@ -16,9 +14,9 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: ModelView, c
   if (command.cluster === 'default') return reserved();
   const fieldErrors = constraintFaults(command.selector, '/selector');
   if (fieldErrors.length > 0) return refuse('invalid-request', "The selector can't be used.", fieldErrors);
-  const key = keys.cluster(command.cluster);
+  const key = clusterRecords.key(command.cluster);
   const before = readCluster(view, command.cluster);
-  if (before === undefined && view.list(prefixes.clusters).length >= limits.clusters) {
+  if (before === undefined && view.list(clusterRecords.prefix()).length >= limits.clusters) {
     return refuse('conflict', `The mesh has ${limits.clusters} clusters, the most it may have. Delete one first.`);
   }
   const cluster: Cluster = {
@@ -29,18 +27,11 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: ModelView, c
   return { ok: true, writes: [{ key, value: cluster }], body: cluster, primaryKey: key };
 }
 
-/** Deletes a cluster in which nothing is deployed. */
+/** Deletes a cluster. The caller checks that it is not in use. */
 export function deleteCluster(command: CommandOf<'cluster.delete'>, view: ModelView): Verdict {
   if (command.cluster === 'default') return reserved();
-  const key = keys.cluster(command.cluster);
+  const key = clusterRecords.key(command.cluster);
   const cluster = readCluster(view, command.cluster);
   if (cluster === undefined) return refuse('not-found', `There is no cluster "${command.cluster}".`);
-  const user = view
-    .list<App>(prefixes.apps)
-    .find(({ value }) => value.deployments.some((deployment) => deployment.cluster === command.cluster));
-  if (user !== undefined) {
-    const app = `${user.value.group}/${user.value.name}`;
-    return refuse('conflict', `App "${app}" is deployed in cluster "${command.cluster}". Undeploy it there first.`);
-  }
   return { ok: true, writes: [{ key, value: undefined }], body: cluster, primaryKey: key };
 }

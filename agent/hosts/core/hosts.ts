@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import { type ModelContext, type ModelView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { hostIntentRecords } from '../records.ts';
 import { activeMember, evictMember } from './members.ts';
 
 /** Labels that say what a host is; one that was set over them would have containers go where they can't run. */
@@ -14,7 +14,7 @@ const FACTS: ReadonlySet<string> = new Set('host arch os distro kernel cores mem
 export function setHost(command: CommandOf<'host.set'>, view: ModelView): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
-  const key = keys.host(command.hostId);
+  const key = hostIntentRecords.key(command.hostId);
   const before = intentOf(view, command.hostId);
   if (before.drain !== undefined && command.cordoned === false) {
     const detail = `Host "${found.member.name}" is being drained by operation ${before.drain.operationId}. Cancel that first.`;
@@ -46,7 +46,7 @@ export function setHost(command: CommandOf<'host.set'>, view: ModelView): Verdic
 
 /** What operators want of a host; nothing special unless they said so. */
 export const intentOf = (view: Pick<ModelView, 'get'>, hostId: HostId): HostIntent =>
-  view.get<HostIntent>(keys.host(hostId)) ?? { hostId, labels: {}, cordoned: false };
+  view.get(hostIntentRecords.key(hostId)) ?? { hostId, labels: {}, cordoned: false };
 
 /** A host leaves the mesh for good. Unless forced, only one that was drained and has got nothing since. */
 export function removeHost(command: CommandOf<'host.remove'>, view: ModelView, context: ModelContext): Verdict {

@@ -9,14 +9,14 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { evictionRecords, memberRecords } from '../records.ts';
 
 const isEvicted = (view: ModelView, hostId: string): boolean =>
-  view.get<Eviction>(keys.eviction(hostId as HostId)) !== undefined;
+  view.get(evictionRecords.key(hostId as HostId)) !== undefined;
 
 /** The member if it belongs to the mesh, or why it does not. */
 export function activeMember(view: ModelView, hostId: HostId): { ok: true; member: MemberRecord } | Refused {
-  const member = view.get<MemberRecord>(keys.member(hostId));
+  const member = view.get(memberRecords.key(hostId));
   const fieldErrors = [{ pointer: '/hostId', detail: 'not a member' }];
   if (member === undefined) return refuse('not-found', `No host ${hostId} has joined this mesh.`, fieldErrors);
   if (isEvicted(view, hostId)) {
@@ -35,12 +35,12 @@ export function evictMember(
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
   const others = view
-    .list<MemberRecord>(prefixes.members)
+    .list(memberRecords.prefix())
     .filter(({ value }) => value.hostId !== command.hostId && !isEvicted(view, value.hostId));
   if (others.length === 0) {
     return refuse('conflict', `Host "${found.member.name}" is the only member left. Uninstall its agent instead.`);
   }
-  const key = keys.eviction(command.hostId);
+  const key = evictionRecords.key(command.hostId);
   const eviction: Eviction = {
     hostId: command.hostId,
     reason: command.reason ?? '',

@@ -10,7 +10,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { tokenRecords } from '../records.ts';
 
 /** What people see of a join token: never its secret, not even hashed. */
 export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token => token;
@@ -19,7 +19,7 @@ export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token
 export function createToken(command: CommandOf<'token.create'>, view: ModelView, context: ModelContext): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
   const stale = staleTokens(view, context.nowMs);
-  if (view.list(prefixes.tokens).length - stale.length >= limits.joinTokens) {
+  if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
     const detail = `The mesh has ${limits.joinTokens} join tokens, the most it may have. Expired ones go after some days.`;
     return refuse('conflict', detail);
   }
@@ -33,7 +33,7 @@ export function createToken(command: CommandOf<'token.create'>, view: ModelView,
     usedBy: [],
     revoked: false,
   };
-  const key = keys.token(token.id);
+  const key = tokenRecords.key(token.id);
   return { ok: true, writes: [{ key, value: token }, ...stale], body: tokenView(token), primaryKey: key };
 }
 
@@ -41,15 +41,15 @@ export function createToken(command: CommandOf<'token.create'>, view: ModelView,
 function staleTokens(view: ModelView, nowMs: number): Write[] {
   const expiredBefore = new Date(nowMs - limits.operationRetentionMs).toISOString();
   return view
-    .list<TokenRecord>(prefixes.tokens)
+    .list(tokenRecords.prefix())
     .filter(({ value }) => value.expiresAt < expiredBefore)
     .map(({ key }) => ({ key, value: undefined }));
 }
 
 /** Makes a join token useless. Hosts that joined with it stay members. Revoking twice changes nothing. */
 export function revokeToken(command: CommandOf<'token.revoke'>, view: ModelView): Verdict {
-  const key = keys.token(command.tokenId);
-  const before = view.get<TokenRecord>(key);
+  const key = tokenRecords.key(command.tokenId);
+  const before = view.get(key);
   if (before === undefined) return refuse('not-found', `There is no join token ${command.tokenId}.`);
   const token: TokenRecord = { ...before, revoked: true };
   const writes = before.revoked ? [] : [{ key, value: token }];

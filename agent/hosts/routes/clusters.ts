@@ -3,18 +3,21 @@ import { Cluster, ClusterChange } from '../../../protocol/schemas/cluster.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ cluster: Name });
 const tags = ['clusters'];
 
-export const clusterRoutes: Routes = (app, context) => {
+export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     '/v1/clusters',
     {
+      config: requires('read', 'cluster'),
       schema: {
         operationId: 'listClusters',
         description: 'Without `default`, which is all hosts and has no record.',
@@ -33,7 +36,10 @@ export const clusterRoutes: Routes = (app, context) => {
 
   app.get(
     '/v1/clusters/:cluster',
-    { schema: { operationId: 'getCluster', tags, params, response: answers({ 200: ref(Cluster) }) } },
+    {
+      config: requires('read', 'cluster'),
+      schema: { operationId: 'getCluster', tags, params, response: answers({ 200: ref(Cluster) }) },
+    },
     (request, reply) => {
       const { cluster } = request.params;
       return sendItem(reply, find(context, cluster), `cluster "${cluster}"`);
@@ -43,6 +49,7 @@ export const clusterRoutes: Routes = (app, context) => {
   app.put(
     '/v1/clusters/:cluster',
     {
+      config: requires('cluster.put', 'cluster'),
       schema: {
         operationId: 'putCluster',
         tags,
@@ -64,6 +71,7 @@ export const clusterRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/clusters/:cluster',
     {
+      config: requires('cluster.delete', 'cluster'),
       schema: {
         operationId: 'deleteCluster',
         description: 'Refused while something is deployed in it.',
@@ -79,4 +87,5 @@ export const clusterRoutes: Routes = (app, context) => {
   );
 };
 
-const find = ({ platform }: RouteContext, name: string) => platform.clusters().find(({ item }) => item.name === name);
+const find = ({ platform }: RouteContext<HostsPlatform>, name: string) =>
+  platform.clusters().find(({ item }) => item.name === name);

@@ -3,15 +3,17 @@ import { Host, HostChange } from '../../../protocol/schemas/host.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { ListChanges } from '../../http/list-changes.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, pageOrChangesOf, pageQuery, query, ref, sinceQuery } from '../../http/schemas.ts';
+import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({
   host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'host id or name' }),
 });
 const tags = ['hosts'];
 
-export const hostRoutes: Routes = (app, context) => {
+export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
   const { platform } = context;
   const changes = new ListChanges<Host>({
     platform,
@@ -24,6 +26,7 @@ export const hostRoutes: Routes = (app, context) => {
   app.get(
     '/v1/hosts',
     {
+      config: requires('read', 'host'),
       schema: {
         operationId: 'listHosts',
         tags,
@@ -39,13 +42,17 @@ export const hostRoutes: Routes = (app, context) => {
 
   app.get(
     '/v1/hosts/:host',
-    { schema: { operationId: 'getHost', tags, params, response: answers({ 200: ref(Host) }) } },
+    {
+      config: requires('read', 'host'),
+      schema: { operationId: 'getHost', tags, params, response: answers({ 200: ref(Host) }) },
+    },
     (request) => find(context, request.params.host),
   );
 
   app.patch(
     '/v1/hosts/:host',
     {
+      config: requires('host.set', 'host'),
       schema: {
         operationId: 'changeHost',
         description: "Sets operators' labels and whether the host takes new containers.",
@@ -63,7 +70,7 @@ export const hostRoutes: Routes = (app, context) => {
   );
 };
 
-function find({ platform }: RouteContext, idOrName: string): Host {
+function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Host {
   const host = platform.host(idOrName);
   if (host === undefined) throw noSuch(`host "${idOrName}"`);
   return host;

@@ -4,16 +4,19 @@ import { Member } from '../../../protocol/schemas/host.ts';
 import { EvictRequest } from '../../../protocol/schemas/member.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ member: HostIdSchema });
 const tags = ['members'];
 
-export const memberRoutes: Routes = (app, { platform }) => {
+export const memberRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/members',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listMembers',
         tags,
@@ -27,6 +30,7 @@ export const memberRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/members/:member',
     {
+      config: requires('member.evict', 'host'),
       schema: {
         operationId: 'evictMember',
         description: 'Shuts a host out for good. Its containers are replaced elsewhere.',

@@ -3,17 +3,20 @@ import { TokenIdSchema } from '../../../protocol/schemas/common.ts';
 import { CreatedToken, Token, TokenRequest } from '../../../protocol/schemas/join-token.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ token: TokenIdSchema });
 const tags = ['tokens'];
 
 /** Join tokens. */
-export const tokenRoutes: Routes = (app, { platform }) => {
+export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/tokens',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listTokens',
         tags,
@@ -27,6 +30,7 @@ export const tokenRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/tokens',
     {
+      config: requires('token.create', 'mesh'),
       schema: {
         operationId: 'createToken',
         description: 'The answer holds the token itself, this once.',
@@ -44,6 +48,7 @@ export const tokenRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/tokens/:token',
     {
+      config: requires('token.revoke', 'mesh'),
       schema: {
         operationId: 'revokeToken',
         description: 'Hosts that joined with it stay members.',

@@ -1,22 +1,18 @@
 import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
-import {
-  type ImageOperationRecord,
-  isImageOperation,
-  type OperationRecord,
-} from '../../../protocol/schemas/operation.ts';
+import { type ImageOperationRecord, isImageOperation } from '../../../protocol/schemas/operation.ts';
 import { readOperation } from '../../apps/core/operations.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { manifestRecords } from '../records.ts';
 
 /** Brings an image to hosts. */
 export function preheat(command: CommandOf<'image.preheat'>, view: ModelView, context: ModelContext): Verdict {
   const { repository, digest, image: reference, hosts } = command;
-  if (view.get<ManifestRecord>(keys.manifest(repository, digest)) === undefined) {
+  if (view.get(manifestRecords.key(repository, digest)) === undefined) {
     const fieldErrors = [{ pointer: '/image', detail: 'no such image' }];
     return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
   }
@@ -33,7 +29,7 @@ export const collect = ({ hosts, graceMs }: CommandOf<'image.gc'>, view: ModelVi
 
 /** Asks for the end of a running operation on images. Asked again, nothing changes. */
 export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: ModelView): Verdict {
-  const key = keys.operation(command.operationId);
+  const key = operationRecords.key(command.operationId);
   const before = readOperation(view, command.operationId);
   if (before === undefined || !isImageOperation(before)) {
     return refuse('not-found', `There is no operation ${command.operationId} on images.`);
@@ -57,7 +53,7 @@ function start(wish: Asked, view: ModelView, context: ModelContext): Verdict {
   const running = runningImageOperations(view);
   const same = running.find((operation) => isSame(operation, asked));
   if (same !== undefined) {
-    return { ok: true, writes: [], body: same, primaryKey: keys.operation(same.id), operation: same };
+    return { ok: true, writes: [], body: same, primaryKey: operationRecords.key(same.id), operation: same };
   }
   if (running.length >= limits.imageOperations) {
     const detail = `${running.length} operations on images are running, the most there may be. Wait for one, or cancel one.`;
@@ -72,14 +68,14 @@ function start(wish: Asked, view: ModelView, context: ModelContext): Verdict {
     actor: context.actorId,
     acceptedBy: context.acceptedBy,
   };
-  const key = keys.operation(operation.id);
+  const key = operationRecords.key(operation.id);
   return { ok: true, writes: [{ key, value: operation }], body: operation, primaryKey: key, operation };
 }
 
 /** Those that have not ended, oldest first. */
 export const runningImageOperations = (view: Pick<ModelView, 'list'>): readonly ImageOperationRecord[] =>
   view
-    .list<OperationRecord>(prefixes.operations)
+    .list(operationRecords.prefix())
     .flatMap(({ value }) => (isImageOperation(value) && value.state === 'running' ? [value] : []));
 
 const isSame = (running: ImageOperationRecord, asked: Asked): boolean =>

@@ -1,13 +1,13 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ImageSettings } from '../../../protocol/schemas/image.ts';
 import { type ModelContext, type ModelView, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { imageSettingsRecord } from '../records.ts';
 
 /** Sets bounds for moving layers; what is left out stays, null lifts a bound. */
 export function setImages(command: CommandOf<'images.set'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.imageSettings;
+  const key = imageSettingsRecord.key();
   const { kind: _kind, ...changes } = command;
-  const { updatedAt: _at, ...before } = view.get<ImageSettings>(key) ?? { updatedAt: '' };
+  const { updatedAt: _at, ...before } = view.get(key) ?? { updatedAt: '' };
   const set = Object.entries({ ...before, ...changes }).filter(([, rate]) => typeof rate === 'number');
   const settings: ImageSettings = { ...Object.fromEntries(set), updatedAt: timestamp(context) };
   return { ok: true, writes: [{ key, value: settings }], body: settings, primaryKey: key };

@@ -1,12 +1,13 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../protocol/image-reference.ts';
-import type { App, Deployment } from '../../../protocol/schemas/app.ts';
+import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
-import { isImageOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
+import { isImageOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
+import { appRecords, versionRecords } from '../../apps/records.ts';
 import type { ModelView } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
-import { digestsOf } from './reachable.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { digestsOf } from '../../runtime/core/image-digests.ts';
 
 /** What was brought to hosts ahead of its deploy is kept there for so long. */
 const PREHEATED_MS = 24 * 3_600_000;
@@ -15,17 +16,17 @@ const PREHEATED_MS = 24 * 3_600_000;
 export function neededOnHosts(view: Pick<ModelView, 'list'>, nowMs: number): ReadonlySet<Digest> {
   const wanted = new Set(
     view
-      .list<App>(prefixes.apps)
+      .list(appRecords.prefix())
       .flatMap(({ value: { group, name, deployments } }) =>
-        deployments.flatMap(versionsOf).map((number) => keys.version(group, name, number)),
+        deployments.flatMap(versionsOf).map((number) => versionRecords.key(group, name, number)),
       ),
   );
   const versions = view
-    .list<Version>(prefixes.versions)
+    .list(versionRecords.prefix())
     .filter(({ key }) => wanted.has(key))
     .map(({ value: { spec, resolvedImage } }) => ({ image: spec.image, resolvedImage }));
   const preheated = view
-    .list<OperationRecord>(prefixes.operations)
+    .list(operationRecords.prefix())
     .filter(({ value }) => nowMs - Date.parse(value.createdAt) < PREHEATED_MS)
     .flatMap(({ value }) => (isImageOperation(value) && value.image !== undefined ? [value.image.digest] : []));
   return new Set([...digestsOf(versions), ...preheated]);
@@ -40,7 +41,7 @@ const versionsOf = ({ version, rollout, reached = [] }: Deployment): readonly nu
 /** App versions that run by a digest of a repository: `app "group/app", version 3` by digest. The last one of each. */
 export function usersOf(view: ModelView, repository: string): ReadonlyMap<Digest, string> {
   const users = new Map<Digest, string>();
-  for (const { value } of view.list<Version>(prefixes.versions)) {
+  for (const { value } of view.list(versionRecords.prefix())) {
     const digest = digestUsed(value, repository);
     if (digest !== undefined) users.set(digest, `app "${value.group}/${value.app}", version ${value.number}`);
   }

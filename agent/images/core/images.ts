@@ -8,10 +8,10 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { manifestRecords, tagRecords } from '../records.ts';
 import { needOf, usersOf } from './image-use.ts';
 import { quotaFault } from './quotas.ts';
-import { manifestsOf, tagsOf } from './records.ts';
+import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { subjectOf } from './retention.ts';
 import { setTag } from './tags.ts';
 
@@ -27,8 +27,8 @@ const RENEWED_MS = 30 * 60_000;
  */
 export function pushImage(command: CommandOf<'image.push'>, view: ModelView, context: ModelContext): Verdict {
   const { repository, tag, manifest: facts } = command;
-  const key = keys.manifest(repository, facts.digest);
-  const before = view.get<ManifestRecord>(key);
+  const key = manifestRecords.key(repository, facts.digest);
+  const before = view.get(key);
   const isCounted = before !== undefined && before.unneededSince === undefined;
   const fault = isCounted ? undefined : quotaFault(repository, facts, view);
   if (fault !== undefined) return fault;
@@ -37,7 +37,7 @@ export function pushImage(command: CommandOf<'image.push'>, view: ModelView, con
   if (tag === undefined) return { ok: true, writes, body: {}, primaryKey: key };
   const set = setTag({ repository, tag }, facts, view, context);
   if (!set.ok) return set;
-  return { ok: true, writes: [...writes, ...set.writes], body: {}, primaryKey: keys.tag(repository, tag) };
+  return { ok: true, writes: [...writes, ...set.writes], body: {}, primaryKey: tagRecords.key(repository, tag) };
 }
 
 const newManifest = ({ repository, manifest }: CommandOf<'image.push'>, context: ModelContext): ManifestRecord => ({
@@ -58,8 +58,8 @@ function renewed(before: ManifestRecord, context: ModelContext): ManifestRecord 
 /** Deletes a manifest with all its tags, unless something needs it; by force also then. */
 export function deleteImage(command: CommandOf<'image.delete'>, view: ModelView): Verdict {
   const { repository, digest } = command;
-  const key = keys.manifest(repository, digest);
-  if (view.get<ManifestRecord>(key) === undefined) {
+  const key = manifestRecords.key(repository, digest);
+  if (view.get(key) === undefined) {
     const fieldErrors = [{ pointer: '/digest', detail: 'no such manifest' }];
     return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
   }
@@ -71,7 +71,7 @@ export function deleteImage(command: CommandOf<'image.delete'>, view: ModelView)
   }
   // With it goes what tags say about it, such as its signature.
   const own = tags.filter(({ tag, digest: named }) => named === digest || subjectOf(tag) === digest);
-  const writes = [key, ...own.map(({ tag }) => keys.tag(repository, tag))].map((each) => ({
+  const writes = [key, ...own.map(({ tag }) => tagRecords.key(repository, tag))].map((each) => ({
     key: each,
     value: undefined,
   }));

@@ -10,19 +10,19 @@ import {
   type Verdict,
 } from '../../catalog/core/verdict.ts';
 import { humanBytes } from '../../lib/core/format.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { manifestRecords, namespaceRecords } from '../records.ts';
 import { blobsOf, sizeOfDifferent } from './sizes.ts';
 
 const NAMESPACES_MAX = 1_000;
 
 /** Sets or lifts the quota of a namespace. */
 export function putNamespace(command: CommandOf<'namespace.put'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.namespace(command.namespace);
+  const key = namespaceRecords.key(command.namespace);
   if (upstreamOf(`${command.namespace}/any`) !== undefined) {
     const fault = { pointer: '/namespace', detail: 'names another registry' };
     return refuse('invalid-request', 'What is fetched from other registries is a cache and has no quota.', [fault]);
   }
-  if (view.get(key) === undefined && view.list(prefixes.namespaces).length >= NAMESPACES_MAX) {
+  if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= NAMESPACES_MAX) {
     return refuse('conflict', `The mesh has ${NAMESPACES_MAX} namespaces with a quota, the most it may have.`);
   }
   const namespace: NamespaceRecord = {
@@ -51,9 +51,9 @@ export const countedIn = (namespace: string, manifests: readonly ManifestRecord[
 export function quotaFault(repository: string, manifest: ManifestFacts, view: ModelView): Refused | undefined {
   if (upstreamOf(repository) !== undefined) return undefined;
   const namespace = namespaceOf(repository);
-  const quotaBytes = view.get<NamespaceRecord>(keys.namespace(namespace))?.quotaBytes;
+  const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;
   if (quotaBytes === undefined) return undefined;
-  const manifests = view.list<ManifestRecord>(prefixes.manifests).map(({ value }) => value);
+  const manifests = view.list(manifestRecords.prefix()).map(({ value }) => value);
   const blobs = countedIn(namespace, manifests).flatMap(blobsOf);
   const beforeBytes = sizeOfDifferent(blobs);
   const afterBytes = sizeOfDifferent([...blobs, ...blobsOf(manifest)]);

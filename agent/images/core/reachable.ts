@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { parseImageReference, parseResolvedImage, upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
+import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 import { blobsOf } from './sizes.ts';
 
 const DAY_MS = 86_400_000;
@@ -10,14 +11,6 @@ const UPSTREAM_KEPT_MS = 7 * DAY_MS;
 const UPSTREAM_TAG_KEPT_MS = 30 * DAY_MS;
 /** Their tags are written down anew when they are asked for this long after: a write a day tells which are in use. */
 const UPSTREAM_TAG_RENEWED_MS = DAY_MS;
-
-/** What an app version or a container runs. */
-export interface ImageUse {
-  /** As people wrote it. */
-  readonly image: string;
-  /** What that stood for. */
-  readonly resolvedImage?: string | undefined;
-}
 
 type Dated = Pick<TagRecord, 'repository' | 'pushedAt'>;
 
@@ -83,18 +76,6 @@ export const isExpired = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowM
 
 /** Whether it is time to write down that a tag of another registry is still asked for. */
 export const isToRenew = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_RENEWED_MS;
-
-/** The images that are run, as far as they are known by a digest. */
-export function digestsOf(uses: Iterable<ImageUse>): ReadonlySet<Digest> {
-  const digests = new Set<Digest>();
-  for (const { image, resolvedImage } of uses) {
-    const written = parseImageReference(image)?.digest;
-    const resolved = parseResolvedImage(resolvedImage ?? '')?.digest;
-    if (resolved !== undefined) digests.add(resolved);
-    if (written !== undefined) digests.add(written);
-  }
-  return digests;
-}
 
 /** The manifests of all repositories, and which of them are reached. */
 class Graph {

@@ -1,9 +1,9 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
 import { usersOf } from './image-use.ts';
-import { manifestsOf, tagsOf } from './records.ts';
+import { manifestsOf, tagsOf } from './repository-contents.ts';
 
 const REPOSITORIES_MAX = 10_000;
 /** Keys of records that one command may delete: what is remembered of it names them all. Characters. */
@@ -11,9 +11,9 @@ const DELETED_CHARS_MAX = 192 * 1_024;
 
 /** Says what people want of a repository; what is left out stays, null takes the retention rules away. */
 export function putRepository(command: CommandOf<'repository.put'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.repository(command.repository);
-  const before = view.get<RepositoryRecord>(key);
-  if (before === undefined && view.list(prefixes.repositories).length >= REPOSITORIES_MAX) {
+  const key = repositoryRecords.key(command.repository);
+  const before = view.get(key);
+  if (before === undefined && view.list(repositoryRecords.prefix()).length >= REPOSITORIES_MAX) {
     return refuse('conflict', `${REPOSITORIES_MAX} repositories have rules or a description, the most that may.`);
   }
   const retention = command.retention === undefined ? before?.retention : command.retention;
@@ -30,13 +30,13 @@ export function putRepository(command: CommandOf<'repository.put'>, view: ModelV
 /** Deletes a repository with all its tags and manifests, unless an app version runs one of them; by force also then. */
 export function deleteRepository(command: CommandOf<'repository.delete'>, view: ModelView): Verdict {
   const { repository: name } = command;
-  const key = keys.repository(name);
-  const record = view.get<RepositoryRecord>(key);
+  const key = repositoryRecords.key(name);
+  const record = view.get(key);
   const manifests = manifestsOf(view, name);
   const found = [
     ...(record === undefined ? [] : [key]),
-    ...tagsOf(view, name).map(({ tag }) => keys.tag(name, tag)),
-    ...manifests.map(({ digest }) => keys.manifest(name, digest)),
+    ...tagsOf(view, name).map(({ tag }) => tagRecords.key(name, tag)),
+    ...manifests.map(({ digest }) => manifestRecords.key(name, digest)),
   ];
   if (found.length === 0) {
     return refuse('not-found', `There is no repository "${name}".`, [

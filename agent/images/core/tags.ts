@@ -12,9 +12,9 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { manifestRecords, tagRecords } from '../records.ts';
 import { isToRenew } from './reachable.ts';
-import { manifestsOf, tagsOf } from './records.ts';
+import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { reachedFrom } from './sizes.ts';
 
 /**
@@ -29,8 +29,8 @@ export function setTag(
 ): { readonly ok: true; readonly writes: readonly Write[] } | Refused {
   const { repository, tag } = names;
   const { digest } = manifest;
-  const key = keys.tag(repository, tag);
-  const before = view.get<TagRecord>(key);
+  const key = tagRecords.key(repository, tag);
+  const before = view.get(key);
   const push = { pushedAt: timestamp(context), pushedBy: context.actorId, pushedTo: context.acceptedBy };
   if (before?.digest === digest) {
     const isNews = upstreamOf(repository) === undefined || isToRenew(before, context.nowMs);
@@ -57,8 +57,8 @@ const historyAfter = ({ digest, pushedAt, pushedBy, history }: TagRecord): TagRe
 
 /** Takes a tag away; the manifest stays until nothing needs it. */
 export function untagImage(command: CommandOf<'image.untag'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.tag(command.repository, command.tag);
-  const digest = view.get<TagRecord>(key)?.digest;
+  const key = tagRecords.key(command.repository, command.tag);
+  const digest = view.get(key)?.digest;
   if (digest === undefined) {
     const fieldErrors = [{ pointer: '/tag', detail: `no tag "${command.tag}"` }];
     return refuse('not-found', `Repository "${command.repository}" has no tag "${command.tag}".`, fieldErrors);
@@ -91,7 +91,7 @@ function abandon(
   return reached(digest)
     .filter((manifest) => !needed.has(manifest) && manifest.unneededSince === undefined)
     .map((manifest) => ({
-      key: keys.manifest(repository, manifest.digest),
+      key: manifestRecords.key(repository, manifest.digest),
       value: { ...manifest, unneededSince: timestamp(context) },
     }));
 }

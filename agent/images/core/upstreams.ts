@@ -3,7 +3,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Upstream, UpstreamRecord } from '../../../protocol/schemas/image.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { upstreamRecords } from '../records.ts';
 
 /** An upstream as people see it: the password, sealed as it is, stays inside. */
 export const upstreamView = ({ sealedPassword, ...shown }: UpstreamRecord): Upstream => ({
@@ -22,9 +22,9 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: ModelView,
       { pointer: '/host', detail: why },
     ]);
   }
-  const key = keys.upstream(host);
-  const before = view.get<UpstreamRecord>(key);
-  if (before === undefined && view.list(prefixes.upstreams).length >= limits.upstreams) {
+  const key = upstreamRecords.key(host);
+  const before = view.get(key);
+  if (before === undefined && view.list(upstreamRecords.prefix()).length >= limits.upstreams) {
     return refuse(
       'conflict',
       `The mesh has ${limits.upstreams} other registries, the most it may have. Delete one first.`,
@@ -55,8 +55,8 @@ const next = <T>(change: T | null | undefined, before: T | undefined): T | undef
 
 /** Forgets the address and the login of a registry. Its images can still be pulled if it asks for neither. */
 export function deleteUpstream(command: CommandOf<'upstream.delete'>, view: ModelView): Verdict {
-  const key = keys.upstream(command.host);
-  const upstream = view.get<UpstreamRecord>(key);
+  const key = upstreamRecords.key(command.host);
+  const upstream = view.get(key);
   if (upstream === undefined) {
     return refuse('not-found', `Nothing is set for the registry "${command.host}".`, [
       { pointer: '/host', detail: `no registry "${command.host}"` },

@@ -1,22 +1,23 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
+import { versionRecords } from '../../apps/records.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
 import { stewardOf } from '../../mesh/core/rendezvous.ts';
+import type { ImageUse } from '../../runtime/core/image-digests.ts';
 import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
 import type { ImageCalls } from '../calls.ts';
-import { type ImageUse, isExpired, type Reachable, reachable } from '../core/reachable.ts';
+import { isExpired, type Reachable, reachable } from '../core/reachable.ts';
 import { tagsToDelete } from '../core/retention.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
 import type { Holdings } from './holdings.ts';
 import type { Replication } from './replication.ts';
 import { UNNAMED_KEPT_MS } from './unnamed-blobs.ts';
@@ -163,7 +164,7 @@ export class Garbage {
   /** In step with pushes to the repository, so what was tagged a moment ago stays. */
   async #change(repository: string, draw: () => readonly Write[]): Promise<number> {
     let count = 0;
-    await this.#parts.steward.change(keys.repository(repository), () => {
+    await this.#parts.steward.change(repositoryRecords.key(repository), () => {
       const writes = draw();
       count = writes.length;
       return writes;
@@ -183,13 +184,13 @@ export class Garbage {
     // Once without the tags that no rule keeps, so that their images go in the same sweep.
     const untagged = new Set(retention === undefined ? [] : tagsToDelete(tags, retention, judge(tags).gone));
     const { gone, outdated } = judge(tags.filter(({ tag }) => !untagged.has(tag)));
-    const deletions = [...gone].map((digest) => ({ key: keys.manifest(repository, digest), value: undefined }));
+    const deletions = [...gone].map((digest) => ({ key: manifestRecords.key(repository, digest), value: undefined }));
     const dangling = tags.filter(
       (tag) => untagged.has(tag.tag) || gone.has(tag.digest) || isExpired(tag, clock.nowMs()),
     );
-    const untags = dangling.map(({ tag }) => ({ key: keys.tag(repository, tag), value: undefined }));
+    const untags = dangling.map(({ tag }) => ({ key: tagRecords.key(repository, tag), value: undefined }));
     const corrections = outdated.map((manifest) => ({
-      key: keys.manifest(repository, manifest.digest),
+      key: manifestRecords.key(repository, manifest.digest),
       value: manifest,
     }));
     return [...untags, ...deletions, ...corrections].slice(0, WRITES_MAX);
@@ -239,15 +240,13 @@ export class Garbage {
 
   #uses(): ImageUse[] {
     const { catalog, view } = this.#parts;
-    const versions = catalog
-      .list<Version>(prefixes.versions)
-      .map(({ value }) => ({ ...value, image: value.spec.image }));
+    const versions = catalog.list(versionRecords.prefix()).map(({ value }) => ({ ...value, image: value.spec.image }));
     return [...versions, ...view.containers()];
   }
 
   #isSteward(repository: string): boolean {
     const { peers } = this.#parts;
-    return stewardOf(keys.repository(repository), peers.alive()) === peers.hostId;
+    return stewardOf(repositoryRecords.key(repository), peers.alive()) === peers.hostId;
   }
 
   #pause(delayMs: number): Promise<void> {

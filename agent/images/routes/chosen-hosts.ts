@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
-import type { Platform } from '../../daemon/platform.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 /** Which hosts a request means. Neither: all. */
 export interface HostChoice {
@@ -18,7 +18,7 @@ export interface HostChoice {
  *
  * @throws ShoalError invalid-request, not-found, or conflict, with the field
  */
-export function chosenHosts(platform: Platform, { hosts, cluster }: HostChoice): HostId[] {
+export function chosenHosts(platform: ImagesPlatform, { hosts, cluster }: HostChoice): HostId[] {
   if (hosts !== undefined && cluster !== undefined) {
     throw new ShoalError('invalid-request', 'Name hosts or a cluster, not both.', {
       fieldErrors: [{ pointer: '/cluster', detail: 'not together with hosts' }],
@@ -28,7 +28,7 @@ export function chosenHosts(platform: Platform, { hosts, cluster }: HostChoice):
   return [...new Set(found.map(({ id }) => id))].sort(compareText);
 }
 
-function namedHosts(platform: Platform, names: readonly string[]): Host[] {
+function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] {
   const found = names.map((name, index) => {
     const host = platform.host(name);
     if (host !== undefined) return host;
@@ -43,7 +43,7 @@ function namedHosts(platform: Platform, names: readonly string[]): Host[] {
   });
 }
 
-function hostsHere(platform: Platform, cluster: string | undefined): Host[] {
+function hostsHere(platform: ImagesPlatform, cluster: string | undefined): Host[] {
   const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, cluster);
   const found = platform.hosts().filter((host) => isHere(host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
@@ -54,7 +54,7 @@ function hostsHere(platform: Platform, cluster: string | undefined): Host[] {
   });
 }
 
-function selectorOf(platform: Platform, name: string) {
+function selectorOf(platform: ImagesPlatform, name: string) {
   const cluster = platform.clusters().find(({ item }) => item.name === name);
   if (cluster !== undefined) return cluster.item.selector;
   throw new ShoalError('not-found', `There is no cluster "${name}".`, {

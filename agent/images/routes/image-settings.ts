@@ -2,21 +2,27 @@ import { HostImageUsage, ImageSettings } from '../../../protocol/schemas/image.t
 import { ImageSettingsChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 const tags = ['images'];
 
-export const imageSettingsRoutes: Routes = (app, { platform }) => {
+export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.get(
     '/v1/image-settings',
-    { schema: { operationId: 'getImageSettings', tags, response: answers({ 200: ref(ImageSettings) }) } },
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getImageSettings', tags, response: answers({ 200: ref(ImageSettings) }) },
+    },
     () => platform.images.settings(),
   );
 
   app.patch(
     '/v1/image-settings',
     {
+      config: requires('images.set', 'mesh'),
       schema: {
         operationId: 'changeImageSettings',
         description: 'How fast each host may move layers. Holds at once, also for what is under way.',
@@ -34,6 +40,7 @@ export const imageSettingsRoutes: Routes = (app, { platform }) => {
   app.get(
     '/v1/image-usage',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listImageUsage',
         description: 'What the blob stores of the hosts take, as each last said.',

@@ -2,18 +2,21 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../protocol/schemas/image-requests.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { resolveImage } from '../../apps/routes/resolve-image.ts';
-import { checkMay, runOperation } from '../../http/command.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';
+import { runOperation } from '../../operations/run-operation.ts';
+import type { ImagesPlatform } from '../api.ts';
 import { chosenHosts } from './chosen-hosts.ts';
 
 const tags = ['images'];
 
 /** Work on images that hosts do, each its part. */
-export const imageWorkRoutes: Routes = (app, { platform }) => {
+export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.post(
     '/v1/images/preheat',
     {
+      config: requires('image.preheat', 'namespace'),
       schema: {
         operationId: 'preheatImage',
         description: 'Brings what an image stands for now to hosts, before something runs it there.',
@@ -23,7 +26,6 @@ export const imageWorkRoutes: Routes = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      checkMay(request, 'image.preheat');
       const { image } = request.body;
       const hosts = chosenHosts(platform, request.body);
       const found = await resolveImage(platform, image, '/image', request.signal);
@@ -41,6 +43,7 @@ export const imageWorkRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/images/verify',
     {
+      config: requires('image.verify', 'mesh'),
       schema: {
         operationId: 'verifyImages',
         description:
@@ -59,6 +62,7 @@ export const imageWorkRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/images/collect',
     {
+      config: requires('image.gc', 'mesh'),
       schema: {
         operationId: 'collectImages',
         tags,

@@ -4,8 +4,10 @@ import { TAG_PATTERN } from '../../../protocol/image-reference.ts';
 import { BlobLocation, Image, ImageDetail, RepositoryName } from '../../../protocol/schemas/image.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, force, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 import { findRepository } from './repositories.ts';
 
 const inRepository = Type.Object({ repository: RepositoryName });
@@ -20,12 +22,13 @@ const params = Type.Object({
 const tags = ['images'];
 const path = '/v1/repositories/:repository/images';
 
-export const imageRoutes: Routes = (app, context) => {
+export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     path,
     {
+      config: requires('read', 'namespace'),
       schema: {
         operationId: 'listImages',
         description: 'Newest first: what is tagged, and what nothing else of the repository lists.',
@@ -44,13 +47,17 @@ export const imageRoutes: Routes = (app, context) => {
 
   app.get(
     `${path}/:reference`,
-    { schema: { operationId: 'getImage', tags, params, response: answers({ 200: ref(ImageDetail) }) } },
+    {
+      config: requires('read', 'namespace'),
+      schema: { operationId: 'getImage', tags, params, response: answers({ 200: ref(ImageDetail) }) },
+    },
     (request) => find(context, request.params),
   );
 
   app.get(
     `${path}/:reference/locations`,
     {
+      config: requires('read', 'namespace'),
       schema: {
         operationId: 'listImageLocations',
         description:
@@ -72,6 +79,7 @@ export const imageRoutes: Routes = (app, context) => {
   app.delete(
     `${path}/:reference`,
     {
+      config: requires('image.delete', 'namespace'),
       schema: {
         operationId: 'deleteImage',
         description:
@@ -100,7 +108,7 @@ interface Named {
   readonly reference: string;
 }
 
-function find({ platform }: RouteContext, { repository, reference }: Named): ImageDetail {
+function find({ platform }: RouteContext<ImagesPlatform>, { repository, reference }: Named): ImageDetail {
   const image = platform.images.image(repository, reference);
   if (image !== undefined) return image;
   throw noSuch(`image "${repository}${isDigest(reference) ? '@' : ':'}${reference}"`);

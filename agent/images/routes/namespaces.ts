@@ -3,18 +3,21 @@ import { Namespace, NamespaceName } from '../../../protocol/schemas/image.ts';
 import { NamespaceChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ namespace: NamespaceName });
 const tags = ['images'];
 
-export const namespaceRoutes: Routes = (app, context) => {
+export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     '/v1/namespaces',
     {
+      config: requires('read', 'namespace'),
       schema: {
         operationId: 'listNamespaces',
         description: "First components of the names of the mesh's own repositories.",
@@ -29,6 +32,7 @@ export const namespaceRoutes: Routes = (app, context) => {
   app.put(
     '/v1/namespaces/:namespace',
     {
+      config: requires('namespace.put', 'namespace'),
       schema: {
         operationId: 'putNamespace',
         tags,
@@ -49,5 +53,5 @@ export const namespaceRoutes: Routes = (app, context) => {
   );
 };
 
-const find = ({ platform }: RouteContext, wanted: string) =>
+const find = ({ platform }: RouteContext<ImagesPlatform>, wanted: string) =>
   platform.images.namespaces().find(({ name }) => name === wanted);

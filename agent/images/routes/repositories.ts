@@ -4,19 +4,22 @@ import { Repository, RepositoryName } from '../../../protocol/schemas/image.ts';
 import { RepositoryChange } from '../../../protocol/schemas/image-requests.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, force, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ repository: RepositoryName });
 const tags = ['images'];
 
 /** A name is one segment of the path: its slashes are written `%2F`. */
-export const repositoryRoutes: Routes = (app, context) => {
+export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     '/v1/repositories',
     {
+      config: requires('read', 'namespace'),
       schema: {
         operationId: 'listRepositories',
         tags,
@@ -43,6 +46,7 @@ export const repositoryRoutes: Routes = (app, context) => {
   app.get(
     '/v1/repositories/:repository',
     {
+      config: requires('read', 'namespace'),
       schema: {
         operationId: 'getRepository',
         description: "Slashes of a repository's name are written %2F.",
@@ -57,6 +61,7 @@ export const repositoryRoutes: Routes = (app, context) => {
   app.patch(
     '/v1/repositories/:repository',
     {
+      config: requires('repository.put', 'namespace'),
       schema: {
         operationId: 'changeRepository',
         description: 'Rules replace the earlier ones as a whole; null keeps all tags.',
@@ -77,6 +82,7 @@ export const repositoryRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/repositories/:repository',
     {
+      config: requires('repository.delete', 'namespace'),
       schema: {
         operationId: 'deleteRepository',
         description: 'With all its images. Refused while an app version runs one of them, unless forced.',
@@ -95,7 +101,7 @@ export const repositoryRoutes: Routes = (app, context) => {
   );
 };
 
-export function findRepository({ platform }: RouteContext, name: string): Repository {
+export function findRepository({ platform }: RouteContext<ImagesPlatform>, name: string): Repository {
   const repository = platform.images.repository(name);
   if (repository === undefined) throw noSuch(`repository "${name}"`);
   return repository;

@@ -1,5 +1,5 @@
 import type { Transfer } from '../../../protocol/schemas/image.ts';
-import type { Platform } from '../../daemon/platform.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 /** Nobody tells when bytes arrive, so hosts are asked so often while somebody watches. Milliseconds. */
 const ASK_MS = 1_000;
@@ -11,12 +11,12 @@ interface Watcher {
 
 /** The transfers of the mesh again and again, asked for once for all who watch. Asks nobody when nobody watches. */
 export class TransferFeed {
-  readonly #platform: Platform;
+  readonly #platform: ImagesPlatform;
   readonly #watchers = new Set<Watcher>();
   #timer: NodeJS.Timeout | undefined;
   #isAsking = false;
 
-  constructor(platform: Platform) {
+  constructor(platform: ImagesPlatform) {
     this.#platform = platform;
   }
 

@@ -2,8 +2,10 @@ import Type from 'typebox';
 import { Transfer } from '../../../protocol/schemas/image.ts';
 import type { EventStream } from '../../http/event-stream.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, eventStream, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 import { TransferFeed } from './transfer-feed.ts';
 
 /** Transfers in one event, so that one fits well into what a stream may have unsent. */
@@ -11,12 +13,13 @@ const SHOWN_MAX = 200;
 const tags = ['images'];
 const keyOf = ({ hostName, hostId, digest }: Transfer): string => `${hostName}/${hostId}/${digest}`;
 
-export const transferRoutes: Routes = (app, { platform, streams }) => {
+export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams }) => {
   const feed = new TransferFeed(platform);
 
   app.get(
     '/v1/transfers',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listTransfers',
         description: 'Blobs that are on their way to a host now. Hosts that do not answer are left out.',
@@ -31,6 +34,7 @@ export const transferRoutes: Routes = (app, { platform, streams }) => {
   app.get(
     '/v1/transfers/events',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'watchTransfers',
         description:

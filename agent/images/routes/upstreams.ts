@@ -3,17 +3,20 @@ import { RegistryHost, Upstream } from '../../../protocol/schemas/image.ts';
 import { UpstreamChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ host: RegistryHost });
 const tags = ['images'];
 
 /** Other registries. A password goes in and never out. */
-export const upstreamRoutes: Routes = (app, { platform }) => {
+export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.get(
     '/v1/upstreams',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listUpstreams',
         description: 'Registries with an address or a login of their own; any other is asked at its name without one.',
@@ -28,6 +31,7 @@ export const upstreamRoutes: Routes = (app, { platform }) => {
   app.put(
     '/v1/upstreams/:host',
     {
+      config: requires('upstream.put', 'mesh'),
       schema: {
         operationId: 'putUpstream',
         description: 'The password is sealed before it is stored, and never shown again.',
@@ -49,6 +53,7 @@ export const upstreamRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/upstreams/:host',
     {
+      config: requires('upstream.delete', 'mesh'),
       schema: {
         operationId: 'deleteUpstream',
         description: 'Forgets the address and the login; what was pulled stays.',

@@ -1,9 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/image-reference.ts';
-import type { UpstreamRecord } from '../../../protocol/schemas/image.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Sealing } from '../../catalog/sealing.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { upstreamRecords } from '../records.ts';
 import type { UpstreamAccess } from '../upstream/upstream.ts';
 
 /** Docker Hub's registry is not at the name that images carry. */
@@ -26,7 +25,7 @@ export class Origins {
   of(repository: string): { readonly access: UpstreamAccess; readonly name: UpstreamName } {
     const name = upstreamOf(repository);
     if (name === undefined) throw new ShoalError('not-found', `${repository} belongs to no other registry.`);
-    const record = this.#catalog.get<UpstreamRecord>(keys.upstream(name.host))?.value;
+    const record = this.#catalog.get(upstreamRecords.key(name.host))?.value;
     const url = record?.url ?? (name.host === DOCKER_HUB ? HUB_URL : `https://${name.host}`);
     if (record?.username === undefined || record.sealedPassword === undefined) {
       return { access: { url, login: undefined }, name };

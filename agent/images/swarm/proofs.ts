@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import { type PieceProof, pieceStatement } from '../../mesh/core/swarm-messages.ts';
 import type { Identity } from '../../mesh/identity.ts';
-import { type PieceProof, pieceStatement } from '../core/swarm/messages.ts';
 
 /** Blobs whose signatures are remembered; the one made first goes first. */
 const BLOBS_MAX = 64;

@@ -2,16 +2,16 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys, prefixes } from '../../mesh/core/records/keys.ts';
+import { logForwardRecords } from '../records.ts';
 
 /** What the header's value is sealed for. */
 export const forwardPurpose = (name: string): string => `log forward ${name}`;
 
 /** Says where logs go; what is left out stays, null takes it away. */
 export function putLogForward(command: CommandOf<'log-forward.put'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.logForward(command.forward);
-  const before = view.get<LogForwardRecord>(key);
-  if (before === undefined && view.list(prefixes.forwards).length >= logForwardLimits.forwards) {
+  const key = logForwardRecords.key(command.forward);
+  const before = view.get(key);
+  if (before === undefined && view.list(logForwardRecords.prefix()).length >= logForwardLimits.forwards) {
     return refuse('conflict', `Logs are forwarded to ${logForwardLimits.forwards} places, the most there may be.`);
   }
   const url = command.url ?? before?.url;
@@ -49,8 +49,8 @@ export function putLogForward(command: CommandOf<'log-forward.put'>, view: Model
 
 /** Ends it; what waits on hosts is thrown away. */
 export function deleteLogForward(command: CommandOf<'log-forward.delete'>, view: ModelView): Verdict {
-  const key = keys.logForward(command.forward);
-  const forward = view.get<LogForwardRecord>(key);
+  const key = logForwardRecords.key(command.forward);
+  const forward = view.get(key);
   if (forward === undefined) return refuse('not-found', `Logs are not forwarded to "${command.forward}".`);
   const { sealedHeader: _sealed, ...shown } = forward;
   return { ok: true, writes: [{ key, value: undefined }], body: shown, primaryKey: key };

@@ -9,11 +9,11 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
 import { pause } from '../../lib/pause.ts';
-import { prefixes } from '../../mesh/core/records/keys.ts';
 import type { Store } from '../../mesh/store.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
 import { forwardPurpose } from '../core/log-forwards.ts';
 import type { LogSource } from '../log-source.ts';
+import { logForwardRecords } from '../records.ts';
 import type { Collector, Collectors } from './collector.ts';
 import { Forwarder, type ForwardProgress } from './forwarder.ts';
 import { Spool } from './spool.ts';
@@ -73,7 +73,7 @@ export class LogForwarding {
     const { catalog, clock } = this.#parts;
     this.#stopWatching = [
       catalog.onChange((keys) => {
-        if (keys.some((key) => key.startsWith(prefixes.forwards))) this.#settingsChanged();
+        if (keys.some((key) => logForwardRecords.owns(key))) this.#settingsChanged();
       }),
       clock.every(LOOK_MS, () => this.#look()),
       clock.every(FORGET_MS, () => this.#forget()),
@@ -102,7 +102,7 @@ export class LogForwarding {
   async #setPlaces(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     const wanted = new Map(
-      this.#parts.catalog.list<LogForwardRecord>(prefixes.forwards).map(({ value }) => [value.name, value]),
+      this.#parts.catalog.list(logForwardRecords.prefix()).map(({ value }) => [value.name, value]),
     );
     let isChanged = false;
     for (const [name, { record, forwarder }] of this.#places) {

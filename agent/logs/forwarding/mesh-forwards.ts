@@ -2,21 +2,16 @@ import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import type { HostId } from '../../../protocol/ids.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import {
-  type LogForward,
-  type LogForwardRecord,
-  LogForwardState,
-  logForwardLimits,
-} from '../../../protocol/schemas/log-forward.ts';
+import { type LogForward, LogForwardState, logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { Sealing } from '../../catalog/sealing.ts';
-import type { ForwardPlatform } from '../../daemon/platform.ts';
+import { askAll } from '../../hosts/ask-all.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { askAll } from '../../mesh/ask-all.ts';
-import { prefixes } from '../../mesh/core/records/keys.ts';
 import type { Transport } from '../../mesh/transport.ts';
+import type { ForwardPlatform } from '../api.ts';
 import { forwardPurpose } from '../core/log-forwards.ts';
+import { logForwardRecords } from '../records.ts';
 import type { LogForwarding } from './log-forwarding.ts';
 
 /** Who does not answer by then is named as missing. Milliseconds. */
@@ -45,7 +40,7 @@ export class MeshForwards implements ForwardPlatform {
 
   async list(): Promise<readonly LogForward[]> {
     const { catalog, view } = this.#parts;
-    const records = catalog.list<LogForwardRecord>(prefixes.forwards).map(({ value }) => value);
+    const records = catalog.list(logForwardRecords.prefix()).map(({ value }) => value);
     if (records.length === 0) return [];
     const { answers, missing } = await askAll(view, async (hostId, hostName) => ({
       hostName,
@@ -64,7 +59,7 @@ export class MeshForwards implements ForwardPlatform {
   }
 
   names(): readonly string[] {
-    return this.#parts.catalog.list<LogForwardRecord>(prefixes.forwards).map(({ value }) => value.name);
+    return this.#parts.catalog.list(logForwardRecords.prefix()).map(({ value }) => value.name);
   }
 
   seal(headerValue: string, name: string): string {

@@ -5,19 +5,22 @@ import { LogForward, LogForwardChange } from '../../../protocol/schemas/log-forw
 import { may } from '../../access/core/access.ts';
 import { actorOf, noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { LogsPlatform } from '../api.ts';
 
 const params = Type.Object({ forward: Name });
 const tags = ['logs'];
 
 /** Where logs go. A header's value goes in and never out. */
-export const logForwardRoutes: Routes = (app, context) => {
+export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     '/v1/log-forwards',
     {
+      config: requires('read', 'mesh'),
       schema: {
         operationId: 'listLogForwards',
         description:
@@ -35,7 +38,10 @@ export const logForwardRoutes: Routes = (app, context) => {
 
   app.get(
     '/v1/log-forwards/:forward',
-    { schema: { operationId: 'getLogForward', tags, params, response: answers({ 200: ref(LogForward) }) } },
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getLogForward', tags, params, response: answers({ 200: ref(LogForward) }) },
+    },
     async (request) => {
       const { forward } = request.params;
       const found = await find(context, forward);
@@ -47,6 +53,7 @@ export const logForwardRoutes: Routes = (app, context) => {
   app.put(
     '/v1/log-forwards/:forward',
     {
+      config: requires('log-forward.put', 'mesh'),
       schema: {
         operationId: 'putLogForward',
         description:
@@ -75,6 +82,7 @@ export const logForwardRoutes: Routes = (app, context) => {
   app.delete(
     '/v1/log-forwards/:forward',
     {
+      config: requires('log-forward.delete', 'mesh'),
       schema: {
         operationId: 'deleteLogForward',
         description: 'What waits for the collector is thrown away.',
@@ -93,12 +101,12 @@ export const logForwardRoutes: Routes = (app, context) => {
     value === null ? null : platform.forwards.seal(value, name);
 };
 
-const find = async ({ platform }: RouteContext, wanted: string) =>
+const find = async ({ platform }: RouteContext<LogsPlatform>, wanted: string) =>
   (await platform.forwards.list()).find(({ name }) => name === wanted);
 
 /** A collector's address may have a secret in its path or query: whoever can't change it sees where it leads only. */
 function shownTo(request: FastifyRequest, forward: LogForward): LogForward {
-  if (may(actorOf(request), 'log-forward.put', {}).ok) return forward;
+  if (may(actorOf(request), 'log-forward.put', { type: 'mesh' }).ok) return forward;
   const url = URL.parse(forward.url);
   return { ...forward, url: url === null ? '' : `${url.protocol}//${url.host}` };
 }

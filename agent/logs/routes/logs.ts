@@ -5,12 +5,13 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schemas/logs.ts';
 import { parseDuration } from '../../../protocol/units.ts';
-import type { Platform } from '../../daemon/platform.ts';
 import { noSuch } from '../../http/command.ts';
 import { eventText, HEARTBEAT_MS } from '../../http/event-stream.ts';
 import { momentOf } from '../../http/moment.ts';
+import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { answers, containerParams, eventStream, query, ref } from '../../http/schemas.ts';
+import type { LogsPlatform } from '../api.ts';
 
 const tags = ['logs'];
 const description =
@@ -26,12 +27,13 @@ const response = answers({
   },
 });
 
-export const logRoutes: Routes = (app, context) => {
+export const logRoutes: Routes<LogsPlatform> = (app, context) => {
   const { platform } = context;
 
   app.get(
     '/v1/containers/:container/logs',
     {
+      config: requires('read', 'container'),
       schema: {
         operationId: 'readContainerLogs',
         description,
@@ -54,6 +56,7 @@ export const logRoutes: Routes = (app, context) => {
   app.get(
     '/v1/groups/:group/apps/:app/logs',
     {
+      config: requires('read', 'app'),
       schema: {
         operationId: 'readAppLogs',
         description: `${description} All containers of the app, merged by time; those of lost hosts are named as missing.`,
@@ -82,10 +85,10 @@ export const logRoutes: Routes = (app, context) => {
 };
 
 type LogsQuery = Type.Static<ReturnType<typeof query<typeof logQuery>>>;
-type LogsOf = Parameters<Platform['logs']>[0];
-type LogWish = Parameters<Platform['logs']>[1];
+type LogsOf = Parameters<LogsPlatform['logs']>[0];
+type LogWish = Parameters<LogsPlatform['logs']>[1];
 
-function send({ platform, streams }: RouteContext, reply: FastifyReply, of: LogsOf, asked: LogsQuery) {
+function send({ platform, streams }: RouteContext<LogsPlatform>, reply: FastifyReply, of: LogsOf, asked: LogsQuery) {
   const wish = wishOf(asked, reply);
   const read = (signal: AbortSignal) => platform.logs(of, wish, signal);
   return wish.follow
@@ -94,7 +97,12 @@ function send({ platform, streams }: RouteContext, reply: FastifyReply, of: Logs
 }
 
 /** Those who keep it are asked first, so that nothing kept is a problem document. */
-async function sendPrevious({ platform, streams }: RouteContext, reply: FastifyReply, of: LogsOf, asked: LogsQuery) {
+async function sendPrevious(
+  { platform, streams }: RouteContext<LogsPlatform>,
+  reply: FastifyReply,
+  of: LogsOf,
+  asked: LogsQuery,
+) {
   if (asked.follow === 'true') {
     throw new ShoalError('invalid-request', 'Removed containers write nothing more: leave `follow` out.', {
       fieldErrors: [{ pointer: '/follow', detail: 'does not go with previous' }],

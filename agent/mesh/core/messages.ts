@@ -1,8 +1,8 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Liveness } from '../../../protocol/schemas/host.ts';
-import type { SwarmMessage } from '../../images/core/swarm/messages.ts';
 import type { SignedHostRecord } from './records/host-record.ts';
 import type { CatalogRecord, Hlc } from './records/record.ts';
+import type { SwarmMessage } from './swarm-messages.ts';
 
 /** Liveness of one member as gossiped. A later incarnation wins; within one: left > dead > suspect > alive. */
 export interface LivenessUpdate {

@@ -2,7 +2,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import type { ShellSettings } from '../../../protocol/schemas/recording.ts';
 import { type ModelContext, type ModelView, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { keys } from '../../mesh/core/records/keys.ts';
+import { shellSettingsRecord } from '../records.ts';
 
 /** What holds until somebody says otherwise. */
 export const shellDefaults: ShellSettings = { recordShells: 'off' };
@@ -14,8 +14,8 @@ export function isRecorded(group: Group | undefined, settings: ShellSettings = s
 
 /** Says how shells are treated where their group says nothing else; what is left out stays. */
 export function setShells(command: CommandOf<'shells.set'>, view: ModelView, context: ModelContext): Verdict {
-  const key = keys.shellSettings;
-  const before = view.get<ShellSettings>(key) ?? shellDefaults;
+  const key = shellSettingsRecord.key();
+  const before = view.get(key) ?? shellDefaults;
   const settings: ShellSettings = {
     recordShells: command.recordShells ?? before.recordShells,
     updatedAt: timestamp(context),

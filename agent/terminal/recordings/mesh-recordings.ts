@@ -7,12 +7,13 @@ import { limits } from '../../../protocol/limits.ts';
 import { Recording } from '../../../protocol/schemas/recording.ts';
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { may } from '../../access/core/access.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
-import type { Actor, RecordingPlatform } from '../../daemon/platform.ts';
+import { askAll, type MissingHost } from '../../hosts/ask-all.ts';
 import type { HostLoss } from '../../hosts/host-loss.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { askAll, type MissingHost } from '../../mesh/ask-all.ts';
 import type { Transport } from '../../mesh/transport.ts';
+import type { RecordingPlatform } from '../api.ts';
 import type { Recordings } from './recordings.ts';
 
 /** Who does not answer by then is named as missing. Milliseconds. */
@@ -63,12 +64,12 @@ export class MeshRecordings implements RecordingPlatform {
   async list(
     actor: Actor,
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
-    const access = may(actor, 'recording.read', {});
+    const access = may(actor, 'recording.read', { type: 'mesh' });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
     const { answers, missing } = await askAll(this.#parts.view, (hostId) => this.#listOf(hostId));
     const items = answers
       .flatMap(({ hostId, answer }) => answer.filter((recording) => recording.hostId === hostId))
-      .filter(({ group, app }) => may(actor, 'recording.read', { group, app }).ok);
+      .filter(({ group, app }) => may(actor, 'recording.read', { type: 'app', group, app }).ok);
     return { items, missing };
   }
 
@@ -102,7 +103,7 @@ export class MeshRecordings implements RecordingPlatform {
         `No host that answers has the recording ${id}; ${names} did not answer.`,
       );
     }
-    const access = may(actor, action, { group: found.group, app: found.app });
+    const access = may(actor, action, { type: 'app', group: found.group, app: found.app });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
     return found;
   }

@@ -4,8 +4,10 @@ import { Recording, ShellSettings, ShellSettingsChange } from '../../../protocol
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
+import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import type { TerminalPlatform } from '../api.ts';
 
 const params = Type.Object({ recording: ShellIdSchema });
 const tags = ['shells'];
@@ -14,10 +16,11 @@ const missing = Type.Array(
   { description: 'hosts that did not answer: their recordings are not in the list' },
 );
 
-export const recordingRoutes: Routes = (app, { platform, streams }) => {
+export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, streams }) => {
   app.get(
     '/v1/recordings',
     {
+      config: requires('recording.read', 'app'),
       schema: {
         operationId: 'listRecordings',
         description: 'What people saw in shells, oldest first. Each host keeps those of its containers, within bounds.',
@@ -51,6 +54,7 @@ export const recordingRoutes: Routes = (app, { platform, streams }) => {
   app.get(
     '/v1/recordings/:recording',
     {
+      config: requires('recording.read', 'app'),
       schema: {
         operationId: 'readRecording',
         description: 'The recording itself: asciicast v2, one JSON value a line.',
@@ -77,7 +81,7 @@ export const recordingRoutes: Routes = (app, { platform, streams }) => {
   app.delete(
     '/v1/recordings/:recording',
     {
-      config: { isNoCommand: true },
+      config: { ...requires('recording.delete', 'app'), isNoCommand: true },
       schema: {
         operationId: 'deleteRecording',
         description: 'Refused while the shell is open. Who deleted it is in the timeline.',
@@ -94,13 +98,17 @@ export const recordingRoutes: Routes = (app, { platform, streams }) => {
 
   app.get(
     '/v1/shell-settings',
-    { schema: { operationId: 'getShellSettings', tags, response: answers({ 200: ref(ShellSettings) }) } },
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getShellSettings', tags, response: answers({ 200: ref(ShellSettings) }) },
+    },
     () => platform.shellSettings(),
   );
 
   app.patch(
     '/v1/shell-settings',
     {
+      config: requires('shells.set', 'mesh'),
       schema: {
         operationId: 'changeShellSettings',
         description:

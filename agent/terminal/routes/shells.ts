@@ -11,17 +11,20 @@ import {
   ShellTicket,
 } from '../../../protocol/schemas/shell.ts';
 import { actorOf } from '../../http/command.ts';
+import { publicRoute, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, containerParams, pageOf, query, ref } from '../../http/schemas.ts';
+import type { TerminalPlatform } from '../api.ts';
 import { bridge } from '../shell-socket.ts';
 
 const sessionParams = Type.Object({ ...containerParams.properties, session: ShellIdSchema });
 const tags = ['shells'];
 
-export const shellRoutes: Routes = (app, { platform }) => {
+export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
   app.get(
     '/v1/containers/:container/shells',
     {
+      config: requires('shell.open', 'container'),
       schema: {
         operationId: 'listShells',
         description: 'Sessions on the container, those that ended within the last minute too.',
@@ -36,7 +39,7 @@ export const shellRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/containers/:container/shells',
     {
-      config: { isNoCommand: true },
+      config: { ...requires('shell.open', 'container'), isNoCommand: true },
       schema: {
         operationId: 'openShell',
         description:
@@ -56,7 +59,7 @@ export const shellRoutes: Routes = (app, { platform }) => {
   app.post(
     '/v1/containers/:container/shells/:session/tickets',
     {
-      config: { isNoCommand: true },
+      config: { ...requires('shell.open', 'container'), isNoCommand: true },
       schema: {
         operationId: 'createShellTicket',
         description: 'Another ticket, to come back to a session or to look at it too.',
@@ -75,7 +78,7 @@ export const shellRoutes: Routes = (app, { platform }) => {
   app.delete(
     '/v1/containers/:container/shells/:session',
     {
-      config: { isNoCommand: true },
+      config: { ...requires('shell.open', 'container'), isNoCommand: true },
       schema: {
         operationId: 'closeShell',
         description: 'Hangs up: the process ends.',
@@ -92,7 +95,7 @@ export const shellRoutes: Routes = (app, { platform }) => {
     method: 'GET',
     url: '/v1/containers/:container/shells/:session/stream',
     // The ticket says who comes: browsers can't send a header with a WebSocket.
-    config: { isOpen: true },
+    config: publicRoute,
     schema: {
       operationId: 'attachShell',
       description:

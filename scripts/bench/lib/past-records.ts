@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { eventRecords } from '../../../agent/events/records.ts';
+import { manifestRecords } from '../../../agent/images/records.ts';
 import { formatHlc } from '../../../agent/mesh/core/records/hlc.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
@@ -19,7 +20,7 @@ const momentsBefore = (nowMs: number, count: number): readonly number[] =>
 /** Returns the maximum number of image tombstones that a catalog keeps. The newest is dated `nowMs`. */
 export const pastTombstones = (nowMs: number): readonly CatalogRecord[] =>
   momentsBefore(nowMs, limits.tombstones).map((ms) => {
-    const key = keys.manifest('team/app', digestOf(ms));
+    const key = manifestRecords.key('team/app', digestOf(ms));
     return { key, hlc: stamp(ms), author, deleted: true, value: '', ancestors: [stamp(ms - 1)] };
   });
 
@@ -29,5 +30,12 @@ export const pastEvents = (nowMs: number): readonly CatalogRecord[] =>
     const id = newId('event', ms, Math.random);
     const at = new Date(ms).toISOString();
     const event = { kind: 'image.pushed', message: `team/app@${digestOf(ms)}`, actor: 'admin', id, at, source: author };
-    return { key: keys.event(id), hlc: stamp(ms), author, deleted: false, value: JSON.stringify(event), ancestors: [] };
+    return {
+      key: eventRecords.key(id),
+      hlc: stamp(ms),
+      author,
+      deleted: false,
+      value: JSON.stringify(event),
+      ancestors: [],
+    };
   });

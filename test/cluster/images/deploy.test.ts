@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { repositoryRecords } from '../../../agent/images/records.ts';
 import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
@@ -124,7 +124,7 @@ describe('a deploy right after the steward of the upstream repository loses powe
   it('has its image resolved by the successor', async () => {
     const hosts = await itemsOf<Host>(h1, '/v1/hosts');
     const ids = hosts.map(({ id }) => id);
-    const steward = hosts.find(({ id }) => id === stewardOf(keys.repository('registry.test/x/successor'), ids));
+    const steward = hosts.find(({ id }) => id === stewardOf(repositoryRecords.key('registry.test/x/successor'), ids));
     const via = steward?.name === h1.name ? h2 : h1;
     const image = await runnableImage(1);
     await upstream.client.push('x/successor', '1', image);

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { composeOperation } from '../../../agent/apps/core/operation-view.ts';
-import type { ModelCommand } from '../../../agent/daemon/decide.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { newWorld, type World } from '../../framework/model-world.ts';
@@ -12,7 +12,7 @@ const count = fc.integer({ min: 0, max: 4 });
 const image = fc.constantFrom('nginx:1', 'nginx:2', 'nginx:3');
 
 /** A request, or what the controller does to the operation that runs. */
-type Act = ModelCommand | 'succeed' | 'fail' | 'cancel' | 'forget';
+type Act = Command | 'succeed' | 'fail' | 'cancel' | 'forget';
 const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({
     kind: fc.constant('app.deploy' as const),

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { fileRecords } from '../../../agent/apps/records.ts';
 import type { Store } from '../../../agent/mesh/store.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, seeds, settledAt } from '../framework/agent-scenario.ts';
@@ -98,7 +98,7 @@ describe('configuration files in a mesh', () => {
       mesh.kill(2);
       mesh.host(2).engine.crash();
       mesh.host(2).files.files.clear();
-      const isContent = (key: string) => key.startsWith(`catalog/${prefixes.filesOf('team', 'web')}`);
+      const isContent = (key: string) => key.startsWith(`catalog/${fileRecords.prefix('team', 'web')}`);
       const lost = (await keysOn(mesh.host(2).disk)).filter(isContent);
       expect(lost).toHaveLength(1);
       await mesh.host(2).disk.write(lost.map((key) => ({ type: 'del', key })));

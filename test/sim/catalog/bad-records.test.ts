@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { appRecords, versionRecords } from '../../../agent/apps/records.ts';
 import { encodeRecords } from '../../../agent/catalog/record-body.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { operationRecords } from '../../../agent/catalog/records.ts';
+import { eventRecords } from '../../../agent/events/records.ts';
+import { clusterRecords, hostIntentRecords, tokenRecords } from '../../../agent/hosts/records.ts';
 import type { CatalogRecord, Hlc } from '../../../agent/mesh/core/records/record.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -21,18 +24,18 @@ async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
   await mesh.advance(2_000);
 }
 
-const operation = keys.operation('op_01J00000000000000000000000' as OperationId);
+const operation = operationRecords.key('op_01J00000000000000000000000' as OperationId);
 const bad: Record<string, readonly [key: string, value: string]> = {
-  'an app without deployments': [keys.app('team', 'odd'), '{"group":"team","name":"odd"}'],
-  'an app under another name': [keys.app('team', 'odd'), '{"name":7}'],
+  'an app without deployments': [appRecords.key('team', 'odd'), '{"group":"team","name":"odd"}'],
+  'an app under another name': [appRecords.key('team', 'odd'), '{"name":7}'],
   'an operation of nobody': [operation, '{"state":"running","group":7}'],
-  'a version without a spec': [keys.version('team', 'web', 2), '{"number":2}'],
-  'an event from nowhere': [keys.event('ev_1'), '{"message":[]}'],
-  'a cluster without rules': [keys.cluster('odd'), '{"name":"odd","selector":null}'],
-  'a host that is wanted oddly': [keys.host('12D3KooWOdd' as never), '{"labels":[1]}'],
-  'a token without an end': [keys.token('tk_1'), '{"id":"tk_1","expiresAt":{}}'],
+  'a version without a spec': [versionRecords.key('team', 'web', 2), '{"number":2}'],
+  'an event from nowhere': [eventRecords.key('ev_1'), '{"message":[]}'],
+  'a cluster without rules': [clusterRecords.key('odd'), '{"name":"odd","selector":null}'],
+  'a host that is wanted oddly': [hostIntentRecords.key('12D3KooWOdd' as never), '{"labels":[1]}'],
+  'a token without an end': [tokenRecords.key('tk_1'), '{"id":"tk_1","expiresAt":{}}'],
   'a key that is none': ['nonsense', '{}'],
-  'a value that is no object': [keys.app('team', 'odd'), '[1]'],
+  'a value that is no object': [appRecords.key('team', 'odd'), '[1]'],
 };
 
 describe('one bad record', () => {
@@ -58,7 +61,7 @@ describe('one bad record', () => {
 
   it('is counted', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
-      await give(mesh, recordOf(mesh, keys.app('team', 'odd'), '{"name":7}'));
+      await give(mesh, recordOf(mesh, appRecords.key('team', 'odd'), '{"name":7}'));
       expect(mesh.host(2).platform.apps('team')).toEqual([]);
       const metrics = await mesh.host(2).platform.metrics();
       expect(metrics).toMatch(/^shoal_catalog_unreadable_total 1$/m);

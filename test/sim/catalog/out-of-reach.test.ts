@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { rendezvousKey } from '../../../agent/images/core/holders.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { repositoryRecords } from '../../../agent/images/records.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
 import { holdersOf, pulling, push, putUpstream, sha256, testImage } from '../images/image-scenario.ts';
@@ -56,7 +56,7 @@ it.each(seeds(3))(
   async (seed) => {
     await onMesh({ hosts: 3, seed }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
-      const holder = mesh.stewardOf(keys.repository(upstreamName));
+      const holder = mesh.stewardOf(repositoryRecords.key(upstreamName));
       const other = holder === 1 ? 2 : 1;
       await mesh.settle(pulling(mesh.host(holder), upstreamName, '1'));
       mesh.partition([holder], [other]);

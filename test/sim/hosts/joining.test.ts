@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { memberRecords } from '../../../agent/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { CreatedToken } from '../../../protocol/schemas/join-token.ts';
@@ -26,13 +26,13 @@ it('a host that joins gets its own record and others who can be reached, however
   await onMesh({ hosts: 1 }, async (mesh) => {
     const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: newcomers.length });
     const { token } = body as CreatedToken;
-    for (const hostId of newcomers) expect(await join(mesh, hostId, token)).toContain(keys.member(hostId));
+    for (const hostId of newcomers) expect(await join(mesh, hostId, token)).toContain(memberRecords.key(hostId));
     for (const hostId of newcomers.slice(1)) {
       await mesh.run(1, { kind: 'member.evict', hostId, reason: 'x'.repeat(1_000) });
     }
     const [first] = newcomers as [HostId];
     expect(await join(mesh, first, token)).toEqual(
-      expect.arrayContaining([keys.member(first), keys.member(mesh.host(1).id)]),
+      expect.arrayContaining([memberRecords.key(first), memberRecords.key(mesh.host(1).id)]),
     );
   });
 });

@@ -7,10 +7,10 @@ import type {
   TrackerEvent,
 } from '../../../agent/images/core/swarm/events.ts';
 import { peerLimits, REJOIN_MS } from '../../../agent/images/core/swarm/limits.ts';
-import type { PieceProof, SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
 import { createPeer, type PeerState, stepPeer } from '../../../agent/images/core/swarm/peer.ts';
 import { createTracker, stepTracker, type TrackerState } from '../../../agent/images/core/swarm/tracker.ts';
 import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
+import type { PieceProof, SwarmMessage } from '../../../agent/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import type { Rng } from '../framework/rng.ts';

@@ -1,7 +1,7 @@
 import type { FetchResult } from '../../../agent/images/core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../../../agent/images/core/swarm/limits.ts';
-import type { SwarmMessage } from '../../../agent/images/core/swarm/messages.ts';
 import { DueQueue } from '../../../agent/lib/due-queue.ts';
+import type { SwarmMessage } from '../../../agent/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { forkRng, makeRng, type Rng } from '../framework/rng.ts';

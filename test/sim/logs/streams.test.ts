@@ -31,7 +31,7 @@ describe('forwarded logs', () => {
       expect(texts(mesh)).toEqual(all);
       await mesh.run(2, { kind: 'log-forward.delete', forward: 'main' });
       await mesh.advance(2_000);
-      for (const { folders } of mesh.hosts) expect(await folders.forward.list()).toEqual([]);
+      for (const host of mesh.hosts) expect(await host.folder('forward').list()).toEqual([]);
     });
   });
 });
@@ -144,7 +144,7 @@ describe('what removed containers wrote last', () => {
       ]);
       await mesh.advance(3_700_000);
       await expect(mesh.settle(read())).rejects.toMatchObject({ code: 'not-found' });
-      for (const { folders } of mesh.hosts) expect(await folders.lastOutput.list()).toEqual([]);
+      for (const host of mesh.hosts) expect(await host.folder('last-output').list()).toEqual([]);
     });
   }, 60_000);
 });

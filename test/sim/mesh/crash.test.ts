@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { evictionRecords } from '../../../agent/hosts/records.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant } from '../framework/invariants.ts';
 import { calmNetwork } from '../framework/network.ts';
@@ -75,7 +75,7 @@ scenario(32, {
     world.run(3_000);
     mesh.crash(evicted);
     const isKnown = (): boolean =>
-      mesh.running.every(({ mesh: state }) => state.catalog.records.has(keys.eviction(evicted)));
+      mesh.running.every(({ mesh: state }) => state.catalog.records.has(evictionRecords.key(evicted)));
     invariant(isKnown(), 'the eviction reached everybody', () => evicted);
     for (const member of mesh.running) checkEviction(member, evicted);
     expectAgreement(mesh);

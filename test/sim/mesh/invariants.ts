@@ -1,6 +1,6 @@
+import { evictionRecords } from '../../../agent/hosts/records.ts';
 import { gossipLimits } from '../../../agent/mesh/core/gossip/gossip-limits.ts';
 import { timing } from '../../../agent/mesh/core/membership/timing.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { MeshState } from '../../../agent/mesh/core/state.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { invariant, NeverDecreases } from '../framework/invariants.ts';
@@ -54,7 +54,7 @@ function checkLimits({ hostId, mesh }: Member): void {
 
 /** Checks that a member that knows of an eviction does not treat the evicted host as a member. */
 export function checkEviction({ hostId, mesh: state }: Member, evicted: HostId): void {
-  if (hostId === evicted || !state.catalog.records.has(keys.eviction(evicted))) return;
+  if (hostId === evicted || !state.catalog.records.has(evictionRecords.key(evicted))) return;
   const isMember = state.membership.members.has(evicted) || state.hosts.get(evicted) !== undefined;
   invariant(!isMember, 'an evicted host is never a member again', () => `${evicted} at ${hostId}`);
 }

@@ -1,3 +1,5 @@
+import { retentionRules } from '../../../agent/daemon/modules.ts';
+import { evictionRecords, memberRecords } from '../../../agent/hosts/records.ts';
 import type { Context } from '../../../agent/lib/core/context.ts';
 import type { MeshEffect, MeshEvent } from '../../../agent/mesh/core/events.ts';
 import { applyUpdate } from '../../../agent/mesh/core/membership/liveness.ts';
@@ -6,7 +8,6 @@ import type { GossipMessage } from '../../../agent/mesh/core/messages.ts';
 import { newCatalog } from '../../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../../agent/mesh/core/records/draft.ts';
 import { type DecodeHostRecord, HostRecordStore } from '../../../agent/mesh/core/records/host-records.ts';
-import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
 import { merge } from '../../../agent/mesh/core/records/merge.ts';
 import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import { createMesh, type MeshState } from '../../../agent/mesh/core/state.ts';
@@ -102,7 +103,7 @@ export class MeshWorld {
       const disk = this.members.get(hostId)?.disk ?? { catalog: new Map(), starts: 0, incarnation: 0 };
       disk.starts += 1;
       disk.incarnation = Math.max(Math.floor(context.nowMs), disk.incarnation + 1);
-      const catalog = newCatalog();
+      const catalog = newCatalog(retentionRules);
       merge(catalog, disk.catalog.values(), context.nowMs, 'disk');
       const mesh = createMesh({
         self: hostId,
@@ -157,7 +158,7 @@ export class MeshWorld {
   }
 
   evict(by: HostId, hostId: HostId): void {
-    this.write(by, keys.eviction(hostId), { hostId });
+    this.write(by, evictionRecords.key(hostId), { hostId });
   }
 
   /** Describes how the running members' views differ, or returns undefined if they all match the true state. */
@@ -202,8 +203,7 @@ export class MeshWorld {
       for (const record of effect.records) member.disk.catalog.set(record.key, record);
       for (const key of effect.removed) member.disk.catalog.delete(key);
     } else if (effect.type === 'catalog-changed') {
-      const isAdmission = (key: string): boolean =>
-        key.startsWith(prefixes.members) || key.startsWith(prefixes.evictions);
+      const isAdmission = (key: string): boolean => memberRecords.owns(key) || evictionRecords.owns(key);
       if (effect.keys.some(isAdmission)) this.#step(member, { type: 'members', members: this.#admitted(member) }, ctx);
     } else if (effect.type !== 'keep') {
       this.world.note(() => `${member.hostId}: ${JSON.stringify(effect).slice(0, 200)}`);
@@ -212,8 +212,11 @@ export class MeshWorld {
 
   /** Returns the initial and joined members, excluding evicted ones. */
   #admitted({ mesh }: Member): { readonly hostId: HostId }[] {
-    const joined = mesh.catalog.index.scan(prefixes.members);
-    const all = new Set([...this.#founders, ...[...joined].map((key) => key.slice(prefixes.members.length) as HostId)]);
-    return [...all].filter((id) => !mesh.catalog.records.has(keys.eviction(id))).map((hostId) => ({ hostId }));
+    const joined = mesh.catalog.index.scan(memberRecords.prefix());
+    const all = new Set([
+      ...this.#founders,
+      ...[...joined].map((key) => key.slice(memberRecords.prefix().length) as HostId),
+    ]);
+    return [...all].filter((id) => !mesh.catalog.records.has(evictionRecords.key(id))).map((hostId) => ({ hostId }));
   }
 }

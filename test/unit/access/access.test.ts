@@ -10,8 +10,8 @@ describe('an admin', () => {
   it.each<AccessAction>(['read', 'group.delete', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
     'may %s, wherever',
     (action) => {
-      expect(may(admin, action, {})).toEqual({ ok: true });
-      expect(may(admin, action, { group: 'web', app: 'shop' })).toEqual({ ok: true });
+      expect(may(admin, action, { type: 'mesh' })).toEqual({ ok: true });
+      expect(may(admin, action, { type: 'app', group: 'web', app: 'shop' })).toEqual({ ok: true });
     },
   );
 
@@ -26,7 +26,7 @@ describe('a guest', () => {
   });
 
   it('is told which role it takes', () => {
-    expect(may(guest, 'app.deploy', { group: 'web' })).toEqual({
+    expect(may(guest, 'app.deploy', { type: 'app', group: 'web' })).toEqual({
       ok: false,
       detail: 'grafana is a guest, who may look only: app.deploy needs the role admin.',
     });
@@ -35,5 +35,5 @@ describe('a guest', () => {
 
 /** Shows that a role this version does not know is not let through in silence. */
 it('stops at an unknown role', () => {
-  expect(() => may({ id: 'x', role: 'owner' as 'admin' }, 'read', {})).toThrow();
+  expect(() => may({ id: 'x', role: 'owner' as 'admin' }, 'read', { type: 'mesh' })).toThrow();
 });

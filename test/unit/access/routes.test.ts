@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { credentialRecords } from '../../../agent/access/records.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { openApi } from '../../framework/api-fixture.ts';
 import { GUEST_TOKEN } from '../../framework/fake-platform.ts';
@@ -119,7 +119,7 @@ describe('a guest', () => {
     const reader = stream.body?.getReader();
     await reader?.read();
     platform.change('members');
-    platform.world.apply([{ key: keys.credential('grafana'), value: undefined }]);
+    platform.world.apply([{ key: credentialRecords.key('grafana'), value: undefined }]);
     platform.change('hosts');
     platform.change('members');
     let isDone = false;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { FileContents } from '../../../agent/apps/file-contents.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { appRecords, fileRecords } from '../../../agent/apps/records.ts';
 import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import { rank } from '../../../agent/mesh/core/rendezvous.ts';
 import type { CallHandler } from '../../../agent/mesh/transport.ts';
@@ -12,7 +12,7 @@ import { CatalogMember, hostIdOf } from '../../framework/member.ts';
 const content = Buffer.from('port = 80\n');
 const sha256 = createHash('sha256').update(content).digest('hex');
 const name = { group: 'team', app: 'web', sha256 };
-const key = keys.file('team', 'web', sha256);
+const key = fileRecords.key('team', 'web', sha256);
 const record = { group: 'team', app: 'web', sizeBytes: content.length, contentBase64: content.toString('base64') };
 const others = ['a', 'b', 'c', 'd', 'e', 'f'].map(hostIdOf);
 
@@ -76,7 +76,7 @@ describe('the content of a file', () => {
   });
 
   it("comes from the app's steward or its heirs otherwise; what is not what its digest says counts as nothing", async () => {
-    const ranked = rank(keys.app('team', 'web'), others, 4);
+    const ranked = rank(appRecords.key('team', 'web'), others, 4);
     const { fetch, asked } = world((hostId) => (hostId === ranked[2] ? content : Buffer.from('lies')));
     expect(Buffer.from(await fetch())).toEqual(content);
     expect(asked).toEqual(ranked.slice(0, 3));

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FleetController } from '../../../agent/apps/controller/fleet-controller.ts';
 import type { OperationWriter } from '../../../agent/apps/controller/operation-writer.ts';
+import type { RecordKey } from '../../../agent/catalog/core/record-kind.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { rank, stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
@@ -39,8 +40,8 @@ function world(apps: readonly string[]) {
     operations: operations as OperationWriter,
     events: { record: () => {} },
     catalog: {
-      get: <T>(key: string) => ({ key, value: { state: 'deleting' } as T, revision: '' }),
-      list: <T>() => apps.map((app) => ({ key: `apps/${app}`, value: {} as T, revision: '' })),
+      get: <T>(key: RecordKey<T>) => ({ key, value: { state: 'deleting' } as T, revision: '' }),
+      list: <T>() => apps.map((app) => ({ key: `apps/${app}` as RecordKey<T>, value: {} as T, revision: '' })),
       record: (key) => ({ key, deleted: true, value: '', hlc: '' as never, author: self, ancestors: [] }),
       draft: () => [],
       commit: async () => {},

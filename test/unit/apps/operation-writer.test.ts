@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { OperationWriter } from '../../../agent/apps/controller/operation-writer.ts';
+import { appRecords, fileRecords, versionRecords } from '../../../agent/apps/records.ts';
+import { operationRecords } from '../../../agent/catalog/records.ts';
 import type { Happening } from '../../../agent/events/event-recorder.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { ContainerId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { problemOf } from '../../../protocol/problem.ts';
@@ -62,7 +63,7 @@ function fileOf(content: string) {
   const sizeBytes = content.length;
   const contentBase64 = Buffer.from(content).toString('base64');
   return {
-    key: keys.file('team', 'web', sha256),
+    key: fileRecords.key('team', 'web', sha256),
     file: { path: `/${content}`, sha256, sizeBytes, mode: '0444' },
     record: { group: 'team', app: 'web', sizeBytes, contentBase64 },
   };
@@ -82,13 +83,14 @@ async function world(change: { app?: Partial<App>; operation?: Partial<AppOperat
     },
   });
   const stored = { app: { ...app, ...change.app }, operation: { ...operation, ...change.operation } };
-  await member.put(keys.app('team', 'web'), stored.app);
-  await member.put(keys.operation(operation.id), stored.operation);
-  for (const number of [1, 2]) await member.put(keys.version('team', 'web', number), version(number));
+  await member.put(appRecords.key('team', 'web'), stored.app);
+  await member.put(operationRecords.key(operation.id), stored.operation);
+  for (const number of [1, 2]) await member.put(versionRecords.key('team', 'web', number), version(number));
   const read = {
-    app: () => member.catalog.get<App>(keys.app('team', 'web'))?.value,
-    operation: (id = operation.id) => member.catalog.get<AppOperationRecord>(keys.operation(id))?.value,
-    versions: () => member.catalog.list<Version>('versions/team/web/').map(({ value }) => value.number),
+    app: () => member.catalog.get<App>(appRecords.key('team', 'web'))?.value,
+    operation: (id = operation.id) =>
+      member.catalog.get(operationRecords.key(id))?.value as AppOperationRecord | undefined,
+    versions: () => member.catalog.list(versionRecords.prefix('team', 'web')).map(({ value }) => value.number),
   };
   return { member, writer, told, read, ...stored };
 }
@@ -107,7 +109,7 @@ describe('an operation that fails', () => {
     const created = { app: true, version: true };
     const { previous: _, ...first } = operation;
     const { member, writer, read, app: made } = await world();
-    await member.put(keys.operation(operation.id), { ...first, created });
+    await member.put(operationRecords.key(operation.id), { ...first, created });
     await writer.fail(made, { ...first, created }, problem);
     expect(read.app()).toBeUndefined();
     expect(read.versions()).toEqual([]);
@@ -118,14 +120,17 @@ describe('an operation that fails', () => {
     const [both, second] = ['both', 'second'].map(fileOf);
     if (both === undefined || second === undefined) throw new Error('no files');
     for (const { key, record } of [both, second]) await member.put(key, record);
-    await member.put(keys.version('team', 'web', 1), { ...version(1), spec: { image: 'test:1', files: [both.file] } });
+    await member.put(versionRecords.key('team', 'web', 1), {
+      ...version(1),
+      spec: { image: 'test:1', files: [both.file] },
+    });
     const spec = { image: 'test:1', files: [both.file, second.file] };
-    await member.put(keys.version('team', 'web', 2), { ...version(2), spec });
-    const held = () => member.catalog.list('files/team/web/').map(({ key }) => key);
+    await member.put(versionRecords.key('team', 'web', 2), { ...version(2), spec });
+    const held = () => member.catalog.list(fileRecords.prefix('team', 'web')).map(({ key }) => key);
     expect(held()).toHaveLength(2);
     await writer.fail(w.app, w.operation, problem);
     expect(held()).toEqual([both.key]);
-    await member.put(keys.app('team', 'web'), { ...app, state: 'deleting', deletedBy: operation.id });
+    await member.put(appRecords.key('team', 'web'), { ...app, state: 'deleting', deletedBy: operation.id });
     await writer.finishDeletion(app);
     expect(held()).toEqual([]);
   });
@@ -148,7 +153,7 @@ describe('an operation that fails', () => {
     for (const uid of ['ap_2', undefined]) {
       const { member, writer, read, ...w } = await world();
       const anew = uid === undefined ? undefined : { ...app, uid, deployments: [] };
-      await member.put(keys.app('team', 'web'), anew);
+      await member.put(appRecords.key('team', 'web'), anew);
       await writer.fail(w.app, w.operation, problem);
       expect(read.operation()?.state).toBe('failed');
       expect(read.app()).toEqual(anew);
@@ -179,7 +184,7 @@ describe('the end of an app', () => {
     for (const now of [{ state: 'active' as const }, { ...deleting, uid: 'ap_2' }]) {
       const { member, writer, read, told, ...w } = await world({ app: deleting });
       const { deletedBy: _, ...rest } = w.app;
-      await member.put(keys.app('team', 'web'), { ...rest, ...now });
+      await member.put(appRecords.key('team', 'web'), { ...rest, ...now });
       await writer.finishDeletion(w.app);
       expect(read.app()).toBeDefined();
       expect(told).toEqual([]);
@@ -261,10 +266,10 @@ describe('the record of an operation', () => {
 describe('operations that only the loser of a conflict speaks of', () => {
   it('are ended, those of the winner are not', async () => {
     const { member, writer, read } = await world();
-    await member.put(keys.operation(opId(3)), { ...operation, id: opId(3) });
+    await member.put(operationRecords.key(opId(3)), { ...operation, id: opId(3) });
     await member.clock.advance(10);
     const other = { ...app, deployments: [{ cluster: 'default', version: 1, replicas: 9, operationId: opId(3) }] };
-    await member.receive(keys.app('team', 'web'), other);
+    await member.receive(appRecords.key('team', 'web'), other);
     expect(read.app()?.deployments[0]?.replicas).toBe(9);
     await writer.endLosers('team', 'web');
     expect(read.operation(opId(2))).toMatchObject({ state: 'failed', problem: { code: 'superseded' } });

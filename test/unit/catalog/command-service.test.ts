@@ -1,10 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { groupRecords } from '../../../agent/apps/records.ts';
 import { CommandService } from '../../../agent/catalog/command-service.ts';
+import type { KeyPrefix } from '../../../agent/catalog/core/record-kind.ts';
 import { encodeJson } from '../../../agent/catalog/record-body.ts';
+import { retrySlotRecords } from '../../../agent/catalog/records.ts';
 import { type CommandRequest, decodeRequest } from '../../../agent/catalog/request.ts';
 import { Steward } from '../../../agent/catalog/steward.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
-import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { HISTORY_PREFIX } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
@@ -13,7 +17,13 @@ import { CatalogMember } from '../../framework/member.ts';
 const described = (description: string, group = 'team'): Command => ({ kind: 'group.put', group, description });
 
 function stewardOn({ catalog, clock }: CatalogMember): Steward {
-  return new Steward({ catalog, clock, isReady: () => true, replicator: { commit: (all) => catalog.commit(all) } });
+  return new Steward({
+    commandTable,
+    catalog,
+    clock,
+    isReady: () => true,
+    replicator: { commit: (all) => catalog.commit(all) },
+  });
 }
 
 /** A member that asks others, who hear of each other only by what it tells them. */
@@ -37,13 +47,14 @@ function world() {
   };
   const alive = [asker.hostId, first.hostId];
   const service = new CommandService({
+    commandTable,
     transport: { hostId: asker.hostId, call, handle: () => {} },
     view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
     ...{ catalog: asker.catalog, steward: stewardOn(asker), clock },
   });
   const run = (command: Command) =>
     service.run(command, { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal });
-  const answers = () => asker.catalog.list(prefixes.slots).length;
+  const answers = () => asker.catalog.list(retrySlotRecords.prefix()).length;
   return { asker, first, second, clock, state, sent, alive, deliver, run, answers };
 }
 
@@ -55,7 +66,7 @@ describe('requests without an Idempotency-Key', () => {
       await run(described('ours', `team-${count}`));
     }
     expect(answers()).toBe(1);
-    expect(asker.catalog.list(prefixes.history)).toEqual([]);
+    expect(asker.catalog.list(HISTORY_PREFIX as KeyPrefix<unknown>)).toEqual([]);
   });
 
   it('are each decided, also when they say the same', async () => {
@@ -81,7 +92,7 @@ describe('requests without an Idempotency-Key', () => {
       expect(await retried).toMatchObject({ replayed: true });
       await run(described('later'));
       for (const copy of sent.slice(0, 2)) expect((await deliver(copy)).result.replayed).toBe(true);
-      expect(first.catalog.get(keys.group('team'))?.value).toMatchObject({ description: 'later' });
+      expect(first.catalog.get(groupRecords.key('team'))?.value).toMatchObject({ description: 'later' });
     },
   );
 
@@ -90,6 +101,6 @@ describe('requests without an Idempotency-Key', () => {
     await run(described('earlier'));
     await clock.advance(limits.retryMs - limits.clockAheadMs);
     await run(described('later'));
-    expect(sent[1]?.known.filter(({ key }) => key.startsWith(prefixes.slots))).toEqual([]);
+    expect(sent[1]?.known.filter(({ key }) => retrySlotRecords.owns(key))).toEqual([]);
   });
 });

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { groupRecords } from '../../../agent/apps/records.ts';
+import type { KeyPrefix, RecordKey } from '../../../agent/catalog/core/record-kind.ts';
+import { idempotencyRecords } from '../../../agent/catalog/records.ts';
+import { evictionRecords } from '../../../agent/hosts/records.ts';
 import { CatalogMember, hostIdOf } from '../../framework/member.ts';
 
 const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
@@ -7,31 +10,35 @@ const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
 describe('LocalCatalog', () => {
   it('reads what was written, with a revision that changes with it', async () => {
     const { catalog, put } = bound(new CatalogMember());
-    await put(keys.group('team'), group);
-    const first = catalog.get(keys.group('team'));
+    await put(groupRecords.key('team'), group);
+    const first = catalog.get(groupRecords.key('team'));
     expect(first?.value).toEqual(group);
-    await put(keys.group('team'), { ...group, description: 'us' });
-    expect(catalog.get(keys.group('team'))?.revision).not.toBe(first?.revision);
-    expect(catalog.list(prefixes.groups)).toHaveLength(1);
+    await put(groupRecords.key('team'), { ...group, description: 'us' });
+    expect(catalog.get(groupRecords.key('team'))?.revision).not.toBe(first?.revision);
+    expect(catalog.list(groupRecords.prefix())).toHaveLength(1);
   });
 
   it('keeps fields that this version does not know', async () => {
     const { catalog, receive } = bound(new CatalogMember());
-    await receive(keys.group('team'), { ...group, colour: 'green' });
-    expect(catalog.get(keys.group('team'))?.value).toMatchObject({ colour: 'green' });
+    await receive(groupRecords.key('team'), { ...group, colour: 'green' });
+    expect(catalog.get(groupRecords.key('team'))?.value).toMatchObject({ colour: 'green' });
   });
 
   it.each([
-    { name: 'a value of another shape', key: keys.group('team'), value: { name: 7 } },
-    { name: 'a value that belongs under another key', key: keys.group('team'), value: { ...group, name: 'other' } },
+    { name: 'a value of another shape', key: groupRecords.key('team'), value: { name: 7 } },
+    {
+      name: 'a value that belongs under another key',
+      key: groupRecords.key('team'),
+      value: { ...group, name: 'other' },
+    },
     { name: 'a value of a family that this version does not know', key: 'stars/sirius', value: { name: 'sirius' } },
   ])('treats $name as absent, but keeps the record, counts it and says so once', async ({ key, value }) => {
     const member = new CatalogMember();
     const { catalog } = member;
     await member.receive(key, value);
     for (const _ of [1, 2, 3]) {
-      expect(catalog.get(key)).toBeUndefined();
-      expect(catalog.list(`${key.split('/')[0]}/`)).toEqual([]);
+      expect(catalog.get(key as RecordKey<unknown>)).toBeUndefined();
+      expect(catalog.list(`${key.split('/')[0]}/` as KeyPrefix<unknown>)).toEqual([]);
     }
     expect(catalog.record(key)?.value).toBe(JSON.stringify(value));
     expect(catalog.unreadable).toBe(1);
@@ -40,20 +47,20 @@ describe('LocalCatalog', () => {
 
   it('takes an eviction for one, whatever it says', async () => {
     const { catalog, receive } = bound(new CatalogMember());
-    await receive(keys.eviction(hostIdOf('bad')), { nonsense: true });
-    expect(catalog.get(keys.eviction(hostIdOf('bad')))).toBeDefined();
+    await receive(evictionRecords.key(hostIdOf('bad')), { nonsense: true });
+    expect(catalog.get(evictionRecords.key(hostIdOf('bad')))).toBeDefined();
   });
 
   it('writes nothing that it could not read again', () => {
     const { catalog } = new CatalogMember();
-    const wish = () => catalog.draft([{ key: keys.group('team'), value: { name: 7 } }]);
+    const wish = () => catalog.draft([{ key: groupRecords.key('team'), value: { name: 7 } }]);
     expect(wish).toThrow(expect.objectContaining({ code: 'invalid-request' }));
   });
 
   it('refuses a value that is too large by its own code', () => {
     const { catalog } = new CatalogMember();
     const large = { requestHash: 'x', result: { body: 'x'.repeat(300_000), replayed: false }, keys: [] };
-    const wish = () => catalog.draft([{ key: keys.idempotency('admin', 'k'), value: large }]);
+    const wish = () => catalog.draft([{ key: idempotencyRecords.key('admin', 'k'), value: large }]);
     expect(wish).toThrow(expect.objectContaining({ code: 'too-large' }));
   });
 
@@ -61,10 +68,10 @@ describe('LocalCatalog', () => {
     const { catalog, put } = bound(new CatalogMember());
     const heard: string[] = [];
     const stop = catalog.onChange((changed) => heard.push(...changed));
-    await put(keys.group('team'), group);
+    await put(groupRecords.key('team'), group);
     stop();
-    await put(keys.group('team'), undefined);
-    expect(heard).toEqual([keys.group('team')]);
+    await put(groupRecords.key('team'), undefined);
+    expect(heard).toEqual([groupRecords.key('team')]);
   });
 });
 

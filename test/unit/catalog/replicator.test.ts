@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { groupRecords } from '../../../agent/apps/records.ts';
 import { type CommitOptions, Replicator } from '../../../agent/catalog/replicator.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { CatalogMember, hostIdOf } from '../../framework/member.ts';
@@ -37,9 +37,9 @@ function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalErro
   others.forEach(replicatorOf);
   const group = { name: 'team', createdAt: 'now' };
   const commit = (options?: CommitOptions) =>
-    replicator.commit(self.catalog.draft([{ key: keys.group('team'), value: group }]), options);
+    replicator.commit(self.catalog.draft([{ key: groupRecords.key('team'), value: group }]), options);
   const holders = () =>
-    [self, ...others].filter(({ catalog }) => catalog.get(keys.group('team')) !== undefined).map((m) => m.hostId);
+    [self, ...others].filter(({ catalog }) => catalog.get(groupRecords.key('team')) !== undefined).map((m) => m.hostId);
   return { self, asked, alive, commit, holders };
 }
 
@@ -99,7 +99,7 @@ describe('Replicator', () => {
     const { commit, holders, self } = world([], 0, new ShoalError('not-stored', 'No space left on device.'));
     await commit({ copiesElsewhere: 1 });
     expect(holders()).toEqual([one, two]);
-    expect(self.catalog.get(keys.group('team'))).toBeUndefined();
+    expect(self.catalog.get(groupRecords.key('team'))).toBeUndefined();
   });
 
   it('fails with its own disk when too few others are there to do without it', async () => {

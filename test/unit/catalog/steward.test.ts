@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { appRecords, groupRecords } from '../../../agent/apps/records.ts';
+import { operationRecords, retrySlotRecords } from '../../../agent/catalog/records.ts';
 import type { CommitOptions } from '../../../agent/catalog/replicator.ts';
 import type { CommandRequest } from '../../../agent/catalog/request.ts';
 import { Steward } from '../../../agent/catalog/steward.ts';
-import { keys, prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
+import { memberRecords } from '../../../agent/hosts/records.ts';
+import { tagRecords } from '../../../agent/images/records.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { CatalogMember, hostIdOf } from '../../framework/member.ts';
@@ -26,6 +30,7 @@ function world() {
   const commits: { keys: string[]; options: CommitOptions }[] = [];
   const state = { isReady: true, waitFor: Promise.resolve() };
   const steward = new Steward({
+    commandTable,
     catalog: member.catalog,
     clock: member.clock,
     isReady: () => state.isReady,
@@ -57,8 +62,8 @@ describe('Steward', () => {
     const { run, member } = world();
     const { result, records } = await run(putGroup);
     expect(result).toMatchObject({ replayed: false, body: { name: 'team' } });
-    expect(result.revision).toBe(member.catalog.get(keys.group('team'))?.revision);
-    expect(records.map(({ key }) => key)).toContain(keys.group('team'));
+    expect(result.revision).toBe(member.catalog.get(groupRecords.key('team'))?.revision);
+    expect(records.map(({ key }) => key)).toContain(groupRecords.key('team'));
   });
 
   it('tells what is new from what it changed, also who asks without having heard of it', async () => {
@@ -84,8 +89,8 @@ describe('Steward', () => {
   it('decides on what the asking member knows, too', async () => {
     const { run } = world();
     const asking = new CatalogMember('asking');
-    await asking.put(keys.group('team'), { name: 'team', createdAt: 'now' });
-    const known = [asking.catalog.record(keys.group('team'))].flatMap((record) => record ?? []);
+    await asking.put(groupRecords.key('team'), { name: 'team', createdAt: 'now' });
+    const known = [asking.catalog.record(groupRecords.key('team'))].flatMap((record) => record ?? []);
     await expect(run(deploy)).rejects.toMatchObject({ code: 'not-found' });
     await expect(run(deploy, { known })).resolves.toMatchObject({ result: { body: { kind: 'deploy' } } });
   });
@@ -98,11 +103,9 @@ describe('Steward', () => {
     const scale = (replicas: number) =>
       run({ kind: 'app.scale', group: 'team', app: 'web', cluster: 'default', replicas });
     await Promise.all(sizes.map(scale));
-    const app = member.catalog.get<{ deployments: { replicas: number }[] }>(keys.app('team', 'web'))?.value;
+    const app = member.catalog.get<{ deployments: { replicas: number }[] }>(appRecords.key('team', 'web'))?.value;
     expect(app?.deployments).toMatchObject([{ replicas: 6 }]);
-    const running = member.catalog
-      .list<{ state: string }>('operations/')
-      .filter(({ value }) => value.state === 'running');
+    const running = member.catalog.list(operationRecords.prefix()).filter(({ value }) => value.state === 'running');
     expect(running).toHaveLength(1);
   });
 
@@ -158,7 +161,7 @@ describe('Steward', () => {
       await run(putGroup, retried);
       expect((await run(putGroup, retried)).result.replayed).toBe(true);
       expect((await run(putGroup, again)).result.replayed).toBe(false);
-      expect(member.catalog.list(prefixes.slots)).toHaveLength(1);
+      expect(member.catalog.list(retrySlotRecords.prefix())).toHaveLength(1);
     });
 
     it('does not set a tag back when a push is repeated after that of somebody else', async () => {
@@ -172,7 +175,7 @@ describe('Steward', () => {
       const retried = { ...again, slot };
       await run(push('a'), retried);
       await run(push('b'));
-      const tag = () => member.catalog.get(keys.tag('team/app', '1'))?.value;
+      const tag = () => member.catalog.get(tagRecords.key('team/app', '1'))?.value;
       const newest = tag();
       expect((await run(push('a'), retried)).result.replayed).toBe(true);
       expect(tag()).toEqual(newest);
@@ -202,7 +205,7 @@ describe('Steward', () => {
     expect(commits.at(-1)?.options).toMatchObject({ copiesElsewhere: 1, except: undefined });
     for (const name of ['acceptor', 'other']) {
       const record = { hostId: hostIdOf(name), name, addresses: [], joinedAt: 'now', joinedWith: 'init' };
-      await member.put(keys.member(record.hostId), record);
+      await member.put(memberRecords.key(record.hostId), record);
     }
     const evicted = hostIdOf('acceptor');
     await run({ kind: 'member.evict', hostId: evicted, reason: 'gone' }, {}, there);
@@ -216,8 +219,8 @@ describe('Steward', () => {
     state.waitFor = promise;
     const command = run(deploy);
     const seen: boolean[] = [];
-    const change = steward.change(keys.app('team', 'web'), () => {
-      seen.push(member.catalog.get(keys.app('team', 'web')) !== undefined);
+    const change = steward.change(appRecords.key('team', 'web'), () => {
+      seen.push(member.catalog.get(appRecords.key('team', 'web')) !== undefined);
       return [];
     });
     resolve();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { actOf } from '../../../agent/daemon/act-events.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
 import { matchesEvent } from '../../../agent/events/event-filter.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
@@ -7,7 +7,7 @@ import type { Event } from '../../../protocol/schemas/event.ts';
 const nameOf = () => 'h1';
 const inApp = { group: 'shop', app: 'web', cluster: 'default' } as const;
 
-describe('actOf', () => {
+describe('the event of a command', () => {
   it.each<[Command, string, RegExp]>([
     [{ kind: 'app.scale', ...inApp, replicas: 5 }, 'app.scaled', /shop\/web.*5 replicas/],
     [{ kind: 'app.deploy', ...inApp, image: 'nginx:2' }, 'app.deployed', /nginx:2/],
@@ -16,7 +16,7 @@ describe('actOf', () => {
     [{ kind: 'host.drain', hostId: 'x' as never, moves: [] }, 'host.draining', /h1/],
     [{ kind: 'app.rollout', ...inApp, action: 'pause' }, 'rollout.pause', /shop\/web/],
   ])('%j', (command, kind, message) => {
-    const act = actOf(command, nameOf);
+    const act = commandTable.eventOf(command, nameOf);
     expect(act.kind).toBe(kind);
     expect(act.message).toMatch(message);
   });
@@ -24,9 +24,12 @@ describe('actOf', () => {
   it('tells no values of variables and no passwords', () => {
     const spec = { image: 'nginx', env: { PASSWORD: 'hunter2' } };
     const told = [
-      actOf({ kind: 'version.create', group: 'shop', app: 'web', spec }, nameOf),
-      actOf({ kind: 'app.deploy', ...inApp, spec }, nameOf),
-      actOf({ kind: 'upstream.put', host: 'registry.example', username: 'me', sealedPassword: null }, nameOf),
+      commandTable.eventOf({ kind: 'version.create', group: 'shop', app: 'web', spec }, nameOf),
+      commandTable.eventOf({ kind: 'app.deploy', ...inApp, spec }, nameOf),
+      commandTable.eventOf(
+        { kind: 'upstream.put', host: 'registry.example', username: 'me', sealedPassword: null },
+        nameOf,
+      ),
     ];
     expect(JSON.stringify(told)).not.toMatch(/hunter2|sealed/);
   });

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { resolvedSpec } from '../../../agent/apps/core/versions.ts';
-import type { ModelCommand } from '../../../agent/daemon/decide.ts';
+import { resolvedSpec } from '../../../agent/placement/core/resolved-spec.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { hostA, hostB, hostC, newWorld, World } from '../../framework/model-world.ts';
 import { digestOf } from '../images/fixtures.ts';
@@ -12,13 +12,13 @@ const deployed = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'defa
 
 describe('refusals name a code, the cause and the field, and write nothing', () => {
   const MiB = 1024 * 1024;
-  const withSpec = (change: Partial<VersionSpec>): ModelCommand => ({
+  const withSpec = (change: Partial<VersionSpec>): Command => ({
     kind: 'version.create',
     group: 'web',
     app: 'shop',
     spec: { ...spec, ...change },
   });
-  const rows: { name: string; command: ModelCommand; code: string; detail?: string; pointers?: string[] }[] = [
+  const rows: { name: string; command: Command; code: string; detail?: string; pointers?: string[] }[] = [
     { name: 'a group that does not exist', command: { kind: 'group.delete', group: 'x' }, code: 'not-found' },
     { name: 'a group with apps', command: { kind: 'group.delete', group: 'web' }, code: 'conflict', detail: 'shop' },
     {

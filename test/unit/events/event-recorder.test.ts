@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
-import { prefixes } from '../../../agent/mesh/core/records/keys.ts';
+import { eventRecords } from '../../../agent/events/records.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import { CatalogMember } from '../../framework/member.ts';
 
@@ -22,7 +22,7 @@ function world() {
       },
     },
   });
-  const events = () => catalog.list<Event>(prefixes.events).map(({ value }) => value);
+  const events = () => catalog.list<Event>(eventRecords.prefix()).map(({ value }) => value);
   const record = (message: string) => recorder.record({ kind: 'test.happened', message });
   return { member, recorder, record, events, commits, state };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MeshView } from '../../../agent/hosts/mesh-view.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
+import { evictionRecords, hostIntentRecords, memberRecords } from '../../../agent/hosts/records.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
 import { CatalogMember, hostIdOf } from '../../framework/member.ts';
@@ -19,7 +19,7 @@ async function world() {
     },
   });
   const admit = (hostId: HostId, name: string) =>
-    member.put(keys.member(hostId), { hostId, name, addresses: ['/x'], joinedAt: 'now', joinedWith: 'init' });
+    member.put(memberRecords.key(hostId), { hostId, name, addresses: ['/x'], joinedAt: 'now', joinedWith: 'init' });
   await admit(one, 'h1');
   await admit(two, 'h2');
   const setStatus = (hostId: HostId, to: Liveness) => {
@@ -48,7 +48,11 @@ describe('MeshView', () => {
   });
 
   it.each([
-    { name: 'an eviction', change: (w: World) => w.member.put(keys.eviction(two), { any: 1 }), expected: ['h1 alive'] },
+    {
+      name: 'an eviction',
+      change: (w: World) => w.member.put(evictionRecords.key(two), { any: 1 }),
+      expected: ['h1 alive'],
+    },
     {
       name: 'an admission',
       change: (w: World) => w.admit(hostIdOf('three'), 'h3'),
@@ -66,7 +70,8 @@ describe('MeshView', () => {
     },
     {
       name: "operators' labels",
-      change: (w: World) => w.member.put(keys.host(one), { hostId: one, labels: { disk: 'ssd' }, cordoned: true }),
+      change: (w: World) =>
+        w.member.put(hostIntentRecords.key(one), { hostId: one, labels: { disk: 'ssd' }, cordoned: true }),
       expected: ['h1 alive cordoned disk=ssd', 'h2 alive'],
     },
   ])('shows $name at once', async ({ change, expected }) => {
@@ -142,7 +147,7 @@ describe('MeshView', () => {
   it('forgets an evicted host with everything on it', async () => {
     const { view, member } = await world();
     view.setRecord(recordOf(two, 'h2', ['web']), 1);
-    await member.put(keys.eviction(two), {});
+    await member.put(evictionRecords.key(two), {});
     view.forget(two);
     expect(view.containers()).toEqual([]);
     expect(view.containersOf('team', 'web')).toEqual([]);

@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
-import { createApi } from '../../../agent/http/server.ts';
+import { createApi } from '../../../agent/daemon/api.ts';
 import type { Api } from '../../../agent/http/typed.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { FakePlatform } from '../../framework/fake-platform.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Topic } from '../../../agent/daemon/platform.ts';
+import type { Topic } from '../../../agent/catalog/core/topics.ts';
 import { ListChanges } from '../../../agent/http/list-changes.ts';
 
 /** A list that changes, and whoever follows it. */

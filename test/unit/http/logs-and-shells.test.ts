@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { type Duplex, duplexPair } from 'node:stream';
 import type { WebSocket } from '@fastify/websocket';
 import { describe, expect, it, vi } from 'vitest';
-import type { ShellPlatform } from '../../../agent/daemon/platform.ts';
+import type { ShellPlatform } from '../../../agent/terminal/api.ts';
 import { framed } from '../../../agent/terminal/frame-stream.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';

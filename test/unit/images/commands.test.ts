@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { faultOfValue } from '../../../agent/catalog/families.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { ManifestFacts, ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
-import { newWorld, type World } from '../../framework/model-world.ts';
+import { newWorld, validateRecord, type World } from '../../framework/model-world.ts';
 import { blob, digestOf, factsOf, indexOf } from './fixtures.ts';
 
 const repository = 'team/app';
@@ -33,7 +32,7 @@ describe('a push', () => {
     const world = newWorld();
     const { writes } = world.do(push(factsOf(1), 'v1'));
     expect(writes.map(({ key }) => key)).toEqual([`manifests/team/app/${digestOf(1)}`, 'tags/team/app/v1']);
-    for (const { key, value } of writes) expect(faultOfValue(key, value)).toBeUndefined();
+    for (const { key, value } of writes) expect(validateRecord(key, value)).toBeUndefined();
     expect(tagOf(world, 'v1')).toMatchObject({ digest: digestOf(1), pushedBy: 'tk_admin', history: [] });
   });
 
@@ -276,7 +275,7 @@ describe('another registry', () => {
     world.do({ kind: 'upstream.put', host, url: null });
     expect(world.get(`upstreams/${host}`)).toMatchObject(login);
     expect(world.get(`upstreams/${host}`)).not.toHaveProperty('url');
-    expect(faultOfValue(`upstreams/${host}`, world.get(`upstreams/${host}`))).toBeUndefined();
+    expect(validateRecord(`upstreams/${host}`, world.get(`upstreams/${host}`))).toBeUndefined();
     world.do({ kind: 'upstream.put', host, username: null, sealedPassword: null });
     expect(world.do({ kind: 'upstream.delete', host }).body).toMatchObject({ host, hasLogin: false });
     expect(world.ask({ kind: 'upstream.delete', host })).toMatchObject({ ok: false, code: 'not-found' });
@@ -303,5 +302,5 @@ it('bounds for moving layers are set one by one and lifted with null', () => {
   world.do({ kind: 'images.set', originBytesPerS: null, downloadBytesPerS: 3e6 });
   const settings = world.get('settings/images');
   expect(settings).toEqual({ uploadBytesPerS: 1e6, downloadBytesPerS: 3e6, updatedAt: expect.any(String) });
-  expect(faultOfValue('settings/images', settings)).toBeUndefined();
+  expect(validateRecord('settings/images', settings)).toBeUndefined();
 });

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { faultOfValue } from '../../../agent/catalog/families.ts';
-import type { ModelCommand } from '../../../agent/daemon/decide.ts';
-import { keysReferredTo, stewardKeyOfCommand } from '../../../agent/daemon/steward-key.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { hostA, hostB, hostC, newWorld, type World } from '../../framework/model-world.ts';
+import { hostA, hostB, hostC, newWorld, validateRecord, type World } from '../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
 
 const preheat = {
@@ -14,13 +13,16 @@ const preheat = {
   digest: digestOf(1),
   image: 'team/app:1',
   hosts: [hostB, hostA, hostB],
-} satisfies ModelCommand;
-const verify = { kind: 'image.verify', hosts: [hostA] } satisfies ModelCommand;
+} satisfies Command;
+const verify = { kind: 'image.verify', hosts: [hostA] } satisfies Command;
 function withImage(): World {
   const world = newWorld();
   world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(1), tag: '1' });
   return world;
 }
+
+const stewardKeyOfCommand = (command: Command) => commandTable.rulesOf(command).stewardKey(command);
+const keysReferredTo = (command: Command) => commandTable.rulesOf(command).references(command);
 
 describe('work on images', () => {
   it('is an operation that names its hosts once each, in a form that the catalog takes', () => {
@@ -32,7 +34,7 @@ describe('work on images', () => {
       hosts: [hostA, hostB],
       results: [],
     });
-    for (const { key, value } of writes) expect(faultOfValue(key, value)).toBeUndefined();
+    for (const { key, value } of writes) expect(validateRecord(key, value)).toBeUndefined();
   });
 
   it('of the same kind on the same hosts is joined while it runs', () => {
@@ -40,7 +42,7 @@ describe('work on images', () => {
     const first = world.do(preheat).operation;
     const again = world.do({ ...preheat, hosts: [hostA, hostB] });
     expect(again).toMatchObject({ writes: [], operation: { id: first?.id } });
-    const others: ModelCommand[] = [
+    const others: Command[] = [
       { ...preheat, hosts: [hostC] },
       verify,
       { kind: 'image.gc', hosts: [hostA], graceMs: 0 },
@@ -52,7 +54,7 @@ describe('work on images', () => {
     expect(world.do(preheat).operation?.id).not.toBe(first?.id);
   });
 
-  it.each<[string, ModelCommand, string, string]>([
+  it.each<[string, Command, string, string]>([
     ['of an image that is not there', { ...preheat, digest: digestOf(2) }, 'not-found', '/image'],
     ['on a host that is no member', { ...verify, hosts: [hostA, '12D3KooWnobody' as HostId] }, 'not-found', '/hosts'],
   ])('is refused: %s', (_name, command, code, pointer) => {
@@ -96,7 +98,7 @@ describe('work on images', () => {
 /** Shows who decides what: one steward per repository, one for all work on images. */
 describe('the steward', () => {
   const operationId = `op_${'0'.repeat(26)}` as OperationId;
-  it.each<[ModelCommand, string]>([
+  it.each<[Command, string]>([
     [{ kind: 'image.push', repository: 'a/b', manifest: factsOf(1) }, 'repositories/a/b'],
     [{ kind: 'image.untag', repository: 'a/b', tag: 'x' }, 'repositories/a/b'],
     [{ kind: 'image.delete', repository: 'a/b', digest: digestOf(1) }, 'repositories/a/b'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { holdersOf, isSpare } from '../../../agent/images/core/holders.ts';
-import { manifestsOf, tagsOf } from '../../../agent/images/core/records.ts';
+import { manifestsOf, tagsOf } from '../../../agent/images/core/repository-contents.ts';
 import { matchesGlob, tagsToDelete } from '../../../agent/images/core/retention.ts';
 import { blobsOf, reachedFrom, sizeOfDifferent } from '../../../agent/images/core/sizes.ts';
 import type { HostId } from '../../../protocol/ids.ts';

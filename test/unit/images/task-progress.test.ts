@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { faultOfValue } from '../../../agent/catalog/families.ts';
 import { composeImageOperation } from '../../../agent/images/core/image-operation-view.ts';
 import { judgeImageOperation, type WatchedHost } from '../../../agent/images/core/task-progress.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import type { HostTask, Liveness } from '../../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { hostA, hostB, hostC } from '../../framework/model-world.ts';
+import { hostA, hostB, hostC, validateRecord } from '../../framework/model-world.ts';
 import { digestOf } from './fixtures.ts';
 
 const id = `op_${'0'.repeat(26)}` as OperationId;
@@ -134,7 +133,7 @@ describe('it ends', () => {
     expect(ended.results).toHaveLength(2);
     expect(ended.results[0]).toEqual({ hostId: hostA, ok: true, detail: '', bytes: 100 });
     expect(ended.finishedAt).toBe(new Date(watch.nowMs).toISOString());
-    expect(faultOfValue(`operations/${id}`, ended)).toBeUndefined();
+    expect(validateRecord(`operations/${id}`, ended)).toBeUndefined();
   });
 
   it('with a record that can be stored, whatever a thousand hosts have to say', () => {

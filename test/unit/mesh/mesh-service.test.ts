@@ -1,11 +1,14 @@
 import { describe, expect, it, vi } from 'vitest';
+import { groupRecords } from '../../../agent/apps/records.ts';
+import { retentionRules } from '../../../agent/daemon/modules.ts';
+import { eventRecords } from '../../../agent/events/records.ts';
+import { evictionRecords, memberRecords } from '../../../agent/hosts/records.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { isNewRun } from '../../../agent/mesh/core/membership/liveness.ts';
 import { newCatalog } from '../../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../../agent/mesh/core/records/draft.ts';
 import type { SignedHostRecord } from '../../../agent/mesh/core/records/host-record.ts';
-import { keys } from '../../../agent/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import { loadMesh, storeRecords } from '../../../agent/mesh/mesh-disk.ts';
@@ -36,7 +39,7 @@ class Node {
   async start(): Promise<MeshService> {
     const { clock, network, nodes } = this.#world;
     const transport = network.transport(this.identity.hostId);
-    const disk = await loadMesh(this.store, clock, silentLog);
+    const disk = await loadMesh(this.store, clock, silentLog, retentionRules);
     const mesh = new MeshService({ transport, identity: this.identity, disk, clock, log: silentLog });
     this.mesh = mesh;
     const listener: MeshListener = {
@@ -102,7 +105,7 @@ function recordsOf(key: string, value: object): readonly CatalogRecord[] {
 /** Creates a group record written by this node. */
 function groupOf(node: Node, clock: FakeClock): readonly CatalogRecord[] {
   const value = JSON.stringify({ name: 'team', createdAt: 'now' });
-  const writes = [{ key: keys.group('team'), value }];
+  const writes = [{ key: groupRecords.key('team'), value }];
   const drafted = draft(node.mesh?.state.catalog ?? newCatalog(), writes, node.identity.hostId, clock.nowMs());
   return drafted.ok ? drafted.records : [];
 }
@@ -134,7 +137,7 @@ describe('a starting member', () => {
     await world.node(1).mesh?.commit(groupOf(world.node(1), world.clock));
     const mesh = await world.node(0).start();
     while (!mesh.isCaughtUp()) await world.clock.advance(10);
-    expect(mesh.state.catalog.records.has(keys.group('team'))).toBe(true);
+    expect(mesh.state.catalog.records.has(groupRecords.key('team'))).toBe(true);
     expect(world.clock.monotonicMs()).toBeLessThan(10_000);
   });
 
@@ -294,7 +297,7 @@ describe('the catalog', () => {
     await mesh.commit(groupOf(world.node(0), world.clock));
     await mesh.stop();
     const again = await world.node(0).start();
-    expect(again.state.catalog.records.has(keys.group('team'))).toBe(true);
+    expect(again.state.catalog.records.has(groupRecords.key('team'))).toBe(true);
   });
 
   it('fails commits while the disk rejects writes', async () => {
@@ -308,7 +311,11 @@ describe('the catalog', () => {
     await expect(mesh.commit(records)).rejects.toThrow('no space');
     node.store.write = write;
     await mesh.commit(records);
-    expect((await loadMesh(node.store, world.clock, silentLog)).catalog.records.has(keys.group('team'))).toBe(true);
+    expect(
+      (await loadMesh(node.store, world.clock, silentLog, retentionRules)).catalog.records.has(
+        groupRecords.key('team'),
+      ),
+    ).toBe(true);
   });
 
   it('reaches the other member', async () => {
@@ -318,7 +325,7 @@ describe('the catalog', () => {
     await world.clock.advance(2_000);
     await world.node(0).mesh?.commit(groupOf(world.node(0), world.clock));
     await world.clock.advance(500);
-    expect(world.node(1).keys).toContain(keys.group('team'));
+    expect(world.node(1).keys).toContain(groupRecords.key('team'));
   });
 });
 
@@ -326,9 +333,9 @@ describe('loadMesh', () => {
   it('uses a higher incarnation than every previous run, even if the clock was set back', async () => {
     const store = new FakeStore();
     const clock = new FakeClock();
-    const first = await loadMesh(store, clock, silentLog);
+    const first = await loadMesh(store, clock, silentLog, retentionRules);
     clock.nowMs = () => 1_000;
-    const second = await loadMesh(store, clock, silentLog);
+    const second = await loadMesh(store, clock, silentLog, retentionRules);
     expect(isNewRun(first.startIncarnation, second.startIncarnation)).toBe(true);
     expect(isNewRun(second.startIncarnation, second.startIncarnation + 20)).toBe(false);
   });
@@ -337,7 +344,7 @@ describe('loadMesh', () => {
     const store = new FakeStore();
     const clock = new FakeClock();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
-    const disk = await loadMesh(store, clock, silentLog);
+    const disk = await loadMesh(store, clock, silentLog, retentionRules);
     expect(disk.catalog.records.size).toBe(0);
     expect(disk.catalog.quarantine.list()).toMatchObject([{ what: 'groups/odd' }]);
     expect(await store.get('catalog/groups/odd')).toBeDefined();
@@ -347,18 +354,18 @@ describe('loadMesh', () => {
     const store = new FakeStore();
     await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
     const warn = vi.fn();
-    await loadMesh(store, new FakeClock(), { ...silentLog, warn });
+    await loadMesh(store, new FakeClock(), { ...silentLog, warn }, retentionRules);
     expect(warn).toHaveBeenCalledExactlyOnceWith({ count: 1 }, 'stored records cannot be read');
   });
 
   it('deletes expired records from the disk', async () => {
     const store = new FakeStore();
     const clock = new FakeClock();
-    const [event, group] = [keys.event(newId('event', 0, Math.random)), keys.group('team')];
+    const [event, group] = [eventRecords.key(newId('event', 0, Math.random)), groupRecords.key('team')];
     await storeRecords(store, [...recordsOf(event, {}), ...recordsOf(group, {})]);
     const laterMs = Date.parse(at) + 2 * limits.eventRetentionMs;
     clock.nowMs = () => laterMs;
-    await loadMesh(store, clock, silentLog);
+    await loadMesh(store, clock, silentLog, retentionRules);
     const left = await Array.fromAsync(store.entries('catalog/'), ([key]) => key);
     expect(left).toEqual([`catalog/${group}`]);
   });
@@ -370,17 +377,18 @@ describe('the address of a member', () => {
     const [node, other] = [world.node(0), world.node(1)];
     const { hostId } = other.identity;
     const admitted = { hostId, name: 'n1', addresses: ['/ip4/10.0.0.1/tcp/7421'], joinedAt: at, joinedWith: 'init' };
-    await storeRecords(node.store, recordsOf(keys.member(hostId), admitted));
+    await storeRecords(node.store, recordsOf(memberRecords.key(hostId), admitted));
     await node.start();
     await other.start();
     const addresses = ['/ip4/10.0.0.7/tcp/7421', '/ip4/10.1.0.7/tcp/7421'];
     const record = { ...recordOf(hostId, 'n1'), addresses };
     await other.mesh?.publishHost(record, JSON.stringify(record));
     await world.clock.advance(2_000);
-    const lastOf = async () => (await loadMesh(node.store, world.clock, silentLog)).addresses.of(hostId);
+    const lastOf = async () =>
+      (await loadMesh(node.store, world.clock, silentLog, retentionRules)).addresses.of(hostId);
     expect(await lastOf()).toEqual(addresses);
 
-    await storeRecords(node.store, recordsOf(keys.eviction(hostId), { hostId, reason: '', at, by: 'admin' }));
+    await storeRecords(node.store, recordsOf(evictionRecords.key(hostId), { hostId, reason: '', at, by: 'admin' }));
     expect(await lastOf()).toEqual([]);
   });
 });

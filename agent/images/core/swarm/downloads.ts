@@ -1,10 +1,10 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { PieceProof } from '../../../mesh/core/swarm-messages.ts';
 import { PieceSet } from '../pieces.ts';
 import { announce, announceDroppedToOthers } from './announcements.ts';
 import { isOverdue } from './choose.ts';
 import type { FetchResult } from './events.ts';
 import { peerLimits, slowestSharedMs } from './limits.ts';
-import type { PieceProof } from './messages.ts';
 import { dropIfDone, removeNeighbour, sendBye, sendHello } from './neighbours.ts';
 import { type Blob, downloadsOf, type Fetch, isGetting, type PeerState, type Step } from './peer-state.ts';
 import { ban, isBannedSigner, isIgnored, resetStrikes, strike } from './penalties.ts';

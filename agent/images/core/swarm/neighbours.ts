@@ -1,9 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { SwarmMessage } from '../../../mesh/core/swarm-messages.ts';
 import { PieceSet } from '../pieces.ts';
 import { flush } from './announcements.ts';
 import { isOverdue } from './choose.ts';
 import { firstPieceMs, peerLimits } from './limits.ts';
-import type { SwarmMessage } from './messages.ts';
 import { type Blob, gettingOf, type HaveUpdate, type Neighbour, type PeerState, type Step } from './peer-state.ts';
 import { isIgnored } from './penalties.ts';
 

@@ -1,9 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { assertNever } from '../../../lib/core/context.ts';
+import type { SwarmMessage } from '../../../mesh/core/swarm-messages.ts';
 import { PieceSet } from '../pieces.ts';
 import { evaluateOffer, fetchPiece } from './downloads.ts';
 import { peerLimits } from './limits.ts';
-import type { SwarmMessage } from './messages.ts';
 import {
   addNeighbour,
   clearPieces,

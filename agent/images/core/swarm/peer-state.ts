@@ -1,9 +1,9 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { PieceProof } from '../../../mesh/core/swarm-messages.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
 import type { PeerEffect } from './events.ts';
 import { peerLimits } from './limits.ts';
-import type { PieceProof } from './messages.ts';
 import { TransferTimes } from './transfer-times.ts';
 
 /** A change in the state of one piece, as sent in a have-announcement. */

@@ -1,16 +1,17 @@
 import { HashTree } from './hash-tree.ts';
 import { type HlcClock, newClock } from './hlc.ts';
 import { KeyIndex } from './key-index.ts';
-import { parseKey } from './keys.ts';
+import { parseHistoryKey } from './keys.ts';
 import { Quarantine } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 import { RecordTable } from './record-table.ts';
+import type { RetentionRule, RetentionState } from './retention.ts';
 
 /**
  * A member's in-memory copy of the catalog. Only `merge` and `expire` change it, in place. Other code reads it with the
  * functions below.
  */
-export interface CatalogState {
+export interface CatalogState extends RetentionState {
   /** Live records and tombstones by key, including history records. */
   readonly records: RecordTable;
   /** The history records (versions that lost a conflict) by their original key, newest first. */
@@ -20,22 +21,21 @@ export interface CatalogState {
   readonly index: KeyIndex;
   readonly quarantine: Quarantine;
   readonly clock: HlcClock;
-  /** Events older than this were dropped because of the count limit and are not accepted again. */
-  eventFloor: Hlc | undefined;
-  /** The same cutoff for tombstones, in milliseconds since the Unix epoch. */
-  tombstoneFloorMs: number;
+  /** By key prefix: records older than this were dropped because there were too many, and are not accepted again. */
+  readonly countFloors: Map<string, Hlc>;
   /** The retention step in which `expire` last ran. */
   expiredStep: number;
 }
 
-export const newCatalog = (): CatalogState => ({
+export const newCatalog = (retention: readonly RetentionRule[] = []): CatalogState => ({
+  retention,
   records: new RecordTable(),
   losers: new Map(),
   tree: new HashTree(),
   index: new KeyIndex(),
   quarantine: new Quarantine(),
   clock: newClock(),
-  eventFloor: undefined,
+  countFloors: new Map(),
   tombstoneFloorMs: 0,
   expiredStep: -1,
 });
@@ -68,8 +68,8 @@ export function forgetKey(state: CatalogState, key: string): void {
   state.tree.toggle(key, record.hlc);
   state.index.remove(key);
   state.records.delete(key);
-  const parsed = parseKey(key);
-  if (parsed.kind !== 'history') return;
+  const parsed = parseHistoryKey(key);
+  if (parsed === undefined) return;
   const rest = (state.losers.get(parsed.of) ?? []).filter((loser) => loser.key !== key);
   if (rest.length > 0) state.losers.set(parsed.of, rest);
   else state.losers.delete(parsed.of);

@@ -1,6 +1,6 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { isHlc, parseHlc } from './hlc.ts';
-import { isKey, parseKey } from './keys.ts';
+import { EVICTION_PREFIX, HISTORY_PREFIX, isKey, parseHistoryKey } from './keys.ts';
 import type { CatalogRecord } from './record.ts';
 
 /** The maximum length of `CatalogRecord.ancestors`. */
@@ -25,13 +25,16 @@ export function faultOf(record: CatalogRecord): RecordFault | undefined {
   if (stamp === undefined) return 'bad-stamp';
   if (stamp.author !== record.author) return 'wrong-author';
   if (!areAncestors(record)) return 'bad-ancestors';
-  const key = parseKey(record.key);
-  if (key.kind === 'unknown' && record.key.startsWith('history/')) return 'bad-key';
-  if (key.kind === 'history' && (key.loser !== record.hlc || key.of.startsWith('history/') || !isKey(key.of))) {
+  const history = parseHistoryKey(record.key);
+  if (history === undefined && record.key.startsWith(HISTORY_PREFIX)) return 'bad-key';
+  if (
+    history !== undefined &&
+    (history.loser !== record.hlc || history.of.startsWith(HISTORY_PREFIX) || !isKey(history.of))
+  ) {
     return 'bad-key';
   }
   if (record.deleted) {
-    if (key.kind === 'eviction') return 'eviction-deleted';
+    if (record.key.startsWith(EVICTION_PREFIX)) return 'eviction-deleted';
     return record.value === '' ? undefined : 'bad-value';
   }
   if (utf8Length(record.value) > limits.recordBytes) return 'too-large';

@@ -3,8 +3,8 @@ import { limits } from '../../../../protocol/limits.ts';
 import type { CatalogState } from './catalog.ts';
 import { ANCESTORS_MAX, faultOf, type RecordFault } from './check-record.ts';
 import { following, parseHlc, tick } from './hlc.ts';
-import { familyOf } from './key-index.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
+import { retentionOf } from './retention.ts';
 
 /** A requested change to one key. */
 export interface CatalogWrite {
@@ -30,9 +30,7 @@ export type DraftOutcome =
       readonly actual: Hlc | undefined;
     };
 
-/** The record kinds that can be numerous enough to fill the catalog. */
-const filling: readonly string[] = ['manifests', 'tags', 'versions', 'files'];
-/** The limit for those kinds. It leaves capacity for tombstones and for deletions, evictions and deploys. */
+/** The limit for bulk record kinds. It leaves capacity for tombstones and for deletions, evictions and deploys. */
 const FILLED_MAX = limits.catalogRecords - limits.tombstones - 25_000;
 
 /**
@@ -53,7 +51,7 @@ export function draft(
       return { ok: false, reason: 'precondition-failed', key: write.key, actual };
     }
     const isNew = actual === undefined && write.value !== undefined;
-    if (isNew && state.index.total >= FILLED_MAX && filling.includes(familyOf(write.key))) {
+    if (isNew && state.index.total >= FILLED_MAX && retentionOf(state, write.key)?.isBulk === true) {
       return { ok: false, reason: 'full', key: write.key, actual };
     }
     const record: CatalogRecord = {

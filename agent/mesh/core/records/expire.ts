@@ -2,57 +2,57 @@ import { limits } from '../../../../protocol/limits.ts';
 import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
 import { compareHlc } from './hlc.ts';
 import { familyOf } from './key-index.ts';
-import { prefixes } from './keys.ts';
-import type { CatalogRecord, Hlc } from './record.ts';
-import { floorOfTombstones, isDeletionExpired, isExpired, retentionStep } from './retention.ts';
-
-/**
- * Forgets what is too old to keep, and the oldest tombstones and events when there are too many. Cheap when there is nothing
- * to do, so call it every few seconds: members that do agree sooner.
- *
- * @returns what to write to disk, and the forgotten keys, to be deleted there
- */
-export function expire(state: CatalogState, nowMs: number): Expired {
-  const { changed, removed } = expireByAge(state, nowMs);
-  return { changed, removed: [...removed, ...expireEvents(state)] };
-}
+import type { CatalogRecord } from './record.ts';
+import {
+  floorOfTombstones,
+  isDeletionExpired,
+  isExpired,
+  type RetentionRule,
+  retentionOf,
+  retentionStep,
+} from './retention.ts';
 
 interface Expired {
+  /** Tombstones to write to disk. */
   readonly changed: readonly CatalogRecord[];
+  /** Keys to delete from disk. */
   readonly removed: readonly string[];
 }
 
-/** Of an operation a tombstone stays: a member that was away has it as running still, and would bring it back. */
+/**
+ * Drops expired records, and the oldest records and tombstones when there are too many. It is cheap when there is nothing to do.
+ * Call it every few seconds, so that members agree soon after a retention step.
+ */
+export function expire(state: CatalogState, nowMs: number): Expired {
+  const { changed, removed } = expireByAge(state, nowMs);
+  return { changed, removed: [...removed, ...state.retention.flatMap((rule) => expireByCount(state, rule))] };
+}
+
 function expireByAge(state: CatalogState, nowMs: number): Expired {
   const step = retentionStep(nowMs);
   if (step === state.expiredStep) return { changed: [], removed: [] };
   state.expiredStep = step;
   const deletedMs = Array.from(state.records.deletions(), ({ ms }) => ms);
-  const floorMs = Math.max(state.tombstoneFloorMs, floorOfTombstones(deletedMs, limits.tombstones, nowMs));
-  state.tombstoneFloorMs = floorMs;
-  const old = [...state.records.allLive()].filter((record) => isExpired(record, nowMs, floorMs));
-  const oldDeletions = state.records.deletions().filter((deletion) => isDeletionExpired(deletion, nowMs, floorMs));
+  state.tombstoneFloorMs = Math.max(state.tombstoneFloorMs, floorOfTombstones(deletedMs, limits.tombstones, nowMs));
+  const old = [...state.records.allLive()].filter((record) => isExpired(state, record, nowMs));
+  const oldDeletions = state.records.deletions().filter((deletion) => isDeletionExpired(state, deletion, nowMs));
   const changed = old
-    .filter(({ key }) => familyOf(key) === 'operations')
+    .filter(({ key }) => retentionOf(state, key)?.finished !== undefined)
     .map((record): CatalogRecord => ({ ...record, deleted: true, value: '' }))
-    .filter((tombstone) => !isExpired(tombstone, nowMs, floorMs));
-  const buried = new Set(changed.map(({ key }) => key));
-  const removed = [...old, ...oldDeletions].flatMap(({ key }) => (buried.has(key) ? [] : key));
+    .filter((tombstone) => !isExpired(state, tombstone, nowMs));
+  const tombstoned = new Set(changed.map(({ key }) => key));
+  const removed = [...old, ...oldDeletions].flatMap(({ key }) => (tombstoned.has(key) ? [] : key));
   for (const tombstone of changed) putRecord(state, tombstone);
   for (const key of removed) forgetKey(state, key);
   return { changed, removed };
 }
 
-function expireEvents(state: CatalogState): readonly string[] {
-  if (state.index.size('events') <= limits.events) return [];
-  const events: { readonly key: string; readonly hlc: Hlc }[] = [];
-  for (const key of state.index.scan(prefixes.events)) {
-    const record = state.records.get(key);
-    if (record !== undefined) events.push(record);
-  }
-  events.sort((a, b) => compareHlc(b.hlc, a.hlc));
-  state.eventFloor = events[limits.events - 1]?.hlc;
-  const surplus = events.slice(limits.events).map(({ key }) => key);
+function expireByCount(state: CatalogState, { prefix, maxCount }: RetentionRule): readonly string[] {
+  if (maxCount === undefined || state.index.size(familyOf(prefix)) <= maxCount) return [];
+  const records = state.index.scan(prefix).flatMap((key) => state.records.get(key) ?? []);
+  const oldestKept = records.sort((a, b) => compareHlc(b.hlc, a.hlc))[maxCount - 1];
+  if (oldestKept !== undefined) state.countFloors.set(prefix, oldestKept.hlc);
+  const surplus = records.slice(maxCount).map(({ key }) => key);
   for (const key of surplus) forgetKey(state, key);
   return surplus;
 }

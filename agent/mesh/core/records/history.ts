@@ -1,6 +1,6 @@
 import { ANCESTORS_MAX } from './check-record.ts';
 import { compareHlc } from './hlc.ts';
-import { keys } from './keys.ts';
+import { historyKey } from './keys.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
 /** The maximum number of losing versions kept per key. The oldest are dropped first. */
@@ -9,7 +9,7 @@ export const HISTORY_MAX = 8;
 /** Converts a losing version to its history record. Only the key changes, so every member creates the same record. */
 export const asHistory = (loser: CatalogRecord): CatalogRecord => ({
   ...loser,
-  key: keys.history(loser.key, loser.hlc),
+  key: historyKey(loser.key, loser.hlc),
 });
 
 /** Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions. */

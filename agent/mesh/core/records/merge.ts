@@ -3,11 +3,10 @@ import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
 import { faultOf, type RecordFault } from './check-record.ts';
 import { asHistory, losersToKeep } from './history.ts';
 import { advance, hlcMs, parseHlc, receive } from './hlc.ts';
-import { familyOf } from './key-index.ts';
-import { isKey, parseKey } from './keys.ts';
+import { isKey, parseHistoryKey } from './keys.ts';
 import type { Quarantined } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
-import { isExpired, isKeyExpired } from './retention.ts';
+import { isExpired, isKeyExpired, retentionOf } from './retention.ts';
 
 /** Two versions of a key of which neither was made from the other. The later stamp won; the loser is in the key's history. */
 export interface Conflict {
@@ -80,7 +79,7 @@ export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number)
   if (stamp === undefined || !isKey(key)) return false;
   const held = state.records.get(key);
   if (held !== undefined && held.hlc >= hlc) return false;
-  if (isKeyExpired(key, stamp.ms, nowMs) || isBelowFloor(state, key, hlc)) return false;
+  if (isKeyExpired(state, key, stamp.ms, nowMs) || isBelowFloor(state, key, hlc)) return false;
   const quarantined = state.quarantine.get(quarantineName(key, hlc));
   if (quarantined === undefined) return true;
   return quarantined.reason === 'from-the-future' && hlcMs(hlc) <= nowMs + limits.clockAheadMs;
@@ -90,12 +89,14 @@ const quarantineName = (key: string, hlc: Hlc): string => `${key} ${hlc}`;
 
 /** An operation on the own disk is taken in all the same: `expire` leaves a tombstone of it. */
 function isTooOld(state: CatalogState, record: CatalogRecord, nowMs: number, source: MergeSource): boolean {
-  if (source === 'disk' && !record.deleted && familyOf(record.key) === 'operations') return false;
-  return isExpired(record, nowMs, state.tombstoneFloorMs) || isBelowFloor(state, record.key, record.hlc);
+  if (source === 'disk' && !record.deleted && retentionOf(state, record.key)?.finished !== undefined) return false;
+  return isExpired(state, record, nowMs) || isBelowFloor(state, record.key, record.hlc);
 }
 
-const isBelowFloor = (state: CatalogState, key: string, hlc: Hlc): boolean =>
-  state.eventFloor !== undefined && hlc < state.eventFloor && key.startsWith('events/');
+function isBelowFloor({ countFloors }: CatalogState, key: string, hlc: Hlc): boolean {
+  for (const [prefix, floor] of countFloors) if (hlc < floor && key.startsWith(prefix)) return true;
+  return false;
+}
 
 /** What depends on this member: its clock, and whether there is room. */
 function admit(
@@ -116,8 +117,8 @@ function admit(
 }
 
 function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome: Outcome): void {
-  const key = parseKey(record.key);
-  if (key.kind === 'history') {
+  const key = parseHistoryKey(record.key);
+  if (key !== undefined) {
     keepLosers(state, key.of, [record], outcome);
     const winner = state.records.get(key.of);
     const isKept = state.records.has(record.key);
@@ -135,7 +136,7 @@ function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome
   }
   const kept = asHistory(loser);
   const isNews = !state.records.has(kept.key);
-  keepLosers(state, record.key, isExpired(kept, nowMs, state.tombstoneFloorMs) ? [] : [kept], outcome);
+  keepLosers(state, record.key, isExpired(state, kept, nowMs) ? [] : [kept], outcome);
   if (isNews && state.records.has(kept.key)) outcome.conflicts.push({ winner, loser });
 }
 

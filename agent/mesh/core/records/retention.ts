@@ -1,26 +1,59 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { hlcMs } from './hlc.ts';
-import { familyOf } from './key-index.ts';
-import { prefixes } from './keys.ts';
+import { HISTORY_PREFIX } from './keys.ts';
 import type { CatalogRecord, Deletion } from './record.ts';
 
+/** How long, and how many, records of one kind are kept. Without a rule, a record is kept until it is deleted. */
+export interface Retention {
+  /** Records expire this long after their last write. */
+  readonly maxAgeMs?: number;
+  /** The oldest records are dropped when there are more than this. */
+  readonly maxCount?: number;
+  /**
+   * Records expire this long after their last write, but only once they are finished. They leave a tombstone: a member that was
+   * offline still has the unfinished version and would bring it back.
+   */
+  readonly finished?: { readonly maxAgeMs: number; isFinished(value: object): boolean };
+  /** Records of this kind can fill the catalog, so new ones are refused before it is completely full. */
+  readonly isBulk?: boolean;
+}
+
+/** The retention of all keys that start with `prefix`. */
+export interface RetentionRule extends Retention {
+  readonly prefix: string;
+}
+
+/** The part of the catalog's state that decides what has expired. */
+export interface RetentionState {
+  /** The first rule that matches a key applies. */
+  readonly retention: readonly RetentionRule[];
+  /** Tombstones older than this were dropped because there were too many. Milliseconds since the Unix epoch. */
+  tombstoneFloorMs: number;
+}
+
 /**
- * Time limits move in steps of this size, at the same instants everywhere: between two steps all members agree on what
- * is too old, so their trees differ for the skew of their clocks once an hour and not all the time.
+ * Records expire in steps of this size, at the same instants on every member. Between two steps all members agree on what has
+ * expired, so clock skew makes their hash trees differ only briefly once an hour.
  */
 export const RETENTION_STEP_MS = 3_600_000;
 
-/** The step that `nowMs` is in. */
+const historyRule: RetentionRule = { prefix: HISTORY_PREFIX, maxAgeMs: limits.tombstoneMs };
+
+/** Returns the number of the retention step that contains `nowMs`. */
 export const retentionStep = (nowMs: number): number => Math.floor(nowMs / RETENTION_STEP_MS);
 
-/** Stamps before this are older than `keepMs`. */
+/** Returns the time before which a timestamp is older than `keepMs`. */
 const cutoffMs = (keepMs: number, nowMs: number): number => retentionStep(nowMs) * RETENTION_STEP_MS - keepMs;
 
+/** Returns the retention rule that applies to a key, if any. */
+export const retentionOf = ({ retention }: RetentionState, key: string): RetentionRule | undefined =>
+  key.startsWith(HISTORY_PREFIX) ? historyRule : retention.find(({ prefix }) => key.startsWith(prefix));
+
 /**
- * Tombstones from before this are too many: whole steps of them, so that members whose clocks differ a little agree. Those of the
- * last step stay, for who lags behind would bring back what was deleted just now.
+ * Returns the time before which tombstones must be dropped to keep at most `max`. It is rounded to whole steps, so that members with
+ * slightly different clocks agree. Tombstones of the last step always stay, or a lagging member would revive what was just deleted.
  *
- * @param stampsMs when each was made, in any order
+ * @param stampsMs the time of each tombstone, in any order
  */
 export function floorOfTombstones(stampsMs: readonly number[], max: number, nowMs: number): number {
   const newestSurplusMs = Float64Array.from(stampsMs).sort().reverse()[max];
@@ -28,44 +61,24 @@ export function floorOfTombstones(stampsMs: readonly number[], max: number, nowM
   return Math.min((retentionStep(newestSurplusMs) + 1) * RETENTION_STEP_MS, cutoffMs(RETENTION_STEP_MS, nowMs));
 }
 
-/** How long a record is kept whatever it says, in milliseconds; undefined: until deleted. */
-function keepMsOf(key: string): number | undefined {
-  switch (familyOf(key)) {
-    case 'events':
-      return limits.eventRetentionMs;
-    case 'idempotency':
-      return key.startsWith(prefixes.slots) ? limits.retryMs : limits.idempotencyMs;
-    case 'history':
-      return limits.tombstoneMs;
-    default:
-      return undefined;
-  }
+/** Checks whether any record with this key that was written at `ms` has expired, regardless of its value. */
+export function isKeyExpired(state: RetentionState, key: string, ms: number, nowMs: number): boolean {
+  const maxAgeMs = retentionOf(state, key)?.maxAgeMs;
+  return maxAgeMs !== undefined && ms < cutoffMs(maxAgeMs, nowMs);
 }
 
-/** Whether every record of this key that was stamped at `ms` is too old to keep, whatever its value. */
-export function isKeyExpired(key: string, ms: number, nowMs: number): boolean {
-  const keepMs = keepMsOf(key);
-  return keepMs !== undefined && ms < cutoffMs(keepMs, nowMs);
-}
+/** Checks whether a tombstone has expired. */
+export const isDeletionExpired = (state: RetentionState, { key, ms }: Deletion, nowMs: number): boolean =>
+  isKeyExpired(state, key, ms, nowMs) || ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), state.tombstoneFloorMs);
 
-/** `isExpired` of a tombstone. */
-export const isDeletionExpired = ({ key, ms }: Deletion, nowMs: number, tombstoneFloorMs: number): boolean =>
-  isKeyExpired(key, ms, nowMs) || ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), tombstoneFloorMs);
-
-/**
- * Whether a record is too old to keep: a tombstone, an event, a conflict's loser, an idempotency key, or an operation that
- * has ended. Depends on the record, the time and the number of tombstones only, so every member decides alike.
- */
-export function isExpired(record: CatalogRecord, nowMs: number, tombstoneFloorMs: number): boolean {
+/** Checks whether a record has expired. Every member reaches the same result from the record, the time and the number of tombstones. */
+export function isExpired(state: RetentionState, record: CatalogRecord, nowMs: number): boolean {
   const ms = hlcMs(record.hlc);
-  if (record.deleted) return isDeletionExpired({ key: record.key, ms }, nowMs, tombstoneFloorMs);
-  if (isKeyExpired(record.key, ms, nowMs)) return true;
-  if (familyOf(record.key) !== 'operations' || ms >= cutoffMs(limits.operationRetentionMs, nowMs)) return false;
-  return isFinished(record.value);
-}
-
-/** The value is JSON: it was checked when it came in. */
-function isFinished(value: string): boolean {
-  const operation = JSON.parse(value) as { readonly state?: unknown };
-  return operation.state !== 'running';
+  if (record.deleted) return isDeletionExpired(state, { key: record.key, ms }, nowMs);
+  if (isKeyExpired(state, record.key, ms, nowMs)) return true;
+  const finished = retentionOf(state, record.key)?.finished;
+  // The value was validated as a JSON object when it arrived.
+  return (
+    finished !== undefined && ms < cutoffMs(finished.maxAgeMs, nowMs) && finished.isFinished(JSON.parse(record.value))
+  );
 }

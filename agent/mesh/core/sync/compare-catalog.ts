@@ -106,7 +106,7 @@ export function* recordsLacking(
   const known = new Map(theirs.slice(0, syncLimits.keysPerMessage).map(({ key, hlc }) => [key, hlc]));
   for (const leaf of new Set(buckets.slice(0, LEAF_BUCKETS))) {
     for (const record of catalog.records.inLeaf(leaf)) {
-      if (isExpired(record, nowMs, catalog.tombstoneFloorMs)) continue;
+      if (isExpired(catalog, record, nowMs)) continue;
       const their = known.get(record.key);
       if (their === undefined || compareHlc(their, record.hlc) < 0) yield record;
     }

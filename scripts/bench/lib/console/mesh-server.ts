@@ -1,5 +1,5 @@
+import { createApi } from '../../../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../../../agent/daemon/console-files.ts';
-import { createApi } from '../../../../agent/http/server.ts';
 import { silentLog } from '../../../../agent/lib/log.ts';
 import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { catalogSummary, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { HashTree } from '../../../../agent/mesh/core/records/hash-tree.ts';
 import { HISTORY_MAX } from '../../../../agent/mesh/core/records/history.ts';
@@ -104,7 +105,7 @@ describe('merge', () => {
     });
     fc.assert(
       fc.property(fc.array(hostile), (records) => {
-        const state = newCatalog();
+        const state = newCatalog(retentionRules);
         const { quarantined } = merge(state, records, NOW_MS);
         expect(state.records.size + quarantined.length).toBeLessThanOrEqual(records.length);
         for (const record of heldRecords(state)) expect(record.key).toBe('groups/a');

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { type CatalogState, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../../../agent/mesh/core/records/draft.ts';
 import { merge } from '../../../../agent/mesh/core/records/merge.ts';
@@ -32,7 +33,7 @@ export const script = (maxLength: number): fc.Arbitrary<readonly Happening[]> =>
 
 /** Runs a script and returns every record that was written, including conflicting ones. */
 export function recordsOf(happenings: readonly Happening[]): readonly CatalogRecord[] {
-  const catalogs = authors.map(() => newCatalog());
+  const catalogs = authors.map(() => newCatalog(retentionRules));
   const written: CatalogRecord[] = [];
   for (const [i, happening] of happenings.entries()) {
     const catalog = catalogs[happening.by];
@@ -53,7 +54,7 @@ export function recordsOf(happenings: readonly Happening[]): readonly CatalogRec
 
 /** Creates a catalog by merging the records in the given order. */
 export function catalogOf(records: Iterable<CatalogRecord>): CatalogState {
-  const state = newCatalog();
+  const state = newCatalog(retentionRules);
   merge(state, records, NOW_MS);
   return state;
 }

@@ -1,3 +1,4 @@
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import type { LivenessUpdate } from '../../../../agent/mesh/core/messages.ts';
 import { catalogSummary, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../../../agent/mesh/core/records/draft.ts';
@@ -31,7 +32,7 @@ export const signed = (id: HostId, incarnation: number, sequence: number, payloa
 export class SyncMember {
   readonly id: HostId;
   readonly state: SyncState = createSync();
-  readonly catalog = newCatalog();
+  readonly catalog = newCatalog(retentionRules);
   readonly hosts = newHostStore();
   readonly incarnations = new Map<HostId, number>();
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { getRecord, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { type CatalogWrite, draft } from '../../../../agent/mesh/core/records/draft.ts';
 import { merge } from '../../../../agent/mesh/core/records/merge.ts';
@@ -99,7 +100,7 @@ describe('drafts', () => {
   });
 
   it('list at most eight ancestors, newest first', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const versions = Array.from({ length: 12 }, (_, i) =>
       write(state, anna, NOW_MS + i, { key: 'groups/a', value: `{"i":${i}}` }),
     ).flat();
@@ -112,7 +113,7 @@ describe('drafts', () => {
   });
 
   it('keep only the later of two writes to a key', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const records = write(
       state,
       anna,
@@ -121,7 +122,7 @@ describe('drafts', () => {
       { key: 'groups/a', value: '{"n":2}' },
     );
     expect(records.map(({ value }) => value)).toEqual(['{"n":2}']);
-    expect(merge(newCatalog(), records, NOW_MS).changed.length).toBe(1);
+    expect(merge(newCatalog(retentionRules), records, NOW_MS).changed.length).toBe(1);
   });
 
   const refused = [
@@ -132,7 +133,7 @@ describe('drafts', () => {
     { reason: 'eviction-deleted', write: { key: `evictions/${bert}`, value: undefined } },
   ];
   it.each(refused)('are rejected: $reason', ({ reason, write: one }) => {
-    expect(draft(newCatalog(), [one], anna, NOW_MS)).toMatchObject({ ok: false, reason, key: one.key });
+    expect(draft(newCatalog(retentionRules), [one], anna, NOW_MS)).toMatchObject({ ok: false, reason, key: one.key });
   });
 });
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { retrySlotRecords } from '../../../../agent/catalog/records.ts';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { expire } from '../../../../agent/mesh/core/records/expire.ts';
-import { keys } from '../../../../agent/mesh/core/records/keys.ts';
 import { merge, wants } from '../../../../agent/mesh/core/records/merge.ts';
 import type { CatalogRecord } from '../../../../agent/mesh/core/records/record.ts';
 import { floorOfTombstones, RETENTION_STEP_MS } from '../../../../agent/mesh/core/records/retention.ts';
@@ -13,7 +14,11 @@ const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | un
   { name: 'a tombstone', fields: { key: 'groups/a', deleted: true, value: '' }, keptMs: limits.tombstoneMs },
   { name: 'an event', fields: { key: 'events/ev_1' }, keptMs: limits.eventRetentionMs },
   { name: 'an idempotency key', fields: { key: 'idempotency/abc' }, keptMs: limits.idempotencyMs },
-  { name: 'an automatically generated idempotency key', fields: { key: keys.slot('a') }, keptMs: limits.retryMs },
+  {
+    name: 'an automatically generated idempotency key',
+    fields: { key: retrySlotRecords.key('a') },
+    keptMs: limits.retryMs,
+  },
   {
     name: 'a running operation',
     fields: { key: 'operations/op_1', value: '{"state":"running"}' },
@@ -34,7 +39,7 @@ describe('expiry by age', () => {
     expect(expire(state, afterMs).removed).toEqual([old.key]);
     expect(state.records.size).toBe(0);
     expect(state.losers.size).toBe(0);
-    expect(state.tree.root()).toBe(newCatalog().tree.root());
+    expect(state.tree.root()).toBe(newCatalog(retentionRules).tree.root());
     expect(merge(state, [old], afterMs)).toMatchObject({ changed: [], expired: 1 });
   });
 
@@ -59,7 +64,7 @@ describe('expiry by age', () => {
   });
 
   it('removes expired records from the disk at startup', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const afterMs = NOW_MS + limits.idempotencyMs + RETENTION_STEP_MS + 1;
     const { expired, removed } = merge(state, [record({ key: 'idempotency/abc' })], afterMs, 'disk');
     expect([expired, removed]).toEqual([1, ['idempotency/abc']]);
@@ -111,7 +116,7 @@ describe('too many events', () => {
   });
 
   it('converges for members that received them in different orders and expired them at different times', () => {
-    const [a, b] = [newCatalog(), newCatalog()];
+    const [a, b] = [newCatalog(retentionRules), newCatalog(retentionRules)];
     merge(a, events, NOW_MS);
     expire(a, NOW_MS);
     merge(b, events.slice(5), NOW_MS);

@@ -1,5 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { isKey, keys, parseKey } from '../../../../agent/mesh/core/records/keys.ts';
+import { credentialRecords } from '../../../../agent/access/records.ts';
+import { appRecords, groupRecords, versionRecords } from '../../../../agent/apps/records.ts';
+import { idempotencyRecords, operationRecords } from '../../../../agent/catalog/records.ts';
+import { eventRecords } from '../../../../agent/events/records.ts';
+import {
+  clusterRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  tokenRecords,
+} from '../../../../agent/hosts/records.ts';
+import { manifestRecords, repositoryRecords, tagRecords, upstreamRecords } from '../../../../agent/images/records.ts';
+import {
+  EVICTION_PREFIX,
+  historyKey,
+  isKey,
+  MEMBER_PREFIX,
+  parseHistoryKey,
+} from '../../../../agent/mesh/core/records/keys.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../protocol/image-reference.ts';
@@ -7,38 +25,28 @@ import { anna, NOW_MS, stamp } from './records.ts';
 
 const loser = stamp(NOW_MS);
 const cases = [
-  { key: keys.group('shop'), parsed: { kind: 'group', group: 'shop' } },
-  { key: keys.app('shop', 'web'), parsed: { kind: 'app', group: 'shop', app: 'web' } },
-  { key: keys.version('shop', 'web', 12), parsed: { kind: 'version', group: 'shop', app: 'web', number: 12 } },
-  { key: keys.cluster('edge'), parsed: { kind: 'cluster', cluster: 'edge' } },
-  { key: keys.operation('op_1' as OperationId), parsed: { kind: 'operation', id: 'op_1' } },
-  { key: keys.event('ev_1'), parsed: { kind: 'event', id: 'ev_1' } },
-  { key: keys.token('tk_1'), parsed: { kind: 'token', id: 'tk_1' } },
-  { key: keys.credential('c1'), parsed: { kind: 'credential', id: 'c1' } },
-  { key: keys.member(anna), parsed: { kind: 'member', hostId: anna } },
-  { key: keys.eviction(anna), parsed: { kind: 'eviction', hostId: anna } },
-  { key: keys.host(anna), parsed: { kind: 'host', hostId: anna } },
-  { key: keys.history('apps/shop/web', loser), parsed: { kind: 'history', of: 'apps/shop/web', loser } },
-];
+  [groupRecords.key('shop'), 'groups/shop'],
+  [appRecords.key('shop', 'web'), 'apps/shop/web'],
+  [versionRecords.key('shop', 'web', 12), 'versions/shop/web/000012'],
+  [clusterRecords.key('edge'), 'clusters/edge'],
+  [operationRecords.key('op_1' as OperationId), 'operations/op_1'],
+  [eventRecords.key('ev_1'), 'events/ev_1'],
+  [tokenRecords.key('tk_1'), 'tokens/tk_1'],
+  [credentialRecords.key('c1'), 'credentials/c1'],
+  [memberRecords.key(anna), MEMBER_PREFIX + anna],
+  [evictionRecords.key(anna), EVICTION_PREFIX + anna],
+  [hostIntentRecords.key(anna), `hosts/${anna}`],
+] as const;
 
 describe('keys', () => {
-  it.each(cases)('$key is valid and can be parsed', ({ key, parsed }) => {
+  it.each(cases)('%s is valid, and can be recovered from its history key', (key, text) => {
+    expect(key).toBe(text);
     expect(isKey(key)).toBe(true);
-    expect(parseKey(key)).toEqual(parsed);
+    expect(parseHistoryKey(historyKey(key, loser))).toEqual({ of: key, loser });
   });
 
-  it.each([
-    'apps/shop',
-    'apps/a/b/c',
-    'versions/a/b/12',
-    'versions/a/b/x',
-    'groups/',
-    'groups/a/b',
-    'later/a',
-    '',
-    'history/x',
-  ])('%j is parsed as unknown', (key) => {
-    expect(parseKey(key)).toEqual({ kind: 'unknown' });
+  it.each(['apps/shop/web', 'later/a', '', 'history/x'])('%j is not a history key', (key) => {
+    expect(parseHistoryKey(key)).toBeUndefined();
   });
 
   it('fit the longest repository name with the longest tag or digest, also as history keys', () => {
@@ -48,26 +56,26 @@ describe('keys', () => {
     const sha512 = `sha512:${'f'.repeat(128)}` as Digest;
     const host = `${'1'.repeat(80)}` as HostId;
     for (const key of [
-      keys.repository(repository),
-      keys.tag(repository, 't'.repeat(128)),
-      keys.manifest(repository, sha512),
+      repositoryRecords.key(repository),
+      tagRecords.key(repository, 't'.repeat(128)),
+      manifestRecords.key(repository, sha512),
     ]) {
       expect(isKey(key)).toBe(true);
-      expect(isKey(keys.history(key, stamp(NOW_MS, host)))).toBe(true);
+      expect(isKey(historyKey(key, stamp(NOW_MS, host)))).toBe(true);
     }
-    expect(isKey(keys.upstream('registry.corp:5000'))).toBe(true);
+    expect(isKey(upstreamRecords.key('registry.corp:5000'))).toBe(true);
   });
 
   it('order versions by number', () => {
     const numbers = [1, 2, 10, 99, 100, 1_000];
-    const sorted = numbers.map((number) => keys.version('g', 'a', number)).toSorted();
-    expect(sorted).toEqual(numbers.map((number) => keys.version('g', 'a', number)));
+    const sorted = numbers.map((number) => versionRecords.key('g', 'a', number)).toSorted();
+    expect(sorted).toEqual(numbers.map((number) => versionRecords.key('g', 'a', number)));
   });
 
   it('do not reveal the idempotency key that a client chose', () => {
-    const key = keys.idempotency('admin', ' /../\n€');
+    const key = idempotencyRecords.key('admin', ' /../\n€');
     expect(isKey(key)).toBe(true);
-    expect(key).not.toBe(keys.idempotency('other', ' /../\n€'));
-    expect(parseKey(key)).toMatchObject({ kind: 'idempotency' });
+    expect(key).not.toBe(idempotencyRecords.key('other', ' /../\n€'));
+    expect(idempotencyRecords.owns(key)).toBe(true);
   });
 });

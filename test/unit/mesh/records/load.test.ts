@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { type CatalogState, catalogSummary, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { encodeRecord, loadRecord } from '../../../../agent/mesh/core/records/codec.ts';
 import { draft } from '../../../../agent/mesh/core/records/draft.ts';
@@ -13,7 +14,7 @@ const loadCatalog = (state: CatalogState, entries: readonly (readonly [string, U
 
 it('restores the same catalog, including history, with nothing to delete', () => {
   const before = catalogOf(record({ author: anna }), record({ author: bert }), record({ key: 'apps/a/b' }));
-  const after = newCatalog();
+  const after = newCatalog(retentionRules);
   const outdated = loadCatalog(after, onDisk(before).toReversed(), NOW_MS);
   expect(catalogSummary(after)).toBe(catalogSummary(before));
   expect(after.losers).toEqual(before.losers);
@@ -23,7 +24,7 @@ it('restores the same catalog, including history, with nothing to delete', () =>
 
 it('keeps its own records and issues later timestamps, even if the clock was set back by a year', () => {
   const held = record({ hlc: stamp(NOW_MS) });
-  const after = newCatalog();
+  const after = newCatalog(retentionRules);
   const nowMs = NOW_MS - 365 * 86_400_000;
   loadCatalog(after, onDisk(catalogOf(held)), nowMs);
   const drafted = draft(after, [{ key: held.key, value: '{}', expected: held.hlc }], bert, nowMs);
@@ -38,7 +39,7 @@ it('quarantines each unreadable entry individually', () => {
     ['catalog/groups/newer-form', new TextEncoder().encode('[2,"groups/newer-form"]')],
     ['catalog/groups/wrong', encodeRecord(record({ key: 'groups/wrong', value: 'no json' }))],
   ] as const;
-  const state = newCatalog();
+  const state = newCatalog(retentionRules);
   loadCatalog(state, entries, NOW_MS);
   expect(heldKeys(state)).toEqual(['groups/good']);
   expect(state.quarantine.list().map(({ what, reason }) => [what.split(' ')[0], reason])).toEqual([

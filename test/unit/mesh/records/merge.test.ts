@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { catalogSummary, getRecord, listRecords, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { HISTORY_MAX } from '../../../../agent/mesh/core/records/history.ts';
 import { merge, wants } from '../../../../agent/mesh/core/records/merge.ts';
@@ -35,7 +36,7 @@ describe('a rejected record', () => {
     { reason: 'from-the-future', fields: { hlc: stamp(NOW_MS + limits.clockAheadMs + 1) } },
   ];
   it.each(cases)('is quarantined individually: $reason', ({ reason, fields }) => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const good = record({ key: 'groups/good' });
     const outcome = merge(state, [record(fields), good], NOW_MS);
     expect(outcome.quarantined.map((entry) => entry.reason)).toEqual([reason]);
@@ -45,7 +46,7 @@ describe('a rejected record', () => {
   });
 
   it('is remembered in a quarantine of limited size, under a truncated name', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const broken = Array.from({ length: 1_000 }, (_, i) => record({ key: `${i} ${'x'.repeat(10_000)}` }));
     merge(state, broken, NOW_MS);
     const listed = state.quarantine.list();
@@ -55,7 +56,7 @@ describe('a rejected record', () => {
   });
 
   it('is accepted and leaves the quarantine once the clocks agree', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const early = record({ hlc: stamp(NOW_MS + limits.clockAheadMs + 1) });
     merge(state, [early], NOW_MS);
     expect(wants(state, early.key, early.hlc, NOW_MS)).toBe(false);
@@ -67,7 +68,7 @@ describe('a rejected record', () => {
 });
 
 it('is accepted if it is ahead of the wall clock but not ahead of the logical clock', () => {
-  const state = newCatalog();
+  const state = newCatalog(retentionRules);
   merge(state, [record({ hlc: stamp(NOW_MS) })], NOW_MS);
   const setBackMs = NOW_MS - 86_400_000;
   const [older, newer] = [stamp(NOW_MS - 1), stamp(NOW_MS + 1)].map((hlc) => record({ key: 'groups/other', hlc }));
@@ -78,11 +79,11 @@ it('is accepted if it is ahead of the wall clock but not ahead of the logical cl
 
 describe('conflicts', () => {
   it('do not occur when each version is based on the previous one', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const versions = [1, 2, 3].flatMap((n) =>
       write(state, anna, NOW_MS + n, { key: 'groups/shop', value: `{"n":${n}}` }),
     );
-    const other = newCatalog();
+    const other = newCatalog(retentionRules);
     expect(merge(other, versions.toReversed(), NOW_MS).conflicts).toEqual([]);
     expect(heldKeys(other)).toEqual(['groups/shop']);
   });
@@ -94,7 +95,7 @@ describe('conflicts', () => {
       [earlier, later],
       [later, earlier],
     ]) {
-      const state = newCatalog();
+      const state = newCatalog(retentionRules);
       const outcome = merge(state, order, NOW_MS);
       expect(outcome.conflicts).toEqual([{ winner: later, loser: earlier }]);
       expect(getRecord(state, 'groups/shop')).toEqual(later);
@@ -106,7 +107,7 @@ describe('conflicts', () => {
 
   it('are reported once', () => {
     const rivals = [record({ author: anna }), record({ author: bert })];
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     expect(merge(state, rivals, NOW_MS).conflicts.length).toBe(1);
     expect(merge(state, rivals, NOW_MS).conflicts).toEqual([]);
   });
@@ -131,7 +132,7 @@ describe('conflicts', () => {
   });
 
   it('keep only the newest eight losing versions per key', () => {
-    const state = newCatalog();
+    const state = newCatalog(retentionRules);
     const authors = Array.from({ length: 20 }, (_, i) => `12D3KooWhost${i}` as HostId);
     const rivals = authors.map((author, i) => record({ author, hlc: stamp(NOW_MS + i, author) }));
     merge(state, rivals, NOW_MS);

@@ -1,3 +1,4 @@
+import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { compareText } from '../../../../agent/lib/core/order.ts';
 import { type CatalogState, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
 import { type CatalogWrite, draft } from '../../../../agent/mesh/core/records/draft.ts';
@@ -27,7 +28,7 @@ export function record(fields: Partial<CatalogRecord> = {}): CatalogRecord {
 }
 
 export const catalogOf = (...records: readonly CatalogRecord[]): CatalogState => {
-  const state = newCatalog();
+  const state = newCatalog(retentionRules);
   merge(state, records, NOW_MS);
   return state;
 };

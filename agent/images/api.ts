@@ -10,16 +10,12 @@ import type {
   Transfer,
   Upstream,
 } from '../../protocol/schemas/image.ts';
-
-/** An image as it was written, and what it stands for. */
-export interface ResolvedImage {
-  /** Name in the mesh's registry: `team/app`, or `docker.io/library/nginx`. */
-  readonly repository: string;
-  readonly digest: Digest;
-}
+import type { ImageResolution } from '../apps/api.ts';
+import type { HostsApi } from '../hosts/api.ts';
+import type { OperationsPlatform } from '../operations/api.ts';
 
 /** What the API shows of images. Reads are local unless they return a promise. Throws ShoalError. */
-export interface ImagePlatform {
+export interface ImagePlatform extends ImageResolution {
   repositories(): readonly Repository[];
   repository(name: string): Repository | undefined;
   /** Newest first. */
@@ -34,12 +30,14 @@ export interface ImagePlatform {
   namespaces(): readonly Namespace[];
   upstreams(): readonly Upstream[];
   settings(): ImageSettings;
-  /**
-   * What an image stands for now; undefined when only engines know it, by that name.
-   *
-   * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable
-   */
-  resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined>;
   /** Seals a registry's password for the catalog. */
   seal(password: string, host: string): string;
 }
+
+/** What routes use of the images module. */
+export interface ImagesApi {
+  readonly images: ImagePlatform;
+}
+
+/** What the routes of this module need. */
+export type ImagesPlatform = ImagesApi & HostsApi & OperationsPlatform;

@@ -2,17 +2,21 @@ import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { Mesh } from '../../../protocol/schemas/member.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
+import { publicRoute, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { answers, ref } from '../../http/schemas.ts';
+import type { HostsPlatform } from '../api.ts';
 
-const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 const status = Type.Object({ status: Type.Literal('ok') });
 
 /** The mesh as this member sees it, and what watchdogs and monitoring ask. */
-export const meshRoutes: Routes = (app, { platform }) => {
+export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1',
-    { schema: { operationId: 'getMesh', tags: ['mesh'], response: answers({ 200: ref(Mesh) }) } },
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getMesh', tags: ['mesh'], response: answers({ 200: ref(Mesh) }) },
+    },
     (): Mesh => ({
       meshId: platform.meshId,
       hostId: platform.hostId,
@@ -26,7 +30,7 @@ export const meshRoutes: Routes = (app, { platform }) => {
   app.get(
     '/livez',
     {
-      config: { isOpen: true },
+      config: publicRoute,
       schema: { operationId: 'isLive', tags: ['mesh'], security: [], response: answers({ 200: status }) },
     },
     () => ({ status: 'ok' }),
@@ -35,7 +39,7 @@ export const meshRoutes: Routes = (app, { platform }) => {
   app.get(
     '/readyz',
     {
-      config: { isOpen: true },
+      config: publicRoute,
       schema: { operationId: 'isReady', tags: ['mesh'], security: [], response: answers({ 200: status }) },
     },
     () => {
@@ -46,22 +50,11 @@ export const meshRoutes: Routes = (app, { platform }) => {
   );
 
   app.get(
-    '/metrics',
-    {
-      schema: {
-        operationId: 'getMetrics',
-        tags: ['mesh'],
-        response: answers({
-          200: { description: 'Prometheus text', content: { 'text/plain': { schema: Type.String() } } },
-        }),
-      },
-    },
-    async (_request, reply) => reply.type(prometheusText).send(await platform.metrics()),
-  );
-
-  app.get(
     '/v1/openapi.json',
-    { schema: { operationId: 'getOpenApi', tags: ['mesh'], response: answers({ 200: {} }) } },
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getOpenApi', tags: ['mesh'], response: answers({ 200: {} }) },
+    },
     () => app.swagger(),
   );
 };

@@ -1,6 +1,6 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
+import type { MeshView } from './mesh-view.ts';
 
 /** A host that did not answer, and why. */
 export interface MissingHost {

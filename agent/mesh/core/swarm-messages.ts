@@ -1,5 +1,5 @@
-import type { Digest } from '../../../../protocol/digest.ts';
-import type { HostId } from '../../../../protocol/ids.ts';
+import type { Digest } from '../../../protocol/digest.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 
 /**
  * A signed hash of one piece. The signer (`maker`) downloaded the piece from the upstream or verified the whole blob. The proof

@@ -1,0 +1,29 @@
+import { defineCommand } from '../catalog/core/command.ts';
+import { meshResource } from '../catalog/core/permission.ts';
+import { createCredential, revokeCredential } from './core/credentials.ts';
+import { credentialRecords } from './records.ts';
+
+/** All credentials share one steward, so that two concurrent revocations cannot remove the last admin. */
+const stewardKey = () => credentialRecords.key('all');
+
+export const accessCommands = [
+  defineCommand('credential.create', {
+    action: 'credential.create',
+    resource: meshResource,
+    stewardKey,
+    references: ({ credential }) => [credentialRecords.key(credential)],
+    decide: createCredential,
+    event: ({ credential, role }) => ({
+      kind: 'credential.created',
+      message: `an API token was made for ${credential}, ${role}`,
+    }),
+  }),
+  defineCommand('credential.revoke', {
+    action: 'credential.revoke',
+    resource: meshResource,
+    stewardKey,
+    references: ({ credential }) => [credentialRecords.key(credential)],
+    decide: revokeCredential,
+    event: ({ credential }) => ({ kind: 'credential.revoked', message: `the API token of ${credential} was revoked` }),
+  }),
+];

@@ -1,0 +1,60 @@
+import type { Digest } from '../../protocol/digest.ts';
+import type { App } from '../../protocol/schemas/app.ts';
+import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { Group } from '../../protocol/schemas/group.ts';
+import type { Move } from '../../protocol/schemas/operation.ts';
+import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
+import type { Version } from '../../protocol/schemas/version.ts';
+import type { VersionDiff } from '../../protocol/schemas/version-diff.ts';
+import type { Revisioned } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { HostsApi } from '../hosts/api.ts';
+import type { OperationsPlatform } from '../operations/api.ts';
+
+/** Who requests a dry run of a deployment. */
+export interface PlanContext {
+  readonly actor: Actor;
+  readonly signal: AbortSignal;
+  /** Plan as if the group had been created first, when it does not exist. */
+  readonly withGroup: boolean;
+}
+
+/** What routes use of the apps module. */
+export interface AppsApi {
+  groups(): readonly Revisioned<Group>[];
+  group(name: string): Revisioned<Group> | undefined;
+  apps(group?: string): readonly Revisioned<App>[];
+  app(group: string, name: string): Revisioned<App> | undefined;
+  versions(group: string, app: string): readonly Version[];
+  /** Compares two versions. Returns undefined when either does not exist. */
+  diffVersions(group: string, app: string, from: number, to: number): VersionDiff | undefined;
+  /** Returns the content of a configuration file by its SHA-256. */
+  file(group: string, app: string, sha256: string): Uint8Array | undefined;
+  /** Computes what a deployment would do now, without changing or reserving anything. @throws ShoalError as the command would */
+  plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan>;
+  /** Counts how many more replicas would fit. @throws ShoalError not-found, invalid-request */
+  capacity(request: CapacityRequest): CapacityResponse;
+  /** Proposes at most `maxMoves` moves that would even out the hosts' load, best first. */
+  rebalancePlan(maxMoves: number): readonly Move[];
+}
+
+/** An image reference, pinned to a digest. */
+export interface ResolvedImage {
+  /** The name in the mesh's registry, such as `team/app` or `docker.io/library/nginx`. */
+  readonly repository: string;
+  readonly digest: Digest;
+}
+
+/** Pins image references. The `images` module provides it. */
+export interface ImageResolution {
+  /**
+   * Resolves an image reference to its current digest. Returns undefined for an image that exists only in a Docker engine.
+   *
+   * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable
+   */
+  resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined>;
+}
+
+/** What the routes of this module need. */
+export type AppsPlatform = AppsApi & HostsApi & OperationsPlatform & { readonly images: ImageResolution };

@@ -1,0 +1,15 @@
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { type ModelView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { deleteCluster } from '../../hosts/core/clusters.ts';
+import { appRecords } from '../records.ts';
+
+/** Deletes a cluster, unless an app is deployed in it. */
+export function deleteUnusedCluster(command: CommandOf<'cluster.delete'>, view: ModelView): Verdict {
+  const verdict = deleteCluster(command, view);
+  const user = view
+    .list(appRecords.prefix())
+    .find(({ value }) => value.deployments.some(({ cluster }) => cluster === command.cluster));
+  if (!verdict.ok || user === undefined) return verdict;
+  const app = `${user.value.group}/${user.value.name}`;
+  return refuse('conflict', `App "${app}" is deployed in cluster "${command.cluster}". Undeploy it there first.`);
+}

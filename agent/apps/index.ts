@@ -1,0 +1,123 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { revisioned } from '../catalog/api.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import type { OperationsServices } from '../operations/index.ts';
+import { Auctioneer } from '../placement/auctioneer.ts';
+import type { RuntimeServices } from '../runtime/index.ts';
+import type { AppsApi } from './api.ts';
+import { capacityOf } from './capacity.ts';
+import { checkCanaries } from './check-canaries.ts';
+import { appCommands } from './commands.ts';
+import { FleetController } from './controller/fleet-controller.ts';
+import { OperationWriter } from './controller/operation-writer.ts';
+import { diffVersions } from './core/version-diff.ts';
+import { DeploymentPlanner } from './deployment-planner.ts';
+import { FileContents } from './file-contents.ts';
+import { MoveController } from './moves/move-controller.ts';
+import { rebalancePlan } from './moves/rebalance-plan.ts';
+import { appOperationPresenter } from './present-operation.ts';
+import { appRecords, fileRecords, groupRecords, stuckRecords, versionRecords } from './records.ts';
+import { appRoutes } from './routes/apps.ts';
+import { capacityRoutes } from './routes/capacity.ts';
+import { deploymentRoutes } from './routes/deployments.ts';
+import { drainRoutes } from './routes/drains.ts';
+import { fileRoutes } from './routes/files.ts';
+import { groupRoutes } from './routes/groups.ts';
+import { rolloutRoutes } from './routes/rollouts.ts';
+import { versionRoutes } from './routes/versions.ts';
+import { wakeControllersOnChange } from './wake-controllers.ts';
+
+export const appsModule = {
+  records: [groupRecords, appRecords, versionRecords, fileRecords, stuckRecords],
+  commands: appCommands,
+  routes: [
+    groupRoutes,
+    appRoutes,
+    versionRoutes,
+    fileRoutes,
+    deploymentRoutes,
+    rolloutRoutes,
+    capacityRoutes,
+    drainRoutes,
+  ],
+};
+
+export type AppsModuleDeps = MeshModuleDeps &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  OperationsServices &
+  RuntimeServices & {
+    readonly hostId: HostId;
+    readonly commandTable: CommandTable;
+  };
+
+/** Creates the controllers that keep apps running as deployed, for the apps and drains that this member is the steward of. */
+export function createAppsModule(deps: AppsModuleDeps) {
+  const { hostId, mesh, view, runner, hostsApi, hostCalls } = deps;
+  const files = new FileContents({ ...deps, aliveIds: () => view.aliveIds() });
+  const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
+  const controllerDeps = {
+    ...deps,
+    hosts: hostCalls,
+    selfId: hostId,
+    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
+  };
+  const controller = new FleetController({ ...controllerDeps, auctioneer, operations: new OperationWriter(deps) });
+  const moves = new MoveController(controllerDeps);
+  wakeControllersOnChange({ ...deps, controller, moves });
+  deps.presentOperations(appOperationPresenter(deps));
+  runner.handle('app.deploy', (command, context) => {
+    checkCanaries(hostsApi, command);
+    return runner.submit(command, context);
+  });
+
+  return {
+    services: { files },
+    api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
+    start() {
+      controller.start();
+      moves.start();
+    },
+    async stop() {
+      await using stopping = new AsyncDisposableStack();
+      stopping.defer(() => controller.stop());
+      stopping.defer(() => moves.stop());
+      stopping.defer(() => auctioneer.stop());
+    },
+  };
+}
+
+function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
+  const { catalog, runner, hostsApi } = deps;
+  return {
+    groups: () => catalog.list(groupRecords.prefix()).map(revisioned),
+    group(name) {
+      const stored = catalog.get(groupRecords.key(name));
+      return stored && revisioned(stored);
+    },
+    apps: (group) => catalog.list(group === undefined ? appRecords.prefix() : appRecords.prefix(group)).map(revisioned),
+    app(group, name) {
+      const stored = catalog.get(appRecords.key(group, name));
+      return stored && revisioned(stored);
+    },
+    versions: (group, app) => catalog.list(versionRecords.prefix(group, app)).map(({ value }) => value),
+    diffVersions(group, app, from, to) {
+      const [before, after] = [from, to].map((number) => catalog.get(versionRecords.key(group, app, number))?.value);
+      return before && after && diffVersions(before, after);
+    },
+    file: (group, app, sha256) => files.held({ group, app, sha256 }),
+    async plan(command, context) {
+      runner.authorize(command, context.actor);
+      checkCanaries(hostsApi, command);
+      return planner.plan(command, context);
+    },
+    capacity: (request) => capacityOf(deps, request),
+    rebalancePlan: (maxMoves) => rebalancePlan(deps, maxMoves),
+  };
+}

@@ -1,0 +1,41 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { isAppOperation, isMoveOperation } from '../../protocol/schemas/operation.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import { hostIntentRecords, rebalanceRecord } from '../hosts/records.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { OperationPresenter } from '../operations/index.ts';
+import { composeMoves } from './core/moves/view.ts';
+import { composeOperation } from './core/operation-view.ts';
+import { seeMoves } from './moves/move-sight.ts';
+import { appRecords } from './records.ts';
+
+/** Adds live progress from the host records to deploys, rollouts, drains and rebalances. */
+export function appOperationPresenter(deps: {
+  readonly catalog: Catalog;
+  readonly view: MeshView;
+  readonly clock: Clock;
+}): OperationPresenter {
+  const { catalog, view, clock } = deps;
+  const nameOf = (hostId: HostId) => view.nameOf(hostId);
+  return (record, hasSteps) => {
+    if (isMoveOperation(record)) {
+      const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
+      const observed = { ...seeMoves(record, deps, clock.nowMs()), nameOf };
+      const operation = composeMoves(record, observed, view.stewardOf(stewardKey), hasSteps);
+      return hasSteps ? operation : { ...operation, steps: [] };
+    }
+    if (!isAppOperation(record)) return undefined;
+    const key = appRecords.key(record.group, record.app);
+    const containers = hasSteps ? view.containersOf(record.group, record.app) : [];
+    return composeOperation(
+      record,
+      containers.map((container) => ({ ...container, hostName: nameOf(container.hostId) })),
+      {
+        steward: view.stewardOf(key),
+        deployment: catalog.get(key)?.value.deployments.find(({ operationId }) => operationId === record.id),
+        nameOf: (hostId) => view.host(hostId)?.name,
+      },
+    );
+  };
+}

@@ -1,0 +1,53 @@
+import type { ContainerId } from '../../protocol/ids.ts';
+import { App } from '../../protocol/schemas/app.ts';
+import { FileRecord } from '../../protocol/schemas/file.ts';
+import { Group } from '../../protocol/schemas/group.ts';
+import { StuckRecord } from '../../protocol/schemas/move.ts';
+import { Version } from '../../protocol/schemas/version.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** Groups of apps. */
+export const groupRecords = defineRecordKind({
+  name: 'groups',
+  schema: Group,
+  path: (group: string) => group,
+  idOf: (group) => [group.name] as const,
+  topics: ['apps'],
+});
+
+/** Apps with their deployments. A rollout's progress is stored here, so a change also affects operations. */
+export const appRecords = defineRecordKind({
+  name: 'apps',
+  schema: App,
+  path: (group: string, app: string) => `${group}/${app}`,
+  idOf: (app) => [app.group, app.name] as const,
+  topics: ['apps', 'operations'],
+});
+
+/** Immutable versions of apps. The number is zero-padded, so that keys sort in version order. */
+export const versionRecords = defineRecordKind({
+  name: 'versions',
+  schema: Version,
+  path: (group: string, app: string, number: number) => `${group}/${app}/${String(number).padStart(6, '0')}`,
+  idOf: (version) => [version.group, version.app, version.number] as const,
+  topics: ['apps'],
+  retention: { isBulk: true },
+});
+
+/** Contents of an app's configuration files, addressed by SHA-256. */
+export const fileRecords = defineRecordKind({
+  name: 'files',
+  schema: FileRecord,
+  path: (group: string, app: string, sha256: string) => `${group}/${app}/${sha256}`,
+  idOf: (file, sha256OfBase64) => [file.group, file.app, sha256OfBase64(file.contentBase64)] as const,
+  retention: { isBulk: true },
+});
+
+/** Why a container that must leave its host cannot be moved. */
+export const stuckRecords = defineRecordKind({
+  name: 'stuck',
+  schema: StuckRecord,
+  path: (containerId: ContainerId) => containerId,
+  idOf: (stuck) => [stuck.containerId] as const,
+  topics: ['operations'],
+});

@@ -1,0 +1,97 @@
+import type { AccessAction } from '../../../protocol/actions.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
+import type { Resource } from './permission.ts';
+import { type Accepted, boundWrites, type ModelContext, type ModelView, type Verdict } from './verdict.ts';
+
+/** A command of the API, or one that only members send. */
+export type AnyCommand = Command | AdmitCommand;
+
+/** The timeline entry for a command. It must not contain secrets or the values of environment variables. */
+export type CommandEvent = Pick<Event, 'kind' | 'message' | 'host' | 'group' | 'app' | 'container'>;
+
+/** Returns the name of a host, or its id when the name is not known. */
+export type HostNames = (hostId: HostId) => string;
+
+/** What every command states. */
+interface CommandBasics<C> {
+  /** The permission that the sender needs on `resource`. */
+  readonly action: AccessAction;
+  resource(command: C): Resource;
+  event(command: C, hostName: HostNames): CommandEvent;
+}
+
+/** How a command that changes the catalog is routed and decided. */
+interface StewardRules<C> {
+  /** Returns the key whose steward decides the command. Commands with the same key are decided one at a time. */
+  stewardKey(command: C): string;
+  /**
+   * Returns the keys that `decide` reads and the steward may not have received yet. The member that took the request sends its copies
+   * along, so a client can build at once on anything that it has read from that member.
+   */
+  references(command: C): readonly string[];
+  /** Turns the command into catalog writes, or refuses it. Access and `If-Match` are checked by the caller. */
+  decide(command: C, view: ModelView, context: ModelContext): Verdict;
+  /** Returns keys, besides the primary key and the operation, that the response mentions and that must be replicated before it is sent. */
+  responseKeys?(accepted: Accepted): readonly string[];
+  /** Returns a member whose copy of the writes does not count towards replication. */
+  excludedMember?(command: C): HostId;
+}
+
+/** Everything that Shoal knows about one kind of command, apart from its schema in `protocol/`. */
+export interface CommandDefinition<C = AnyCommand> extends CommandBasics<C> {
+  readonly kind: AnyCommand['kind'];
+  /** Absent when the command does not change the catalog. Its module must then register a handler with the `CommandRunner`. */
+  readonly steward?: StewardRules<C>;
+}
+
+type OfKind<K> = Extract<AnyCommand, { kind: K }>;
+
+/** Declares a command that a steward decides. List the result in the `commands` of its module. */
+export function defineCommand<K extends AnyCommand['kind']>(
+  kind: K,
+  { action, resource, event, ...steward }: CommandBasics<OfKind<K>> & StewardRules<OfKind<K>>,
+): CommandDefinition {
+  return { kind, action, resource, event, steward };
+}
+
+/** Declares a command that does not change the catalog, and therefore has no steward. */
+export function defineDirectCommand<K extends AnyCommand['kind']>(
+  kind: K,
+  basics: CommandBasics<OfKind<K>>,
+): CommandDefinition {
+  return { kind, ...basics };
+}
+
+/** Looks up the definitions of all modules' commands by kind. */
+export class CommandTable {
+  readonly #definitions: ReadonlyMap<string, CommandDefinition>;
+
+  constructor(definitions: readonly CommandDefinition[]) {
+    this.#definitions = new Map(definitions.map((definition) => [definition.kind, definition]));
+  }
+
+  definitionOf({ kind }: AnyCommand): CommandDefinition {
+    const definition = this.#definitions.get(kind);
+    if (definition === undefined) throw new Error(`no module defines the command ${kind}`);
+    return definition;
+  }
+
+  /** Returns the steward rules of a command. Check `definitionOf(command).steward` first if the command may be a direct one. */
+  rulesOf(command: AnyCommand): StewardRules<AnyCommand> {
+    const { steward } = this.definitionOf(command);
+    if (steward === undefined) throw new Error(`the command ${command.kind} has no steward`);
+    return steward;
+  }
+
+  /** Decides a command, and refuses it if one of its writes is too large for the catalog. */
+  decide(command: AnyCommand, view: ModelView, context: ModelContext): Verdict {
+    return boundWrites(this.rulesOf(command).decide(command, view, context));
+  }
+
+  eventOf(command: AnyCommand, hostName: HostNames): CommandEvent {
+    return this.definitionOf(command).event(command, hostName);
+  }
+}

@@ -1,0 +1,97 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Log } from '../lib/log.ts';
+import { counter, gauge } from '../lib/module.ts';
+import type { MeshServices } from '../mesh/index.ts';
+import type { Transport } from '../mesh/transport.ts';
+import type { CatalogApi } from './api.ts';
+import { CommandRunner, type CommandRunnerDeps } from './command-runner.ts';
+import { CommandService } from './command-service.ts';
+import type { CommandTable } from './core/command.ts';
+import type { AnyRecordKind } from './core/record-kind.ts';
+import { LocalCatalog } from './local-catalog.ts';
+import { idempotencyRecords, operationRecords, retrySlotRecords } from './records.ts';
+import { Replicator } from './replicator.ts';
+import { Sealing } from './sealing.ts';
+import { Steward } from './steward.ts';
+import { Watchers } from './watchers.ts';
+
+export const catalogModule = { records: [operationRecords, idempotencyRecords, retrySlotRecords] };
+
+/** What the catalog needs to know about the members of the mesh. The `hosts` module provides it. */
+export interface Membership {
+  aliveIds(): readonly HostId[];
+  stewardOf(key: string): HostId | undefined;
+  isEvicted(hostId: HostId): boolean;
+  nameOf(hostId: HostId): string;
+  /** Returns the other live members, in the order in which they should be asked to store a second copy. */
+  replicationTargets(self: HostId): readonly HostId[];
+}
+
+export interface CatalogModuleDeps extends MeshServices, Pick<CommandRunnerDeps, 'name' | 'authorize' | 'recordEvent'> {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Encrypts secrets in the catalog. Undefined on a host that did not receive one. */
+  readonly meshKey: Uint8Array | undefined;
+  readonly recordKinds: readonly AnyRecordKind[];
+  readonly commandTable: CommandTable;
+  /** Not called before the agent starts, because the `hosts` module is created later. */
+  readonly membership: () => Membership;
+}
+
+/** Creates the typed catalog and the path that commands take to their stewards. */
+export function createCatalogModule(deps: CatalogModuleDeps) {
+  const { mesh, meshEvents, transport, clock, log, membership } = deps;
+  const catalog = new LocalCatalog(deps);
+  const watchers = new Watchers(clock, log);
+  const isEvicted = () => membership().isEvicted(transport.hostId);
+  /** Whether this member's catalog is recent enough to make decisions. */
+  const isReady = () => mesh.isCaughtUp() && !isEvicted();
+  const replicator = new Replicator({
+    transport,
+    catalog,
+    others: () => membership().replicationTargets(transport.hostId),
+    log,
+  });
+  const steward = new Steward({ ...deps, catalog, replicator, isReady });
+  const commands = new CommandService({
+    ...deps,
+    catalog,
+    steward,
+    view: { aliveIds: () => membership().aliveIds(), stewardOf: (key) => membership().stewardOf(key) },
+  });
+  const runner = new CommandRunner({
+    ...deps,
+    commands,
+    isEvicted,
+    isDiskFailing: () => mesh.isDiskFailing(),
+    hostName: (hostId) => membership().nameOf(hostId),
+  });
+  const api: CatalogApi = {
+    run: (command, context) => runner.run(command, context),
+    watch: (onChange) => watchers.watch(onChange),
+  };
+
+  meshEvents.catalogChanged.on((keys) => {
+    catalog.changed(keys);
+    const changedKinds = deps.recordKinds.filter((kind) => keys.some((key) => kind.owns(key)));
+    for (const topic of changedKinds.flatMap(({ topics }) => topics)) watchers.touch(topic);
+  });
+
+  return {
+    services: { catalog, steward, commands, runner, watchers, isReady, sealing: new Sealing(deps.meshKey) },
+    api,
+    metrics: [
+      gauge('shoal_catalog_records', 'Catalog records on this member, including tombstones', () => catalog.size),
+      counter(
+        'shoal_catalog_unreadable_total',
+        'Catalog records ignored because their value is invalid',
+        () => catalog.unreadable,
+      ),
+    ],
+    stop: () => watchers.stop(),
+  };
+}
+
+export type CatalogServices = ReturnType<typeof createCatalogModule>['services'];

@@ -1,0 +1,9 @@
+import { authorize } from '../access/authorize.ts';
+import { createServer, type ServerOptions } from '../http/server.ts';
+import type { Api } from '../http/typed.ts';
+import { allRoutes } from './modules.ts';
+import type { Platform } from './platform.ts';
+
+/** Creates the HTTP API with the routes of all modules. */
+export const createApi = (options: Omit<ServerOptions<Platform>, 'routes' | 'authorize'>): Promise<Api> =>
+  createServer({ ...options, routes: allRoutes, authorize });

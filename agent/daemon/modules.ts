@@ -1,0 +1,42 @@
+import { accessModule } from '../access/index.ts';
+import { appsModule } from '../apps/index.ts';
+import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
+import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
+import { catalogModule } from '../catalog/index.ts';
+import { eventsModule } from '../events/index.ts';
+import { hostsModule } from '../hosts/index.ts';
+import type { Routes } from '../http/route-context.ts';
+import { imagesModule } from '../images/index.ts';
+import { logsModule } from '../logs/index.ts';
+import { metricsModule } from '../metrics/index.ts';
+import { operationsModule } from '../operations/index.ts';
+import { runtimeModule } from '../runtime/index.ts';
+import { terminalModule } from '../terminal/index.ts';
+import type { Platform } from './platform.ts';
+
+/** What a module declares before any agent runs. */
+interface ModuleDeclaration {
+  readonly records?: readonly AnyRecordKind[];
+  readonly commands?: readonly CommandDefinition[];
+  readonly routes?: readonly Routes<Platform>[];
+}
+
+const modules: readonly ModuleDeclaration[] = [
+  catalogModule,
+  accessModule,
+  eventsModule,
+  hostsModule,
+  operationsModule,
+  runtimeModule,
+  appsModule,
+  imagesModule,
+  logsModule,
+  terminalModule,
+  metricsModule,
+];
+
+export const recordKinds = modules.flatMap(({ records = [] }) => records);
+export const retentionRules = retentionRulesOf(recordKinds);
+export const commandDefinitions = modules.flatMap(({ commands = [] }) => commands);
+export const commandTable = new CommandTable(commandDefinitions);
+export const allRoutes = modules.flatMap(({ routes = [] }) => routes);

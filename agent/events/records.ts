@@ -1,0 +1,13 @@
+import { limits } from '../../protocol/limits.ts';
+import { Event } from '../../protocol/schemas/event.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** The timeline. Event ids sort by time. */
+export const eventRecords = defineRecordKind({
+  name: 'events',
+  schema: Event,
+  path: (id: string) => id,
+  idOf: (event) => [event.id] as const,
+  topics: ['events'],
+  retention: { maxAgeMs: limits.eventRetentionMs, maxCount: limits.events },
+});

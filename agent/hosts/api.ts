@@ -1,0 +1,33 @@
+import type { Cluster } from '../../protocol/schemas/cluster.ts';
+import type { Container, Host, Member } from '../../protocol/schemas/host.ts';
+import type { Token } from '../../protocol/schemas/join-token.ts';
+import type { CatalogApi, Revisioned } from '../catalog/api.ts';
+import type { ServingMember } from '../http/route-context.ts';
+
+export interface ContainerFilter {
+  readonly group?: string;
+  readonly app?: string;
+  /** Host id or name. */
+  readonly host?: string;
+}
+
+/** What routes use of the hosts module. Everything is read from this member's own view of the mesh. */
+export interface HostsApi extends ServingMember {
+  /** Reports whether this member can serve requests, and why not. */
+  readiness(): { readonly ready: boolean; readonly reason: string };
+  hosts(): readonly Host[];
+  host(idOrName: string): Host | undefined;
+  members(): readonly Member[];
+  clusters(): readonly Revisioned<Cluster>[];
+  tokens(): readonly Token[];
+  containers(filter?: ContainerFilter): readonly Container[];
+  /**
+   * Finds a container by id, by name, or by a unique prefix of at least 6 characters.
+   *
+   * @throws ShoalError not-ready when it is unknown and some hosts have not reported their containers yet
+   */
+  container(idOrName: string): Container | undefined;
+}
+
+/** What the routes of this module need. */
+export type HostsPlatform = HostsApi & CatalogApi;

@@ -1,0 +1,100 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import { type CommandEvent, defineCommand } from '../catalog/core/command.ts';
+import { meshResource, type Resource } from '../catalog/core/permission.ts';
+import { decideAdmission } from './core/admission.ts';
+import { putCluster } from './core/clusters.ts';
+import { removeHost, setHost } from './core/hosts.ts';
+import { evictMember } from './core/members.ts';
+import { createToken, revokeToken } from './core/tokens.ts';
+import { clusterRecords, hostIntentRecords, memberRecords, tokenRecords } from './records.ts';
+
+interface OnHost {
+  readonly hostId: HostId;
+}
+
+interface OnCluster {
+  readonly cluster: string;
+}
+
+/** The resource, steward key and references of a command that changes one host. */
+export const onHost = {
+  resource: ({ hostId }: OnHost): Resource => ({ type: 'host', host: hostId }),
+  stewardKey: ({ hostId }: OnHost) => hostIntentRecords.key(hostId),
+  references: ({ hostId }: OnHost) => [memberRecords.key(hostId), hostIntentRecords.key(hostId)],
+};
+
+/** The resource, steward key and references of a command that changes one cluster. */
+export const onCluster = {
+  resource: ({ cluster }: OnCluster): Resource => ({ type: 'cluster', cluster }),
+  stewardKey: ({ cluster }: OnCluster) => clusterRecords.key(cluster),
+  references: ({ cluster }: OnCluster) => [clusterRecords.key(cluster)],
+};
+
+export const hostCommands = [
+  defineCommand('host.set', {
+    ...onHost,
+    action: 'host.set',
+    decide: setHost,
+    event: (command, hostName) => ({ ...hostChangeEvent(command, hostName(command.hostId)), host: command.hostId }),
+  }),
+  defineCommand('host.remove', {
+    ...onHost,
+    action: 'host.remove',
+    decide: removeHost,
+    event: ({ hostId }, hostName) => ({
+      kind: 'host.removed',
+      message: `${hostName(hostId)} was taken out of the mesh`,
+      host: hostId,
+    }),
+  }),
+  defineCommand('member.evict', {
+    ...onHost,
+    action: 'member.evict',
+    decide: evictMember,
+    excludedMember: ({ hostId }) => hostId,
+    event: ({ hostId }, hostName) => ({
+      kind: 'host.evicted',
+      message: `${hostName(hostId)} was evicted`,
+      host: hostId,
+    }),
+  }),
+  defineCommand('member.admit', {
+    // The join token is the proof: it carries the permission of the user who created it.
+    action: 'token.create',
+    resource: meshResource,
+    // The token's steward counts its uses.
+    stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
+    references: (command) => [...onHost.references(command), tokenRecords.key(command.tokenId)],
+    decide: decideAdmission,
+    event: ({ hostId, name }) => ({ kind: 'host.joined', message: `${name} joined the mesh`, host: hostId }),
+  }),
+  defineCommand('token.create', {
+    action: 'token.create',
+    resource: meshResource,
+    stewardKey: () => tokenRecords.key('new'),
+    references: () => [],
+    decide: createToken,
+    event: ({ maxUses }) => ({ kind: 'token.created', message: `a join token for ${maxUses} hosts was made` }),
+  }),
+  defineCommand('token.revoke', {
+    action: 'token.revoke',
+    resource: meshResource,
+    stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
+    references: ({ tokenId }) => [tokenRecords.key(tokenId)],
+    decide: revokeToken,
+    event: ({ tokenId }) => ({ kind: 'token.revoked', message: `join token ${tokenId} was revoked` }),
+  }),
+  defineCommand('cluster.put', {
+    ...onCluster,
+    action: 'cluster.put',
+    decide: putCluster,
+    event: ({ cluster }) => ({ kind: 'cluster.set', message: `cluster ${cluster} was set` }),
+  }),
+];
+
+function hostChangeEvent({ labels, cordoned }: CommandOf<'host.set'>, name: string): CommandEvent {
+  if (cordoned === true) return { kind: 'host.cordoned', message: `${name} gets no new containers` };
+  if (cordoned === false) return { kind: 'host.uncordoned', message: `${name} gets new containers again` };
+  return { kind: 'host.labelled', message: `labels of ${name} were set: ${Object.keys(labels ?? {}).join(', ')}` };
+}

@@ -1,0 +1,81 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { Member } from '../../protocol/schemas/host.ts';
+import type { MemberRecord } from '../../protocol/schemas/member.ts';
+import { revisioned } from '../catalog/api.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { MeshService } from '../mesh/mesh-service.ts';
+import type { HostsApi } from './api.ts';
+import { tokenView } from './core/tokens.ts';
+import { hostItem } from './host-item.ts';
+import type { MeshView } from './mesh-view.ts';
+import { Readiness } from './readiness.ts';
+import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
+
+export interface HostsApiDeps {
+  readonly hostId: HostId;
+  /** The name of this host. */
+  readonly name: string;
+  readonly meshId: MeshId;
+  readonly agentVersion: string;
+  readonly catalog: Catalog;
+  readonly mesh: MeshService;
+  readonly view: MeshView;
+}
+
+/** Implements `HostsApi` on this member's view of the mesh. */
+export function createHostsApi(deps: HostsApiDeps): HostsApi {
+  const { hostId, name, meshId, agentVersion, catalog, mesh, view } = deps;
+  const readiness = new Readiness(deps);
+  return {
+    hostId,
+    hostName: name,
+    meshId,
+    agentVersion,
+    readiness: () => readiness.now(),
+    view: () => ({
+      alive: view.aliveIds().length,
+      members: view.memberIds().length,
+      isolated: view.surroundings().isolated,
+      evicted: view.isEvicted(hostId),
+    }),
+    hosts: () => view.hosts().map((host) => hostItem(host, hostId)),
+    host(idOrName) {
+      const host = view.hosts().find((each) => each.hostId === idOrName || each.name === idOrName);
+      if (host === undefined) return undefined;
+      const { images = [], inventory } = host.record ?? {};
+      return { ...hostItem(host, hostId), images, ...(inventory && { inventory }) };
+    },
+    members: () => catalog.list(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
+    clusters: () => catalog.list(clusterRecords.prefix()).map(revisioned),
+    tokens: () => catalog.list(tokenRecords.prefix()).map(({ value }) => tokenView(value)),
+    containers: ({ group, app, host } = {}) =>
+      view
+        .containers()
+        .filter(
+          (container) =>
+            (group === undefined || container.group === group) &&
+            (app === undefined || container.app === app) &&
+            (host === undefined || container.hostId === host || container.hostName === host),
+        ),
+    container(idOrName) {
+      const container = view.container(idOrName);
+      // Clients give up on a shell or a log for good after a 404, so it must not be returned from an incomplete view.
+      if (container !== undefined || (mesh.isCaughtUp() && mesh.hasEveryRecord())) return container;
+      throw new ShoalError('not-ready', `${name} has not heard yet what runs on every host.`);
+    },
+  };
+}
+
+function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: MemberRecord): Member {
+  const hostId = member.hostId as HostId;
+  const host = view.host(hostId);
+  return {
+    hostId,
+    name: host?.name ?? name,
+    addresses: [...view.addressesOf(hostId)],
+    status: view.isEvicted(hostId) ? 'evicted' : (host?.status ?? 'dead'),
+    joinedAt,
+    joinedWith,
+  };
+}

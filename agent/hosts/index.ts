@@ -1,0 +1,102 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import { humanBytes } from '../lib/core/format.ts';
+import { gauge } from '../lib/module.ts';
+import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import { hostCommands } from './commands.ts';
+import { createHostsApi, type HostsApiDeps } from './create-api.ts';
+import { HostChanges } from './host-changes.ts';
+import { HostLoss } from './host-loss.ts';
+import { JoinService } from './join-service.ts';
+import { recordMeshTimeline } from './mesh-timeline.ts';
+import { MeshView } from './mesh-view.ts';
+import {
+  clusterRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  rebalanceRecord,
+  tokenRecords,
+} from './records.ts';
+import { clusterRoutes } from './routes/clusters.ts';
+import { hostRoutes } from './routes/hosts.ts';
+import { memberRoutes } from './routes/members.ts';
+import { meshRoutes } from './routes/status.ts';
+import { tokenRoutes } from './routes/tokens.ts';
+import { TokenIssuer } from './token-issuer.ts';
+
+export const hostsModule = {
+  records: [memberRecords, evictionRecords, tokenRecords, hostIntentRecords, clusterRecords, rebalanceRecord],
+  commands: hostCommands,
+  routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
+};
+
+export type HostsModuleDeps = MeshModuleDeps &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  Omit<HostsApiDeps, 'view' | 'catalog'> & {
+    readonly commandTable: CommandTable;
+    /** Handed to hosts that join. */
+    readonly meshKey: Uint8Array | undefined;
+  };
+
+/** Creates this member's view of all hosts, and the services that admit new ones. */
+export function createHostsModule(base: HostsModuleDeps) {
+  const { mesh, catalog, runner, transport, disk } = base;
+  const view = new MeshView({ ...base, liveness: mesh });
+  const deps = { ...base, view };
+  const hostChanges = new HostChanges(deps);
+  const join = new JoinService(deps);
+  const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
+  const api = createHostsApi(deps);
+  recordMeshTimeline({ ...deps, hostChanges });
+
+  runner.handle('token.create', (command, context) => tokens.create(command, context));
+  runner.handle('host.remove', (command, context) => {
+    checkNoImagesLeft(view, command);
+    return runner.submit(command, context);
+  });
+
+  /** An evicted host that connects is sent its own eviction, so that it stops acting for the mesh. */
+  const evictionNotice = (hostId: HostId) => {
+    const eviction = catalog.record(evictionRecords.key(hostId));
+    return eviction && { type: 'catalog-records' as const, records: [eviction] };
+  };
+  const membersByStatus = () => [
+    ...['alive', 'suspect', 'dead', 'left'].map((status) => [{ status }, 0] as const),
+    ...view.hosts().map(({ status }) => [{ status }, 1] as const),
+  ];
+
+  return {
+    services: { view, hostChanges, hostsApi: api, losses: new HostLoss(base.watchers, view) },
+    api,
+    metrics: [gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status'])],
+    async init() {
+      hostChanges.applyMembers();
+      await transport.start({
+        isMember: (peer) => view.isMember(peer),
+        isJoinOpen: () => join.isOpen(),
+        addressesOf: (peer) => [...new Set([...disk.addresses.of(peer), ...view.addressesOf(peer)])],
+        evictionNotice,
+      });
+    },
+  };
+}
+
+export type HostsServices = ReturnType<typeof createHostsModule>['services'];
+
+/** A drain that hit its deadline may have left images that no other host has. */
+function checkNoImagesLeft(view: MeshView, { hostId, force }: CommandOf<'host.remove'>): void {
+  const host = view.host(hostId);
+  const leftBytes = host?.record?.blobs?.leftBytes ?? 0;
+  if (force === true || host?.drainedAt === undefined || leftBytes === 0) return;
+  const detail =
+    `${humanBytes(leftBytes)} of images are on ${host.name} alone. They are still being copied to other hosts; ` +
+    'wait for that, or force its removal: they are lost then.';
+  throw new ShoalError('conflict', detail);
+}

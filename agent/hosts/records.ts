@@ -1,0 +1,59 @@
+import Type from 'typebox';
+import type { HostId } from '../../protocol/ids.ts';
+import { Cluster } from '../../protocol/schemas/cluster.ts';
+import { HostIntent } from '../../protocol/schemas/host.ts';
+import { TokenRecord } from '../../protocol/schemas/join-token.ts';
+import { MemberRecord } from '../../protocol/schemas/member.ts';
+import { RebalanceRecord } from '../../protocol/schemas/move.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** Hosts that were admitted to the mesh. */
+export const memberRecords = defineRecordKind({
+  name: 'members',
+  schema: MemberRecord,
+  path: (hostId: HostId) => hostId,
+  idOf: (member) => [member.hostId as HostId] as const,
+  topics: ['members'],
+});
+
+/** Hosts that were evicted. The key names the host, so an eviction takes effect whatever its value is. */
+export const evictionRecords = defineRecordKind({
+  name: 'evictions',
+  schema: Type.Unknown(),
+  path: (hostId: HostId) => hostId,
+  topics: ['members'],
+});
+
+/** Join tokens. Only the hash of a token's secret is stored. */
+export const tokenRecords = defineRecordKind({
+  name: 'tokens',
+  schema: TokenRecord,
+  path: (id: string) => id,
+  idOf: (token) => [token.id] as const,
+  topics: ['members'],
+});
+
+/** What operators have set for a host: labels, cordon and drain. What a host reports about itself is its host record. */
+export const hostIntentRecords = defineRecordKind({
+  name: 'hosts',
+  schema: HostIntent,
+  path: (hostId: HostId) => hostId,
+  idOf: (intent) => [intent.hostId as HostId] as const,
+  topics: ['hosts'],
+});
+
+/** Named sets of hosts. */
+export const clusterRecords = defineRecordKind({
+  name: 'clusters',
+  schema: Cluster,
+  path: (name: string) => name,
+  idOf: (cluster) => [cluster.name] as const,
+  topics: ['apps'],
+});
+
+/** The containers that must leave their hosts for the running rebalance. It exists only while one runs. */
+export const rebalanceRecord = defineRecordKind({
+  name: 'moves/rebalance',
+  schema: RebalanceRecord,
+  topics: ['operations'],
+});

@@ -1,0 +1,142 @@
+import { namespaceOf } from '../../protocol/image-reference.ts';
+import { defineCommand } from '../catalog/core/command.ts';
+import { meshResource, type Resource } from '../catalog/core/permission.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { cancelImageOperation, collect, preheat, verify } from './core/image-operations.ts';
+import { setImages } from './core/image-settings.ts';
+import { deleteImage, pushImage } from './core/images.ts';
+import { putNamespace } from './core/quotas.ts';
+import { deleteRepository, putRepository } from './core/repositories.ts';
+import { untagImage } from './core/tags.ts';
+import { deleteUpstream, putUpstream } from './core/upstreams.ts';
+import {
+  imageSettingsRecord,
+  manifestRecords,
+  namespaceRecords,
+  repositoryRecords,
+  tagRecords,
+  upstreamRecords,
+} from './records.ts';
+
+interface OnRepository {
+  readonly repository: string;
+}
+
+/** The tags and manifests of a repository share its steward. */
+const onRepository = {
+  resource: ({ repository }: OnRepository): Resource => ({ type: 'namespace', namespace: namespaceOf(repository) }),
+  stewardKey: ({ repository }: OnRepository) => repositoryRecords.key(repository),
+  references: ({ repository }: OnRepository) => [repositoryRecords.key(repository)],
+};
+
+/** All image operations share one steward, because each host works through them as one queue. */
+const onAllImages = { resource: meshResource, stewardKey: () => imageSettingsRecord.key(), references: () => [] };
+
+const onUpstream = {
+  resource: meshResource,
+  stewardKey: ({ host }: { readonly host: string }) => upstreamRecords.key(host),
+  references: ({ host }: { readonly host: string }) => [upstreamRecords.key(host)],
+};
+
+export const imageCommands = [
+  defineCommand('image.push', {
+    ...onRepository,
+    action: 'image.push',
+    references: ({ repository, tag, manifest }) => [
+      manifestRecords.key(repository, manifest.digest),
+      namespaceRecords.key(namespaceOf(repository)),
+      ...(tag === undefined ? [] : [tagRecords.key(repository, tag)]),
+    ],
+    decide: pushImage,
+    event: ({ repository, tag, manifest }) => ({
+      kind: 'image.pushed',
+      message: `${repository}:${tag ?? manifest.digest} was pushed`,
+    }),
+  }),
+  defineCommand('image.untag', {
+    ...onRepository,
+    action: 'image.untag',
+    references: ({ repository, tag }) => [tagRecords.key(repository, tag)],
+    decide: untagImage,
+    event: ({ repository, tag }) => ({ kind: 'image.untagged', message: `${repository}:${tag} was taken away` }),
+  }),
+  defineCommand('image.delete', {
+    ...onRepository,
+    action: 'image.delete',
+    references: ({ repository, digest }) => [manifestRecords.key(repository, digest)],
+    decide: deleteImage,
+    event: ({ repository, digest }) => ({ kind: 'image.deleted', message: `${repository}@${digest} was deleted` }),
+  }),
+  defineCommand('repository.put', {
+    ...onRepository,
+    action: 'repository.put',
+    decide: putRepository,
+    event: ({ repository }) => ({ kind: 'repository.set', message: `repository ${repository} was set` }),
+  }),
+  defineCommand('repository.delete', {
+    ...onRepository,
+    action: 'repository.delete',
+    decide: deleteRepository,
+    event: ({ repository }) => ({ kind: 'repository.deleted', message: `repository ${repository} was deleted` }),
+  }),
+  defineCommand('namespace.put', {
+    action: 'namespace.put',
+    resource: ({ namespace }) => ({ type: 'namespace', namespace }),
+    stewardKey: ({ namespace }) => namespaceRecords.key(namespace),
+    references: ({ namespace }) => [namespaceRecords.key(namespace)],
+    decide: putNamespace,
+    event: ({ namespace }) => ({ kind: 'namespace.set', message: `namespace ${namespace} was set` }),
+  }),
+  defineCommand('image.preheat', {
+    ...onAllImages,
+    action: 'image.preheat',
+    resource: onRepository.resource,
+    references: ({ repository, digest }) => [manifestRecords.key(repository, digest)],
+    decide: preheat,
+    event: ({ image, hosts }) => ({
+      kind: 'image.preheat',
+      message: `${image} is to be brought to ${hosts.length} hosts`,
+    }),
+  }),
+  defineCommand('image.verify', {
+    ...onAllImages,
+    action: 'image.verify',
+    decide: verify,
+    event: ({ hosts }) => ({ kind: 'image.verify', message: `${hosts.length} hosts are to verify their blobs` }),
+  }),
+  defineCommand('image.gc', {
+    ...onAllImages,
+    action: 'image.gc',
+    decide: collect,
+    event: ({ hosts }) => ({ kind: 'image.gc', message: `${hosts.length} hosts are to drop what nothing needs` }),
+  }),
+  defineCommand('image-operation.cancel', {
+    ...onAllImages,
+    action: 'image-operation.cancel',
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelImageOperation,
+    event: ({ operationId }) => ({
+      kind: 'operation.cancel',
+      message: `operation ${operationId} on images is to be cancelled`,
+    }),
+  }),
+  defineCommand('images.set', {
+    ...onAllImages,
+    action: 'images.set',
+    references: () => [imageSettingsRecord.key()],
+    decide: setImages,
+    event: () => ({ kind: 'images.set', message: 'caps of image transfers were set' }),
+  }),
+  defineCommand('upstream.put', {
+    ...onUpstream,
+    action: 'upstream.put',
+    decide: putUpstream,
+    event: ({ host }) => ({ kind: 'upstream.set', message: `registry ${host} was set` }),
+  }),
+  defineCommand('upstream.delete', {
+    ...onUpstream,
+    action: 'upstream.delete',
+    decide: deleteUpstream,
+    event: ({ host }) => ({ kind: 'upstream.deleted', message: `registry ${host} was taken away` }),
+  }),
+];

@@ -1,0 +1,122 @@
+import type { Liveness } from '../../protocol/schemas/host.ts';
+import { isImageOperation } from '../../protocol/schemas/operation.ts';
+import type { AccessServices } from '../access/index.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { counter } from '../lib/module.ts';
+import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import type { OperationsServices } from '../operations/index.ts';
+import type { RuntimeServices } from '../runtime/index.ts';
+import type { ImagesApi } from './api.ts';
+import type { TransferStats } from './blobs.ts';
+import { imageCommands } from './commands.ts';
+import { composeImageOperation } from './core/image-operation-view.ts';
+import { Images, type ImagesParts } from './images.ts';
+import {
+  imageSettingsRecord,
+  manifestRecords,
+  namespaceRecords,
+  repositoryRecords,
+  tagRecords,
+  upstreamRecords,
+} from './records.ts';
+import { imageSettingsRoutes } from './routes/image-settings.ts';
+import { imageWorkRoutes } from './routes/image-work.ts';
+import { imageRoutes } from './routes/images.ts';
+import { namespaceRoutes } from './routes/namespaces.ts';
+import { repositoryRoutes } from './routes/repositories.ts';
+import { transferRoutes } from './routes/transfers.ts';
+import { upstreamRoutes } from './routes/upstreams.ts';
+
+export const imagesModule = {
+  records: [repositoryRecords, namespaceRecords, tagRecords, manifestRecords, upstreamRecords, imageSettingsRecord],
+  commands: imageCommands,
+  routes: [
+    repositoryRoutes,
+    imageRoutes,
+    imageWorkRoutes,
+    transferRoutes,
+    imageSettingsRoutes,
+    namespaceRoutes,
+    upstreamRoutes,
+  ],
+};
+
+/** What the images module needs from the machine and from the agent's configuration. */
+export type ImagesAdapters = Pick<ImagesParts, 'blobs' | 'engine' | 'registryHost'>;
+
+export type ImagesModuleDeps = ImagesAdapters &
+  MeshModuleDeps &
+  MeshServices &
+  CatalogServices &
+  AccessServices &
+  EventsServices &
+  HostsServices &
+  OperationsServices &
+  RuntimeServices & { readonly commandTable: CommandTable };
+
+const transferCounters: readonly (readonly [name: string, help: string, field: keyof TransferStats])[] = [
+  ['shoal_images_uploaded_bytes_total', 'Layer bytes sent to other hosts', 'uploadedBytes'],
+  ['shoal_images_downloaded_bytes_total', 'Layer bytes received from other hosts', 'downloadedBytes'],
+  ['shoal_images_origin_bytes_total', 'Layer bytes fetched from upstream registries', 'originBytes'],
+  ['shoal_images_wasted_bytes_total', 'Layer bytes discarded as corrupt, late or duplicate', 'wastedBytes'],
+];
+
+/** Creates the registry's backend, peer-to-peer transfer, replication and garbage collection. */
+export function createImagesModule(deps: ImagesModuleDeps) {
+  const { mesh, view, credentials, blobs } = deps;
+  const images = new Images({
+    ...deps,
+    isInMajority: () => {
+      const { isolated, majority, unseenMs } = view.surroundings();
+      return majority && !isolated && unseenMs === undefined && mesh.hasEveryRecord();
+    },
+    actorOf: (token) => credentials.authenticate(token),
+    changed: deps.hostRecordChanged,
+  });
+  subscribe(images, deps);
+  deps.presentOperations((record, hasSteps) => {
+    if (!isImageOperation(record)) return undefined;
+    const operation = composeImageOperation(
+      record,
+      (hostId) => view.host(hostId),
+      view.stewardOf(imageSettingsRecord.key()),
+    );
+    return hasSteps ? operation : { ...operation, steps: [] };
+  });
+  const api: ImagesApi = { images: images.platform };
+
+  return {
+    services: { images },
+    api,
+    metrics: transferCounters.map(([name, help, field]) =>
+      counter(name, help, async () => (await blobs.stats())[field]),
+    ),
+    // Before the runtime starts, so that the first host record already reports the blob store.
+    init: () => images.start(),
+    start: () => images.resume(),
+    stop: () => images.stop(),
+  };
+}
+
+function subscribe(images: Images, { catalog, hostChanges, meshEvents, view }: ImagesModuleDeps): void {
+  catalog.onChange((keys) => images.catalogChanged(keys));
+  hostChanges.record.on(() => images.hostRecordChanged());
+  hostChanges.members.on((evicted) => {
+    for (const hostId of evicted) images.lost(hostId);
+    images.membersChanged();
+  });
+  hostChanges.liveness.on((hostId, status, previous) => {
+    if (status === 'dead' || status === 'left') images.lost(hostId);
+    if (status === 'alive') images.alive(hostId, view.host(hostId)?.incarnation ?? 0);
+    if (isUp(status) !== isUp(previous)) images.membersChanged();
+  });
+  meshEvents.misjudged.on((status) => {
+    // Members that only suspected this host still remember which blobs it has.
+    if (status !== 'suspect') images.takenForLost();
+  });
+}
+
+const isUp = (status: Liveness | undefined): boolean => status === 'alive' || status === 'suspect';

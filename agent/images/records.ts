@@ -1,0 +1,64 @@
+import type { Digest } from '../../protocol/digest.ts';
+import {
+  ImageSettings,
+  ManifestRecord,
+  NamespaceRecord,
+  RepositoryRecord,
+  TagRecord,
+  UpstreamRecord,
+} from '../../protocol/schemas/image.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** Settings of repositories. A repository that has images but no settings has no record. */
+export const repositoryRecords = defineRecordKind({
+  name: 'repositories',
+  schema: RepositoryRecord,
+  path: (name: string) => name,
+  idOf: (repository) => [repository.name] as const,
+  topics: ['images'],
+});
+
+/** Quotas of namespaces. */
+export const namespaceRecords = defineRecordKind({
+  name: 'namespaces',
+  schema: NamespaceRecord,
+  path: (name: string) => name,
+  idOf: (namespace) => [namespace.name] as const,
+  topics: ['images'],
+});
+
+/** Tags. Repository names contain slashes, so the prefix of `a` also matches `a/b`. Use `tagsOf` to list one repository. */
+export const tagRecords = defineRecordKind({
+  name: 'tags',
+  schema: TagRecord,
+  path: (repository: string, tag: string) => `${repository}/${tag}`,
+  idOf: (tag) => [tag.repository, tag.tag] as const,
+  topics: ['images'],
+  retention: { isBulk: true },
+});
+
+/** Manifests and indexes. Use `manifestsOf` to list one repository. */
+export const manifestRecords = defineRecordKind({
+  name: 'manifests',
+  schema: ManifestRecord,
+  path: (repository: string, digest: Digest) => `${repository}/${digest}`,
+  idOf: (manifest) => [manifest.repository, manifest.digest] as const,
+  topics: ['images'],
+  retention: { isBulk: true },
+});
+
+/** Addresses and logins of upstream registries, by host name with an optional port. */
+export const upstreamRecords = defineRecordKind({
+  name: 'upstreams',
+  schema: UpstreamRecord,
+  path: (host: string) => host,
+  idOf: (upstream) => [upstream.host] as const,
+  topics: ['images'],
+});
+
+/** Mesh-wide bandwidth limits for image transfers. */
+export const imageSettingsRecord = defineRecordKind({
+  name: 'settings/images',
+  schema: ImageSettings,
+  topics: ['images'],
+});

@@ -1,0 +1,31 @@
+import type { LogForward } from '../../protocol/schemas/log-forward.ts';
+import type { LogEntry } from '../../protocol/schemas/logs.ts';
+import type { AppsApi } from '../apps/api.ts';
+import type { HostsPlatform } from '../hosts/api.ts';
+import type { LogWish } from './log-reader.ts';
+
+/** Selects one container by id or name, or the containers of an app. */
+export type LogTarget =
+  | { readonly container: string }
+  | { readonly group: string; readonly app: string; readonly replica?: number };
+
+/** The destinations that logs are forwarded to. */
+export interface ForwardPlatform {
+  /** Lists the destinations, with the progress of every host that responds. */
+  list(): Promise<readonly LogForward[]>;
+  names(): readonly string[];
+  /** Encrypts an HTTP header value with the mesh key. @throws ShoalError not-ready */
+  seal(headerValue: string, name: string): string;
+}
+
+/** What routes use of the logs module. */
+export interface LogsApi {
+  /** Streams logs, merged by time, no faster than the caller reads. A container that cannot be reached is reported in the stream. */
+  logs(target: LogTarget, options: LogWish, signal: AbortSignal): AsyncIterable<readonly LogEntry[]>;
+  /** Streams the last output of containers that were removed within the past hour. @throws ShoalError not-found, host-unreachable */
+  previousLogs(target: LogTarget, options: LogWish, signal: AbortSignal): Promise<AsyncIterable<readonly LogEntry[]>>;
+  readonly forwards: ForwardPlatform;
+}
+
+/** What the routes of this module need. */
+export type LogsPlatform = LogsApi & HostsPlatform & Pick<AppsApi, 'app'>;

@@ -1,0 +1,72 @@
+import { Emitter } from '../lib/emitter.ts';
+import { counter } from '../lib/module.ts';
+import { type MeshListener, MeshService } from './mesh-service.ts';
+
+export type MeshModuleDeps = ConstructorParameters<typeof MeshService>[0];
+
+type EmitterOf<K extends keyof MeshListener> = Emitter<Parameters<MeshListener[K]>>;
+
+/** Notifications from the mesh that other modules subscribe to. `MeshListener` describes each of them. */
+export class MeshEvents {
+  readonly catalogChanged: EmitterOf<'onCatalogChanged'> = new Emitter();
+  readonly hostRecord: EmitterOf<'onHostRecord'> = new Emitter();
+  readonly liveness: EmitterOf<'onLiveness'> = new Emitter();
+  readonly misjudged: EmitterOf<'onMistaken'> = new Emitter();
+  readonly isolated: EmitterOf<'onIsolated'> = new Emitter();
+  readonly conflict: EmitterOf<'onConflict'> = new Emitter();
+  readonly duplicateIdentity: EmitterOf<'onTwin'> = new Emitter();
+}
+
+/** Creates this member's side of the mesh. The `hosts` module starts the transport, because it knows who may connect. */
+export function createMeshModule(deps: MeshModuleDeps) {
+  const { transport } = deps;
+  const mesh = new MeshService(deps);
+  const events = new MeshEvents();
+  return {
+    services: { mesh, meshEvents: events },
+    metrics: [
+      counter('shoal_transport_sent_bytes_total', 'Bytes sent to other agents', () => transport.stats().sentBytes),
+      counter(
+        'shoal_transport_received_bytes_total',
+        'Bytes received from other agents',
+        () => transport.stats().receivedBytes,
+      ),
+      counter(
+        'shoal_transport_dropped_messages_total',
+        'Messages dropped from full queues',
+        () => transport.stats().droppedMessages,
+      ),
+      counter(
+        'shoal_transport_rejected_frames_total',
+        'Frames that could not be decoded',
+        () => transport.stats().rejectedFrames,
+      ),
+      counter('shoal_transport_rejected_peers_total', 'Connections refused', () => transport.stats().rejectedPeers),
+      counter(
+        'shoal_mesh_quarantined_records_total',
+        'Records from other members that were rejected',
+        () => mesh.refused.quarantined,
+      ),
+      counter('shoal_mesh_forged_records_total', 'Host records with an invalid signature', () => mesh.refused.forged),
+    ],
+    init: () =>
+      mesh.start({
+        onCatalogChanged: (...args) => events.catalogChanged.emit(...args),
+        onHostRecord: (...args) => events.hostRecord.emit(...args),
+        onLiveness: (...args) => events.liveness.emit(...args),
+        onMistaken: (...args) => events.misjudged.emit(...args),
+        onIsolated: (...args) => events.isolated.emit(...args),
+        onConflict: (...args) => events.conflict.emit(...args),
+        onTwin: () => events.duplicateIdentity.emit(),
+      }),
+    async stop() {
+      try {
+        await mesh.stop();
+      } finally {
+        await transport.stop();
+      }
+    },
+  };
+}
+
+export type MeshServices = ReturnType<typeof createMeshModule>['services'];

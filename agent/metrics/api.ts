@@ -1,0 +1,19 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
+import type { HostsApi } from '../hosts/api.ts';
+
+/** What routes use of the metrics module. */
+export interface MetricsApi {
+  /** Returns the latest usage of all hosts and containers, and names the hosts that did not respond. */
+  usage(): Promise<Usage>;
+  /** Returns up to a day of usage of a host, or of one container on it. @throws ShoalError not-found, host-unreachable, timeout */
+  usageHistory(
+    of: { readonly host: HostId; readonly container?: string },
+    range: { readonly sinceMs: number; readonly stepMs?: number },
+  ): Promise<UsageHistory>;
+  /** Returns this agent's metrics in the Prometheus text format. */
+  metrics(): Promise<string>;
+}
+
+/** What the routes of this module need. */
+export type MetricsPlatform = MetricsApi & HostsApi;

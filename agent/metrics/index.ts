@@ -1,0 +1,69 @@
+import type { ContainerId } from '../../protocol/ids.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { counter, gauge, type MetricDefinition } from '../lib/module.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
+import type { MetricsApi } from './api.ts';
+import { usageFields } from './core/history.ts';
+import { MeshUsage } from './mesh-usage.ts';
+import { createRegistry } from './metrics.ts';
+import { processMetrics } from './process-metrics.ts';
+import { usageRoutes } from './routes.ts';
+import { UsageSampler } from './sampler.ts';
+import type { UsageMeter } from './usage-meter.ts';
+
+export const metricsModule = { routes: [usageRoutes] };
+
+/** What the metrics module needs from the machine. */
+export interface MetricsAdapters {
+  readonly meter: UsageMeter;
+}
+
+export type MetricsModuleDeps = MetricsAdapters &
+  RuntimeAdapters &
+  HostsServices &
+  RuntimeServices & {
+    /** The metrics that the other modules declare. */
+    readonly moduleMetrics: readonly MetricDefinition[];
+  };
+
+/** Creates the sampler of host and container usage, and the Prometheus endpoint. */
+export function createMetricsModule(deps: MetricsModuleDeps) {
+  const sampler = new UsageSampler({ ...deps, containers: deps.localContainers });
+  const usage = new MeshUsage({ ...deps, sampler, containers: () => deps.view.containers() });
+  const registry = createRegistry([
+    ...processMetrics().map(({ name, help, isTotal, read }) =>
+      (isTotal ? counter : gauge)(`shoal_agent_${name}`, help, read),
+    ),
+    ...deps.moduleMetrics,
+    ...usageMetrics(sampler, deps),
+  ]);
+  const api: MetricsApi = {
+    usage: () => usage.now(),
+    usageHistory: ({ host, container }, range) =>
+      usage.history(host, { ...(container === undefined ? {} : { containerId: container as ContainerId }), ...range }),
+    metrics: () => registry.metrics(),
+  };
+  return { api, start: () => sampler.start(), stop: () => sampler.stop() };
+}
+
+function usageMetrics(sampler: UsageSampler, { localContainers }: RuntimeServices): MetricDefinition[] {
+  return usageFields.flatMap((field, index) => {
+    // Labelled by app, not by container: container ids are never reused, so each would stay a time series forever.
+    const byApp = () =>
+      localContainers().flatMap(({ id, group, app }) => {
+        const latest = sampler.containers.get(id);
+        return latest === undefined ? [] : [[{ group, app }, latest.sample[index] ?? 0] as const];
+      });
+    return [
+      gauge(`shoal_host_${snakeCase(field)}`, `Usage of this host: ${field}`, () => sampler.host?.sample[index] ?? 0),
+      gauge(`shoal_app_${snakeCase(field)}`, `Usage of an app's containers on this host: ${field}`, byApp, [
+        'group',
+        'app',
+      ]),
+    ];
+  });
+}
+
+/** Converts a field name to Prometheus style: `cpuMilli` becomes `cpu_milli`, and a final `PerS` becomes `_per_second`. */
+const snakeCase = (name: string): string =>
+  name.replace(/PerS$/, 'PerSecond').replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -1,0 +1,40 @@
+import type { OperationId } from '../../protocol/ids.ts';
+import type { Operation, OperationRecord } from '../../protocol/schemas/operation.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import { operationRecords } from '../catalog/records.ts';
+import type { OperationsApi } from './api.ts';
+import { operationRoutes } from './routes.ts';
+
+export const operationsModule = { routes: [operationRoutes] };
+
+/** Combines an operation's record with live progress. Returns undefined for an operation of another module. */
+export type OperationPresenter = (record: OperationRecord, hasSteps: boolean) => Operation | undefined;
+
+/** Creates the read side of operations. Each module that starts operations registers a presenter for its own. */
+export function createOperationsModule({ catalog }: CatalogServices) {
+  const presenters: OperationPresenter[] = [];
+  const present = (record: OperationRecord, hasSteps: boolean): Operation => {
+    for (const presenter of presenters) {
+      const operation = presenter(record, hasSteps);
+      if (operation !== undefined) return operation;
+    }
+    throw new Error(`no module presents operations of kind ${record.kind}`);
+  };
+  const api: OperationsApi = {
+    operations: ({ group, app } = {}) =>
+      catalog
+        .list(operationRecords.prefix())
+        .map(({ value }) => value)
+        .filter((record) => group === undefined || ('group' in record && record.group === group))
+        .filter((record) => app === undefined || ('app' in record && record.app === app))
+        .map((record) => present(record, record.state === 'running')),
+    operation(id) {
+      const stored = catalog.get(operationRecords.key(id as OperationId));
+      return stored && present(stored.value, true);
+    },
+  };
+  const presentOperations = (presenter: OperationPresenter): void => void presenters.push(presenter);
+  return { services: { presentOperations }, api };
+}
+
+export type OperationsServices = ReturnType<typeof createOperationsModule>['services'];

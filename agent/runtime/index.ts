@@ -1,0 +1,148 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { HostRecord } from '../../protocol/schemas/host.ts';
+import type { CommandResult } from '../catalog/api.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { gauge, type MetricDefinition } from '../lib/module.ts';
+import type { MeshServices } from '../mesh/index.ts';
+import type { Transport } from '../mesh/transport.ts';
+import { runtimeCommands } from './commands.ts';
+import { HostAgent } from './host-agent.ts';
+import { HostCalls } from './host-calls.ts';
+import type { HostAgentOptions, HostImages } from './options.ts';
+import { containerRoutes } from './routes.ts';
+
+export const runtimeModule = { commands: runtimeCommands, routes: [containerRoutes] };
+
+/** What the runtime needs from the machine and from the agent's configuration. */
+export interface RuntimeAdapters
+  extends Omit<
+    HostAgentOptions,
+    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'farewell'
+  > {
+  readonly name: string;
+  readonly meshId: MeshId;
+  readonly agentVersion: string;
+  readonly zone: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly transport: Transport;
+}
+
+/** Functions of the `apps` and `images` modules. They are created later, so none of these is called before the agent starts. */
+type FromLaterModules = Pick<HostAgentOptions, 'contentOf'> & {
+  readonly images: () => HostImages;
+};
+
+export type RuntimeModuleDeps = RuntimeAdapters &
+  FromLaterModules &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  HostsServices & { readonly hostId: HostId };
+
+/** Runs before a container is removed, while its output can still be read. */
+type PreRemoveHook = NonNullable<HostAgentOptions['farewell']>;
+
+/** Creates the services that run this host's containers and publish its host record. */
+export function createRuntimeModule(deps: RuntimeModuleDeps) {
+  const { hostId, mesh, transport, view, hostChanges, events } = deps;
+  const preRemoveHooks: PreRemoveHook[] = [];
+  const host = new HostAgent({
+    ...deps,
+    images: lateBound(deps.images),
+    identity: { ...deps, hostName: deps.name },
+    addresses: () => transport.addresses(),
+    intent: () => {
+      const intent = view.intentOf(hostId);
+      return { labels: intent?.labels ?? {}, isCordoned: intent?.cordoned ?? false };
+    },
+    onEvent: (event) => events.record({ ...event, host: hostId }),
+    farewell: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
+  });
+  const hostCalls = new HostCalls(transport, host);
+  deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
+
+  // The other hosts replace the containers of an evicted host, so it must not keep running them.
+  const removeContainersIfEvicted = (): void => {
+    if (!view.isEvicted(hostId)) return;
+    for (const { id, phase } of view.recordOf(hostId)?.containers ?? []) {
+      if (phase !== 'removing') void host.remove(id, 'the host was evicted from the mesh');
+    }
+  };
+  hostChanges.members.on(removeContainersIfEvicted);
+  hostChanges.record.on((record) => {
+    if (record.hostId === hostId) removeContainersIfEvicted();
+  });
+
+  const localContainers = () => view.recordOf(hostId)?.containers ?? [];
+  return {
+    services: {
+      hostCalls,
+      /** The managed containers of this host, as last published. */
+      localContainers,
+      findLocalContainer: (id: string) => localContainers().find((container) => container.id === id),
+      /** Publishes the host record again, because something that another module adds to it has changed. */
+      hostRecordChanged: () => host.changed(),
+      beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
+    },
+    metrics: runtimeMetrics(() => view.recordOf(hostId)),
+    async start() {
+      host.onChange((record, json) => void mesh.publishHost(record, json));
+      await host.start();
+    },
+    stop: () => host.stop(),
+  };
+}
+
+export type RuntimeServices = ReturnType<typeof createRuntimeModule>['services'];
+
+function lateBound(images: () => HostImages): HostImages {
+  return {
+    engineReference: (resolved) => images().engineReference(resolved),
+    progressOf: (resolved) => images().progressOf(resolved),
+    needed: () => images().needed(),
+    blobs: () => images().blobs(),
+    tasks: () => images().tasks(),
+  };
+}
+
+async function powerContainer(
+  { hostsApi, view }: HostsServices,
+  hostCalls: HostCalls,
+  command: CommandOf<'container.power'>,
+  signal: AbortSignal,
+): Promise<CommandResult> {
+  const container = hostsApi.container(command.containerId);
+  if (container === undefined || container.group !== command.group || container.app !== command.app) {
+    throw new ShoalError(
+      'not-found',
+      `No container ${command.containerId} of ${command.group}/${command.app} is known.`,
+    );
+  }
+  if (container.hostStatus === 'dead' || container.hostStatus === 'left') {
+    throw new ShoalError(
+      'host-unreachable',
+      `Its host ${container.hostName} is ${container.hostStatus}; nothing was done.`,
+    );
+  }
+  await hostCalls.power(container.hostId, container.id, command.action, { killSignal: command.signal, signal });
+  const body = view.container(command.containerId) ?? { ...container, phase: 'removing' };
+  return { body, isNew: false, replayed: false };
+}
+
+function runtimeMetrics(record: () => HostRecord | undefined): MetricDefinition[] {
+  const containersByPhase = () => (record()?.containers ?? []).map(({ phase }) => [{ phase }, 1] as const);
+  const memoryByKind = () => {
+    const capacity = record()?.capacity;
+    if (capacity === undefined) return [];
+    const { memoryBytes: total, allocatableBytes: allocatable, promisedBytes: promised, heldBytes: held } = capacity;
+    return Object.entries({ total, allocatable, promised, held }).map(([kind, bytes]) => [{ kind }, bytes] as const);
+  };
+  return [
+    gauge('shoal_containers', 'Managed containers on this host, by phase', containersByPhase, ['phase']),
+    gauge('shoal_memory_bytes', 'Memory of this host', memoryByKind, ['kind']),
+  ];
+}

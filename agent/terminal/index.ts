@@ -1,0 +1,73 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { AccessServices } from '../access/index.ts';
+import { credentialRecords } from '../access/records.ts';
+import { groupRecords } from '../apps/records.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import type { OpenFolder } from '../lib/folder.ts';
+import { gauge } from '../lib/module.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
+import type { TerminalApi } from './api.ts';
+import { terminalCommands } from './commands.ts';
+import { isRecorded, shellDefaults } from './core/shell-settings.ts';
+import { Leftovers } from './leftovers.ts';
+import { MeshShells } from './mesh-shells.ts';
+import { MeshRecordings } from './recordings/mesh-recordings.ts';
+import { Recordings } from './recordings/recordings.ts';
+import { shellSettingsRecord } from './records.ts';
+import { recordingRoutes } from './routes/recordings.ts';
+import { shellRoutes } from './routes/shells.ts';
+import { ShellCalls } from './shell-calls.ts';
+import { Shells } from './shells.ts';
+
+export const terminalModule = {
+  records: [shellSettingsRecord],
+  commands: terminalCommands,
+  routes: [shellRoutes, recordingRoutes],
+};
+
+export type TerminalModuleDeps = RuntimeAdapters &
+  CatalogServices &
+  AccessServices &
+  EventsServices &
+  HostsServices &
+  RuntimeServices & {
+    readonly hostId: HostId;
+    readonly openFolder: OpenFolder;
+  };
+
+/** Creates the services that open shells in containers and record them. */
+export function createTerminalModule(deps: TerminalModuleDeps) {
+  const { catalog, credentials, transport, losses, hostsApi } = deps;
+  const local = { ...deps, hostName: deps.name, find: deps.findLocalContainer };
+  const settings = () => catalog.get(shellSettingsRecord.key())?.value;
+  const leftovers = new Leftovers(local);
+  const recordings = new Recordings({ ...local, folder: deps.openFolder('recordings') });
+  const shells = new Shells({
+    ...local,
+    leftovers,
+    recordings,
+    isRevoked: (holder) => credentials.isRevoked(holder),
+    isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
+  });
+  catalog.onChange((keys) => {
+    if (keys.some(credentialRecords.owns)) shells.endRevoked();
+  });
+  const api: TerminalApi = {
+    shells: new MeshShells(new ShellCalls(transport, shells, losses), (id) => hostsApi.container(id)),
+    recordings: new MeshRecordings({ ...deps, own: recordings }),
+    shellSettings: () => settings() ?? shellDefaults,
+  };
+
+  return {
+    api,
+    metrics: [gauge('shoal_shells', 'Open shells in containers on this host', () => shells.count)],
+    start: () => void leftovers.start(),
+    async stop() {
+      await using stopping = new AsyncDisposableStack();
+      stopping.defer(() => shells.stop());
+      stopping.defer(() => leftovers.stop());
+    },
+  };
+}

@@ -1,0 +1,120 @@
+import { globSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { codeOf, findCycles, type Import, importsOf, root, sourcesIn } from './import-graph.ts';
+
+/** The modules of the agent. Each may import `protocol/` and the modules before it. */
+const moduleOrder = [
+  'lib',
+  'docker',
+  'mesh',
+  'catalog',
+  'http',
+  'access',
+  'events',
+  'hosts',
+  'operations',
+  'placement',
+  'runtime',
+  'apps',
+  'images',
+  'logs',
+  'terminal',
+  'metrics',
+  'daemon',
+];
+
+/** Packages that only these folders may import. */
+const packageOwners: readonly { readonly name: RegExp; readonly folders: readonly string[] }[] = [
+  { name: /^(@libp2p\/|libp2p$|@multiformats\/)/, folders: ['agent/mesh/libp2p'] },
+  { name: /^dockerode$/, folders: ['agent/docker/dockerode'] },
+  { name: /^level$/, folders: ['agent/mesh/level'] },
+  { name: /^@fastify\//, folders: ['agent/http', 'agent/terminal'] },
+  { name: /^prom-client$/, folders: ['agent/metrics'] },
+  { name: /^(commander|diff)$/, folders: ['agent/cli'] },
+  { name: /^pino$/, folders: ['agent/lib'] },
+  { name: /^(preact|@preact\/signals)/, folders: ['console'] },
+  { name: /^@xterm\//, folders: ['console/screens/terminal'] },
+  { name: /^uplot/, folders: ['console/screens/metrics'] },
+];
+
+const files = ['protocol', 'agent', 'console'].flatMap(sourcesIn);
+const imports = files.flatMap(importsOf);
+const localImports = imports.filter(({ isPackage }) => !isPackage);
+
+const isIn = (path: string, ...places: readonly string[]) =>
+  places.some((place) => path === place || path.startsWith(`${place}/`));
+const describeAll = (list: readonly Import[]) => list.map(({ file, target }) => `${file} imports ${target}`);
+const importsLeaving = (folder: string, allowed: readonly string[]) =>
+  localImports.filter(({ file, target }) => isIn(file, folder) && !isIn(target, folder, ...allowed));
+
+describe('modules', () => {
+  it('are all listed in the module order', () => {
+    const folders = readdirSync(join(root, 'agent')).filter((name) => name !== 'README.md');
+    expect(folders.sort()).toEqual([...moduleOrder, 'cli'].sort());
+    expect(localImports.length).toBeGreaterThan(1_000);
+  });
+
+  it.each(moduleOrder)('%s imports only earlier modules', (name) => {
+    const earlier = moduleOrder.slice(0, moduleOrder.indexOf(name)).map((other) => `agent/${other}`);
+    expect(describeAll(importsLeaving(`agent/${name}`, ['protocol', 'package.json', ...earlier]))).toEqual([]);
+  });
+
+  it('each have exactly one README', () => {
+    const readmes = globSync('agent/*/**/README.md', { cwd: root });
+    expect(readmes.sort()).toEqual([...moduleOrder, 'cli'].map((name) => `agent/${name}/README.md`).sort());
+  });
+});
+
+describe('clients', () => {
+  it('the protocol imports nothing else', () => {
+    expect(describeAll(importsLeaving('protocol', []))).toEqual([]);
+  });
+
+  it('the console imports only the protocol', () => {
+    expect(describeAll(importsLeaving('console', ['protocol']))).toEqual([]);
+  });
+
+  it('the CLI imports only the protocol, and the entry point of the agent', () => {
+    expect(describeAll(importsLeaving('agent/cli', ['protocol', 'package.json', 'agent/daemon/main.ts']))).toEqual([]);
+  });
+});
+
+describe('import cycles', () => {
+  it('are detected', () => {
+    const edges = ['ab', 'bc', 'cb', 'ad'].map(([file = '', target = '']) => ({ file, target }));
+    expect(findCycles(edges)).toEqual(['b -> c -> b']);
+  });
+
+  it('do not exist, not even between types', () => {
+    expect(findCycles(localImports)).toEqual([]);
+  });
+});
+
+describe('pure code', () => {
+  // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
+  const isPure = (path: string) => /^agent\/[^/]+\/(core\/|records\.ts$)/.test(path);
+
+  it('imports only other pure code and the protocol', () => {
+    const isAllowed = ({ target, isPackage, isTypeOnly, file }: Import) =>
+      isPackage
+        ? target === 'typebox' && (isTypeOnly || file.endsWith('/records.ts'))
+        : isPure(target) || isIn(target, 'protocol');
+    expect(describeAll(imports.filter((each) => isPure(each.file) && !isAllowed(each)))).toEqual([]);
+  });
+
+  it('uses no clock, randomness, timer or promise', () => {
+    const impure =
+      /\b(Date\.now|new Date\(\)|performance\.now|Math\.random|crypto\.|set(Timeout|Interval|Immediate)|process\.|Promise\b|await |async )/;
+    expect(files.filter(isPure).length).toBeGreaterThan(100);
+    expect(files.filter((file) => isPure(file) && impure.test(codeOf(file)))).toEqual([]);
+  });
+});
+
+describe('packages', () => {
+  it.each(packageOwners)('$name is imported only in $folders', ({ name, folders }) => {
+    const uses = imports.filter(({ isPackage, target }) => isPackage && name.test(target));
+    expect(uses).not.toEqual([]);
+    expect(describeAll(uses.filter(({ file }) => !isIn(file, ...folders)))).toEqual([]);
+  });
+});

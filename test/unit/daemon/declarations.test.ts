@@ -1,0 +1,90 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { authorize } from '../../../agent/access/authorize.ts';
+import { allRoutes, commandDefinitions, commandTable, recordKinds } from '../../../agent/daemon/modules.ts';
+import type { Platform } from '../../../agent/daemon/platform.ts';
+import type { RoutePermission } from '../../../agent/http/permission.ts';
+import type { Routes } from '../../../agent/http/route-context.ts';
+import { createServer } from '../../../agent/http/server.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { accessActions } from '../../../protocol/actions.ts';
+import { commandKinds } from '../../../protocol/schemas/commands.ts';
+import { FakePlatform } from '../../framework/fake-platform.ts';
+import { sampleCommands } from './sample-commands.ts';
+
+const allKinds = [...commandKinds, 'member.admit'].sort();
+
+describe('commands', () => {
+  it('are each defined by exactly one module', () => {
+    expect(commandDefinitions.map(({ kind }) => kind).sort()).toEqual(allKinds);
+  });
+
+  it('each have a sample in these tests', () => {
+    expect([...new Set(sampleCommands.map(({ kind }) => kind))].sort()).toEqual(allKinds);
+  });
+
+  it.each(sampleCommands)('$kind states its action and identifies its resource', (command) => {
+    const definition = commandTable.definitionOf(command);
+    expect(accessActions).toContain(definition.action);
+    expect(Object.values(definition.resource(command))).not.toContain(undefined);
+    expect(() => authorize({ id: 'ann', role: 'guest' }, definition.action, definition.resource(command))).toThrow();
+  });
+
+  // Members of different releases must agree on steward keys, or two stewards would decide the same record.
+  it('keep their steward keys and references', () => {
+    const lines = sampleCommands.flatMap((command) => {
+      const rules = commandTable.definitionOf(command).steward;
+      if (rules === undefined) return [];
+      return [`${command.kind}: ${rules.stewardKey(command)} <-`, ...rules.references(command).toSorted()].join(' ');
+    });
+    expect(lines).toEqual(
+      readFileSync(new URL('steward-keys.txt', import.meta.url), 'utf8')
+        .trim()
+        .split('\n'),
+    );
+  });
+});
+
+describe('record kinds', () => {
+  it('have unique names', () => {
+    expect(new Set(recordKinds.map(({ name }) => name)).size).toBe(recordKinds.length);
+  });
+});
+
+describe('routes', () => {
+  const serve = (...routes: Routes<Platform>[]) =>
+    createServer({ platform: new FakePlatform(), log: silentLog, authorize, routes });
+
+  async function permissions(): Promise<[route: string, permission: RoutePermission | undefined][]> {
+    const found: [string, RoutePermission | undefined][] = [];
+    const collect: Routes<Platform> = (app) => {
+      app.addHook('onRoute', ({ method, url, config }) => {
+        if (method !== 'HEAD') found.push([`${method} ${url}`, config?.permission]);
+      });
+    };
+    await (await serve(collect, ...allRoutes)).close();
+    return found;
+  }
+
+  it('must state a permission, or the server does not start', async () => {
+    await expect(serve((app) => void app.get('/v1/forgotten', () => 'secret'))).rejects.toThrow(
+      'GET /v1/forgotten states no permission',
+    );
+  });
+
+  it('are public only if they are health checks, console files, or authenticated by a ticket', async () => {
+    const open = (await permissions()).flatMap(([route, permission]) => (permission === 'public' ? route : []));
+    expect(open.sort()).toEqual([
+      'GET /',
+      'GET /livez',
+      'GET /readyz',
+      'GET /v1/containers/:container/shells/:session/stream',
+    ]);
+  });
+
+  it('need more than read permission unless they are a GET', async () => {
+    const changes = (await permissions()).filter(([route]) => !route.startsWith('GET '));
+    expect(changes.length).toBeGreaterThan(40);
+    expect(changes.filter(([, permission]) => permission === 'public' || permission?.action === 'read')).toEqual([]);
+  });
+});
