@@ -20,20 +20,13 @@ import { countFailures, type RecentFailures, recordFailure } from '../placement/
 import type { Ask, Award, Bid, Requirement } from '../placement/core/types.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { Machine } from './machine.ts';
-import type { HostIdentity } from './options.ts';
+import type { CapacityOptions, HostIdentity } from './options.ts';
 
 /** The range of automatic host ports. It is below Linux's ephemeral range (32768 and up), which outgoing connections use. */
 export const defaultPortRange: PortRange = { first: 20_000, last: 29_999 };
 /** The memory assumed for a running unmanaged container that has no memory limit. */
 const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
-
-/** The capacity of the host, before unmanaged containers are subtracted. */
-export interface CapacityOptions {
-  readonly memoryBytes: number;
-  readonly reserveBytes: number;
-  readonly cpuMilli: number;
-}
 
 /** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
 export const defaultReserveBytes = (memoryBytes: number): number =>

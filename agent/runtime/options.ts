@@ -6,7 +6,6 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { Store } from '../mesh/store.ts';
 import type { PortRange } from '../placement/core/ports.ts';
-import type { CapacityOptions } from './bidder.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { NoteKind } from './core/messages.ts';
@@ -33,6 +32,13 @@ export interface HostIdentity {
   readonly zone: string;
   /** Start-up labels. */
   readonly labels: Readonly<Record<string, string>>;
+}
+
+/** The capacity of the host, before unmanaged containers are subtracted. */
+export interface CapacityOptions {
+  readonly memoryBytes: number;
+  readonly reserveBytes: number;
+  readonly cpuMilli: number;
 }
 
 export interface HostAgentOptions {

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { cpus, release, totalmem } from 'node:os';
 import { readIfPresent } from '../lib/local-files.ts';
 import { distroOf, isVirtual } from '../lib/machine-files.ts';
-import { type Protocol, parseTakenPorts } from '../lib/proc-net.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import type { Machine, MachineFacts } from './machine.ts';
+import { type Protocol, parseTakenPorts } from './proc-net.ts';
 
 const tables: readonly { readonly file: string; readonly protocol: Protocol }[] = [
   { file: '/proc/net/tcp', protocol: 'tcp' },

@@ -14,7 +14,14 @@ import { LastUseTimes } from './last-use-times.ts';
 import type { Layout } from './layout.ts';
 import { OpenPartials } from './open-partials.ts';
 import { PartialFile, removePartial } from './partial-file.ts';
-import type { UploadedFile } from './uploads.ts';
+
+/** A finished upload that is verified and synced, but not yet moved out of the uploads directory. */
+export interface UploadedFile {
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** The concatenated SHA-256 hashes of the pieces. */
+  readonly pieces: Buffer;
+}
 
 /** How many digest mismatches to remember. The oldest is forgotten first. */
 const MISMATCHES_MAX = 64;

@@ -6,7 +6,6 @@ import { humanBytes } from '../../lib/core/format.ts';
 import { chooseEvictions, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import type { BlobManager } from './blob-manager.ts';
 import { writing } from './disk-errors.ts';
-import type { Uploads } from './uploads.ts';
 
 const GiB = 1024 ** 3;
 
@@ -17,7 +16,7 @@ export interface DiskSpaceDeps {
   readonly manager: BlobManager;
   readonly clock: Clock;
   /** Returns the uploads in progress. */
-  readonly uploads: () => Pick<Uploads, 'usedBytes' | 'abortStalled'>;
+  readonly uploads: () => { readonly usedBytes: number; abortStalled(): Promise<boolean> };
 }
 
 /** Reserves space for writes, within both the quota and the free space of a shared disk. Evicts blobs if necessary. */

@@ -5,6 +5,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { UploadedFile } from './blob-manager.ts';
 import type { Upload } from './blob-store.ts';
 import { writing } from './disk-errors.ts';
 import type { DiskSpace } from './disk-space.ts';
@@ -26,14 +27,6 @@ interface OpenUpload {
   progressAtMs: number;
   isBusy: boolean;
   isGone: boolean;
-}
-
-/** A finished upload that is verified and synced, but not yet moved out of the uploads directory. */
-export interface UploadedFile {
-  readonly path: string;
-  readonly sizeBytes: number;
-  /** The concatenated SHA-256 hashes of the pieces. */
-  readonly pieces: Buffer;
 }
 
 /** Tracks the blob uploads in progress. Uploads do not survive a restart: their files are deleted at startup. */

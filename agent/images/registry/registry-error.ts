@@ -1,6 +1,5 @@
 import { type ErrorCode, errors, ShoalError } from '../../../protocol/errors.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import type { Route } from './route.ts';
 
 /**
  * The error codes of the OCI distribution spec 1.1 ("Error Codes"). `UNKNOWN` and `PAGINATION_NUMBER_INVALID` come from
@@ -94,7 +93,7 @@ interface RouteCodes {
 
 const nameCodes: RouteCodes = { notFound: 'NAME_UNKNOWN', invalid: 'NAME_INVALID' };
 const uploadCodes: RouteCodes = { notFound: 'BLOB_UPLOAD_UNKNOWN', invalid: 'DIGEST_INVALID' };
-const byRoute: Readonly<Record<Route['kind'], RouteCodes>> = {
+const byRoute = {
   ping: nameCodes,
   catalog: nameCodes,
   tags: nameCodes,
@@ -103,13 +102,13 @@ const byRoute: Readonly<Record<Route['kind'], RouteCodes>> = {
   blob: { notFound: 'BLOB_UNKNOWN', invalid: 'DIGEST_INVALID' },
   uploads: uploadCodes,
   upload: uploadCodes,
-};
+} satisfies Record<string, RouteCodes>;
 
 /** Docker suggests `docker login`, which does not help, because the mesh contacts the upstream registry. */
 const LOGIN_ADVICE = 'If the registry requires a login, add one with: shoal upstream set';
 
 /** Converts a thrown value to an error response. Returns undefined for an unexpected error. */
-export function asRegistryError(thrown: unknown, routeKind: Route['kind']): RegistryError | undefined {
+export function asRegistryError(thrown: unknown, routeKind: keyof typeof byRoute): RegistryError | undefined {
   if (thrown instanceof RegistryError) return thrown;
   if (!(thrown instanceof ShoalError) || thrown.code === 'internal') return undefined;
   const [status, code] = everywhere[thrown.code] ?? forRoute(thrown.code, byRoute[routeKind]);

@@ -8,7 +8,7 @@ import { jsonLines } from '../../../agent/docker/dockerode/json-lines.ts';
 import { printable, textOfLog } from '../../../agent/docker/dockerode/log-frames.ts';
 import { failureOf, PullMeter } from '../../../agent/docker/dockerode/pull-progress.ts';
 import { distroOf, isVirtual } from '../../../agent/lib/machine-files.ts';
-import { parseTakenPorts } from '../../../agent/lib/proc-net.ts';
+import { parseTakenPorts } from '../../../agent/runtime/proc-net.ts';
 
 const answered = (statusCode: number, message: string) =>
   Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode, json: { message } });

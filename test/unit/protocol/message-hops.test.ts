@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
+import { eventRecords } from '../../../agent/events/records.ts';
 import { pack, unpack } from '../../../agent/images/thread/messages.ts';
-import { prefixes } from '../../../agent/mesh/core/records/keys.ts';
 import { decodeReply, encodeReply } from '../../../agent/mesh/libp2p/envelope.ts';
 import { bidCodec } from '../../../agent/placement/auction-codec.ts';
 import type { Bid } from '../../../agent/placement/core/types.ts';
@@ -51,7 +51,9 @@ describe('a coded message survives', () => {
     const recorder = new EventRecorder({ catalog, clock, hostId, log });
     recorder.record({ kind: 'test.happened', message });
     await recorder.stop();
-    expect(catalog.list(prefixes.events)).toMatchObject([{ value: { message: error.message, codedMessage: message } }]);
+    expect(catalog.list(eventRecords.prefix())).toMatchObject([
+      { value: { message: error.message, codedMessage: message } },
+    ]);
   });
 
   it('an API response', async () => {

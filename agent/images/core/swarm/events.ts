@@ -1,8 +1,7 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { type Detail } from '../../../../protocol/messages/message.ts';
-import { type PieceProof } from '../../../mesh/core/swarm-messages.ts';
-import { type SwarmMessage } from '../../../mesh/core/swarm-messages.ts';
+import type { Detail } from '../../../../protocol/messages/message.ts';
+import type { PieceProof, SwarmMessage } from '../../../mesh/core/swarm-messages.ts';
 
 /** The result of fetching one piece. It mirrors `FetchedPiece` without the byte count. */
 export type FetchResult = 'ok' | 'corrupt' | 'absent' | 'unreachable' | 'stalled' | 'cancelled' | 'not-stored';
