@@ -11,14 +11,14 @@ export const logForwardLimits = {
 } as const;
 
 /** The collector's URL. `syslog+tcp://` and `syslog+tls://` use RFC 5424. `http://` and `https://` POST JSON lines. */
-export const ForwardUrl = Type.String({
+const ForwardUrl = Type.String({
   pattern: '^(syslog\\+(tcp|tls)://[^/?#@\\s]+|https?://[^#@\\s]+)$',
   maxLength: 1_024,
   description: 'syslog+tcp://HOST:PORT, syslog+tls://HOST:PORT, http://… or https://…',
 });
-export const HeaderName = Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', maxLength: 64 });
+const HeaderName = Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', maxLength: 64 });
 /** PEM certificates to trust in addition to the host's own CA certificates. */
-export const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 });
+const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 });
 
 /** Selects the logs to forward: those of one app, of one group, or (if empty) of all containers. */
 export const ForwardScope = Type.Object(
