@@ -1,4 +1,5 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Command, CommandKind, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { CommandContext, CommandResult } from './api.ts';
@@ -70,7 +71,8 @@ export class CommandRunner {
     } catch (error) {
       if (error instanceof ShoalError && recordedRefusals.has(error.code)) {
         const kind = `${event.kind}-refused`.slice(0, EVENT_KIND_LENGTH_MAX);
-        recordEvent({ ...event, kind, message: `refused: ${event.message}: ${error.message}` });
+        const message = msg('catalog.command-refused', { command: event.message, reason: error.codedMessage });
+        recordEvent({ ...event, kind, message });
       }
       throw error;
     }

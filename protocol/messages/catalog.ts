@@ -1,2 +1,4 @@
 /** English templates for the messages of `agent/catalog`. */
-export const catalog = {} as const;
+export const catalog = {
+  'catalog.command-refused': 'refused: {command}: {reason}',
+} as const;

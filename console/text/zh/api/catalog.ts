@@ -1,3 +1,5 @@
 import type { catalog as english } from '../../../../protocol/messages/catalog.ts';
 
-export const catalog: Record<keyof typeof english, string> = {};
+export const catalog: Record<keyof typeof english, string> = {
+  'catalog.command-refused': '已拒绝：{command}：{reason}',
+};
