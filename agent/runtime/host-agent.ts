@@ -26,9 +26,9 @@ import { Roster } from './roster.ts';
 import { WantedStates } from './wanted.ts';
 
 /**
- * One host: bids for containers, runs what it was awarded, keeps it running, and says so in its record.
+ * Runs the containers of one host: bids in auctions, starts what it is awarded, keeps it running and reports it in the host record.
  *
- * The engine is the database: an agent that starts adopts what it finds, and one that stops leaves everything running.
+ * Docker is the source of truth. A starting agent adopts the containers it finds, and a stopping agent leaves them running.
  */
 export class HostAgent implements HostDuties {
   readonly #options: HostAgentOptions;
@@ -43,7 +43,7 @@ export class HostAgent implements HostDuties {
   readonly #feed: RecordFeed;
   readonly #wanted: WantedStates;
   readonly #last: LastContainers;
-  /** What ran here before this agent, as long as no engine tells. */
+  /** The containers of the previous agent process, reported until the engine has been listed once. */
   #former: readonly ContainerState[] = [];
   #facts: MachineFacts | undefined;
   #engine: 'unknown' | 'ready' | 'lost' = 'unknown';
@@ -72,7 +72,7 @@ export class HostAgent implements HostDuties {
       hasImage: async (image) => {
         const name = images.engineName(image);
         const look = images.has(name);
-        // What was there at the last list is good enough for an offer; the look goes on, for the award that may follow.
+        // The last image list is recent enough for a bid. The lookup continues, because an award may follow.
         return this.#images.includes(name) || (await look) === true;
       },
       changed,
@@ -121,7 +121,7 @@ export class HostAgent implements HostDuties {
     this.#oldImages = options.images && new OldImages({ engine, clock, log, images: options.images });
   }
 
-  /** Adopts what runs already. Resolves also when the engine is away: then it goes on looking for it and refuses asks. */
+  /** Adopts existing containers. If the engine is unreachable, it still resolves, then keeps reconnecting and refuses to bid. */
   async start(): Promise<void> {
     const { machine, capacity = {} } = this.#options;
     this.#oldImages?.start();
@@ -141,7 +141,7 @@ export class HostAgent implements HostDuties {
     this.#feed.changed();
   }
 
-  /** Lets go of everything; the containers run on. */
+  /** Cancels all timers, streams and calls. The containers keep running. */
   stop(): void {
     this.#oldImages?.stop();
     this.#inventoryPoller.stop();
@@ -154,17 +154,17 @@ export class HostAgent implements HostDuties {
     this.#last.stop();
   }
 
-  /** Offers what it can hold for the auction, or refuses with the rule and the numbers. */
+  /** Bids in an auction and reserves the offered resources, or returns a refusal that names the failed rule. */
   ask(request: Ask): Promise<Bid> {
     return this.#bidder.ask(request);
   }
 
-  /** What it would offer now; holds nothing. */
+  /** Returns the bid that `ask` would make, without reserving anything. */
   quote(request: Ask): Promise<Bid> {
     return this.#bidder.quote(request);
   }
 
-  /** Turns a reservation into containers on their way. Awarding the same again changes nothing. */
+  /** Turns a reservation into containers and begins to start them. Repeating an award has no effect. */
   award(request: Award): AwardResult {
     const answer = this.#bidder.award(request);
     if (!answer.ok) return answer;
@@ -176,20 +176,20 @@ export class HostAgent implements HostDuties {
     return answer;
   }
 
-  /** Gives an unused reservation back. */
+  /** Releases an unused reservation. */
   release(reservationId: ReservationId): void {
     this.#bidder.release(reservationId);
   }
 
-  /** Stops it politely and removes it; resolves once that is under way. Absent is fine. */
+  /** Begins to stop and remove a container, without waiting for that. Succeeds if the container does not exist. */
   async remove(containerId: ContainerId, why: string): Promise<void> {
     this.#roster.apply(containerId, { type: 'remove', why });
   }
 
   /**
-   * Starts, stops, restarts, kills or removes a container; resolves once that is wanted for good, not once it is done.
+   * Starts, stops, restarts, kills or removes a container. Resolves once the request is accepted and persisted, before it completes.
    *
-   * @throws ShoalError not-found, conflict (it has failed), engine-unavailable (only kill needs the engine at once)
+   * @throws ShoalError not-found, conflict if the container has failed, engine-unavailable (only kill needs the engine immediately)
    */
   async power(containerId: ContainerId, action: PowerAction, { killSignal, why }: PowerManner = {}): Promise<void> {
     const { life, identity } = this.#get(containerId);
@@ -208,7 +208,7 @@ export class HostAgent implements HostDuties {
     });
   }
 
-  /** What the host says of itself now. */
+  /** Builds the current host record. */
   record(): HostRecord {
     const { identity, addresses, api } = this.#options;
     const record = buildRecord({
@@ -230,17 +230,17 @@ export class HostAgent implements HostDuties {
     return this.#engine === 'unknown' ? { ...record, containers: [...this.#former] } : record;
   }
 
-  /** Something that the record tells of has changed elsewhere. A record from before the first list would deny what runs. */
+  /** Signals an outside change to the record. Ignored until started, because an earlier record would omit running containers. */
   changed(): void {
     if (this.#isStarted) this.#feed.changed();
   }
 
-  /** Calls back with each new record and its canonical JSON, the first change at once and then at most 10 times a second. */
+  /** Subscribes to new records and their canonical JSON. The first change is published at once, then at most 10 per second. */
   onChange(listener: RecordListener): () => void {
     return this.#feed.listen(listener);
   }
 
-  /** Something outside that the record shows has changed, such as the addresses. */
+  /** Signals an outside change to the record, such as new addresses, even before the agent has started. */
   refresh(): void {
     this.#feed.changed();
   }
@@ -280,7 +280,7 @@ export class HostAgent implements HostDuties {
       this.#roster.adopt(identity, sighting, this.#wanted.get(identity.containerId));
     }
     if (this.#engine === 'unknown') this.#save(this.#wanted.retain(new Set(own.keys())));
-    // What an earlier agent left, too: now everything that is there is known.
+    // After a full resync all containers are known, so this also deletes files left by an earlier agent process.
     if (inventory.images !== undefined) this.#collectFiles();
     this.#feed.changed();
   }
@@ -295,7 +295,7 @@ export class HostAgent implements HostDuties {
     if (meant !== undefined) this.#roster.apply(id, meant);
   }
 
-  /** The container the event is about, if the roster has it and it is that very one. */
+  /** Returns the id of the managed container that the event is about, provided that the Docker id matches too. */
   #ownIdOf(event: EngineEvent): ContainerId | undefined {
     if (event.labels[labelKeys.mesh] !== this.#options.identity.meshId) return undefined;
     const container = this.#roster.get(event.labels[labelKeys.container] as ContainerId);
@@ -328,14 +328,14 @@ export class HostAgent implements HostDuties {
     this.#options.onEvent?.({ kind, message, container: containerId, group, app, operation: operationId });
   }
 
-  /** What could not be removed is tried again with the next whole list. */
+  /** Deletes unused configuration files. A failure is retried after the next full resync. */
   #collectFiles(): void {
     this.#files.collect().catch((error: unknown) => {
       this.#options.log.warn({ error }, 'files that no container wants could not be removed');
     });
   }
 
-  /** What can't be written is written with the next change, or costs a few bytes until the next start. */
+  /** Logs a failed write. The data is written with the next change, or a stale entry remains until the next start. */
   #save(write: Promise<void>): void {
     write.catch((error: unknown) => this.#options.log.warn({ error }, 'notes on containers could not be written'));
   }

@@ -10,28 +10,28 @@ import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import type { PowerAction } from './core/messages.ts';
 
-/** How a power operation is done. */
+/** Options of a start, stop, restart, kill or remove request. */
 export interface PowerManner {
-  /** Of `kill`; SIGKILL unless given. */
+  /** The signal for `kill`. Default: SIGKILL. */
   readonly killSignal?: string | undefined;
-  /** Of `remove`: for the timeline, e.g. `surplus`. */
+  /** The reason for `remove` to show in the timeline, such as `surplus`. */
   readonly why?: string | undefined;
 }
 
-/** What a host does for others. Its own agent is called directly, the others over the mesh. */
+/** The operations that a host offers to the members of the mesh. */
 export interface HostDuties {
   ask(ask: Ask): Promise<Bid>;
-  /** The answer to an ask without its reservation. */
+  /** Returns the bid that `ask` would make, without reserving anything. */
   quote(ask: Ask): Promise<Bid>;
   award(award: Award): AwardResult;
   release(reservationId: ReservationId): void;
-  /** @throws ShoalError not-found, conflict, engine-unavailable; to remove what is absent is fine */
+  /** @throws ShoalError not-found, conflict, engine-unavailable. Removing a container that does not exist succeeds. */
   power(containerId: ContainerId, action: PowerAction, how?: PowerManner): Promise<void>;
 }
 
 const ASK_MS = 2_000;
 const AWARD_MS = 1_500;
-/** It is answered once the host has noted what is wanted, so no grace time is part of it. */
+/** The host responds once it has accepted the request, so this timeout excludes the stop grace period. */
 const POWER_MS = 10_000;
 
 const PowerBody = Type.Object({
@@ -44,7 +44,7 @@ const PowerBody = Type.Object({
 });
 const powerBody = Compile(PowerBody);
 
-/** Reaches the duties of any host, this one's without a detour. */
+/** Calls any host: the local one directly, and the others over the mesh. It also serves those calls for the local host. */
 export class HostCalls {
   readonly #transport: Transport;
   readonly #own: HostDuties;
@@ -65,7 +65,7 @@ export class HostCalls {
     return bidCodec.decode(await this.#call(hostId, 'host.quote', askCodec.encode(ask), ASK_MS, signal));
   }
 
-  /** @throws ShoalError host-unreachable or timeout: then it is unknown whether the host has claimed */
+  /** @throws ShoalError host-unreachable or timeout, in which case the host may or may not have accepted the award */
   async award(hostId: HostId, award: Award): Promise<AwardResult> {
     if (hostId === this.#transport.hostId) return this.#own.award(award);
     try {

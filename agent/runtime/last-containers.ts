@@ -5,14 +5,14 @@ import type { Clock } from '../lib/clock.ts';
 import type { Store } from '../mesh/store.ts';
 
 const KEY = 'host/containers';
-/** Changes that come closer together than this are written once. Milliseconds. */
+/** Changes within this interval share one write. */
 const WRITE_EVERY_MS = 5_000;
 
 const states = Compile(Type.Array(ContainerState));
 
 /**
- * The containers of this host's last record, on disk. An agent that starts and finds no engine can't know what is there; a
- * record without containers would have all of them replaced at once, also those that must never be.
+ * Persists the containers of the last host record, for an agent that starts while Docker is down. If that agent published a
+ * record without containers, all of them would be rescheduled at once, even those of apps that forbid replacement.
  */
 export class LastContainers {
   readonly #store: Store;
@@ -28,7 +28,7 @@ export class LastContainers {
     this.#save = save;
   }
 
-  /** As they were, and none of them ready. What another build wrote in another way counts as nothing. */
+  /** Loads the saved containers and marks them as not ready. Data that does not match the schema is ignored. */
   async load(): Promise<readonly ContainerState[]> {
     const bytes = await this.#store.get(KEY);
     if (bytes === undefined) return [];

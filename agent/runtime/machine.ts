@@ -1,33 +1,32 @@
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 
-/** What the machine is, as measured at start. */
+/** The machine properties that capacity and built-in labels are based on. They are read once, at startup. */
 export interface MachineFacts {
   readonly memoryBytes: number;
   readonly cores: number;
-  /** As Docker names it: amd64, arm64 ... */
+  /** The CPU architecture by Docker's name, such as amd64 or arm64. */
   readonly arch: string;
-  /** linux */
+  /** Always `linux`. */
   readonly os: string;
-  /** Distribution, e.g. debian. */
+  /** The distribution id, such as debian. */
   readonly distro: string;
   readonly kernel: string;
-  /** A virtual machine, not one of metal. */
   readonly isVirtual: boolean;
 }
 
-/** The machine below the engine. */
+/** The machine that the agent and Docker run on. */
 export interface Machine {
   facts(): Promise<MachineFacts>;
   /** Reads one section of the inventory. This runs other programs, so it can be slow or hang. */
   readInventory(section: keyof HostInventory): Promise<HostInventory>;
-  /** Ports that some process listens on (tcp) or is bound to (udp), on any address. */
+  /** Returns the TCP ports that a process listens on and the UDP ports that one is bound to, on any address. */
   takenPorts(): Promise<ReadonlySet<PortKey>>;
-  /** How many tasks run or wait for a processor this moment. */
+  /** Returns the number of tasks that are currently running or waiting for a CPU. */
   runnable(): number;
 }
 
-/** The machine's twin: says what it is told. */
+/** A machine whose properties are set by the test. */
 export class MemoryMachine implements Machine {
   readonly taken = new Set<PortKey>();
   busyTasks = 1;

@@ -8,7 +8,7 @@ import { digestsOf } from './core/image-digests.ts';
 import type { HostImages } from './options.ts';
 
 const LOOK_EVERY_MS = 3_600_000;
-/** What nothing needs any more may be wanted back. */
+/** Unused images are kept this long, in case they are needed again. */
 const KEPT_MS = 24 * 3_600_000;
 
 export interface OldImagesDeps {
@@ -19,13 +19,13 @@ export interface OldImagesDeps {
 }
 
 /**
- * Removes from the engine what it got through the mesh and nothing has needed for a day: no container here, whosever it is, and no
- * version of an app that may come here. What people named stays.
+ * Garbage-collects images that were pulled through the mesh. An image is removed once no local container (managed or not) and no
+ * app version has needed it for 24 hours. Images that users have tagged are kept.
  */
 export class OldImages {
   readonly #deps: OldImagesDeps;
   readonly #stopped = new AbortController();
-  /** By the engine's name, as of the last look. */
+  /** When each image was first found unused, by reference. */
   #unneededSinceMs = new Map<string, number>();
 
   constructor(deps: OldImagesDeps) {
@@ -58,7 +58,7 @@ export class OldImages {
     const { signal } = this.#stopped;
     const references = await engine.images(signal);
     const used = digestsOf(await engine.list(signal));
-    // After the lists: what came into need meanwhile is needed.
+    // Read this after the lists, so that an image that became needed in the meantime is kept.
     const needed = images.needed();
     if (needed === undefined) return [];
     const unneeded = references.filter((reference) => {
@@ -71,18 +71,18 @@ export class OldImages {
     return unneeded.filter((reference) => nowMs - (before.get(reference) ?? nowMs) >= KEPT_MS);
   }
 
-  /** Undefined for a name that the mesh does not give. */
+  /** Returns the digest of a reference that was pulled through the mesh, or undefined for any other reference. */
   #meshDigest(reference: string): Digest | undefined {
     const resolved = reference.slice(reference.indexOf('/') + 1);
     const isOurs = this.#deps.images.engineReference(resolved) === reference;
     return isOurs ? parseImageReference(reference)?.digest : undefined;
   }
 
-  /** False when the engine refuses, for it knows of a use. */
+  /** Returns false if Docker refuses because the image is in use. */
   async #remove(reference: string): Promise<boolean> {
     try {
       await this.#deps.engine.removeImage(reference, this.#stopped.signal);
-      // Brought here again, it has another day.
+      // If the image is pulled again, its 24 hours start over.
       this.#unneededSinceMs.delete(reference);
       return true;
     } catch (error) {

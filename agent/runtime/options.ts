@@ -13,7 +13,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { Prober } from './prober.ts';
 
-/** A line for the timeline that this host saw. */
+/** A timeline event that originates on this host. */
 export interface HostEvent {
   readonly kind: NoteKind | 'engine.lost' | 'engine.back';
   readonly message: string;
@@ -23,14 +23,14 @@ export interface HostEvent {
   readonly operation?: string;
 }
 
-/** Who this host is. */
+/** The identity and startup configuration of this host. */
 export interface HostIdentity {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly meshId: MeshId;
   readonly agentVersion: string;
   readonly zone: string;
-  /** Start-up labels. */
+  /** The labels that the agent was started with. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -49,40 +49,40 @@ export interface HostAgentOptions {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Log;
-  /** Overrides of what the machine says of itself. */
+  /** Overrides the measured capacity of the machine. */
   readonly capacity?: Partial<CapacityOptions>;
   readonly portRange?: PortRange;
-  /** Multiaddrs to reach this agent. */
+  /** Returns the multiaddrs at which other members can reach this agent. */
   readonly addresses?: () => readonly string[];
-  /** `ADDRESS:PORT` where its HTTP API listens, as others may use it. */
+  /** Returns the `ADDRESS:PORT` of the HTTP API to advertise. */
   readonly api?: () => string | undefined;
-  /** What operators want of this host. */
+  /** Returns the labels and cordon state that operators have set for this host. */
   readonly intent?: () => { readonly labels: Readonly<Record<string, string>>; readonly isCordoned: boolean };
   readonly onEvent?: (event: HostEvent) => void;
-  /** What the part for images knows; without it an engine pulls by itself what it is told as people write it. */
+  /** Connects to the images module. Without it, Docker pulls each image directly by the reference that the user gave. */
   readonly images?: HostImages;
-  /** Where files of versions are kept for the engine, and where their contents come from. */
+  /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];
-  /** Before a container is removed: whoever keeps its last output reads it now. */
+  /** Runs before a container is removed, so that its last log lines can be saved. */
   readonly farewell?: (container: ContainerIdentity, engineId: string) => Promise<void>;
 }
 
-/** Images, as far as containers have to do with them. */
+/** What the runtime needs from the images module. */
 export interface HostImages {
-  /** What the engine calls an image that was resolved (`repository@digest`); undefined when it can't get it that way. */
+  /** Returns the reference by which Docker pulls `repository@digest` through the mesh, or undefined if it cannot. */
   engineReference(resolved: string): string | undefined;
-  /** From how many members an image comes now, and how much of it is here; undefined when nothing of it is on its way. */
+  /** Returns the bytes received and the number of source peers, or undefined if the image is not being transferred. */
   progressOf(resolved: string): PullProgress | undefined;
-  /** Digests of images that apps may need on a host; undefined while this member knows too little to say. */
+  /** Returns the digests of the images that apps may need, or undefined while this member's catalog is incomplete. */
   needed(): ReadonlySet<Digest> | undefined;
-  /** For the host record. */
+  /** Returns the blob store's usage, for the host record. */
   blobs(): HostBlobs | undefined;
-  /** For the host record, by operation. */
+  /** Returns this host's progress in each image operation, for the host record. */
   tasks(): readonly HostTask[];
 }
 
-/** What a cluster's selector and a version's constraints can ask for without anybody setting a label. Start-up labels win. */
+/** Returns the host's built-in labels, for cluster selectors and placement constraints. Startup labels override them. */
 export const hostLabels = (
   identity: HostIdentity,
   facts: MachineFacts,

@@ -10,15 +10,15 @@ import { report } from './core/report.ts';
 import type { HostIdentity } from './options.ts';
 
 /**
- * Changes that come closer together than this share one record. Each record is signed, sent to every neighbour and checked by
- * every member, so half of it would cost a mesh twice the CPU while it deploys.
+ * Changes within this interval share one record. Every record is signed, gossiped and verified by every member, so halving the
+ * interval would double the mesh's CPU use during a deployment.
  */
 const PUBLISH_EVERY_MS = 100;
-/** Steps of a container that is on its way wait so long for others: people see by them that something happens, and nobody decides by them. */
+/** Startup progress is batched for longer, because it is only displayed and no decision depends on it. */
 const PROGRESS_WAIT_MS = 700;
 const IMAGES_MAX = 200;
 
-/** What a host's record is made of. */
+/** The inputs from which a host record is built. */
 export interface RecordParts {
   readonly identity: HostIdentity;
   readonly addresses: readonly string[];
@@ -36,7 +36,7 @@ export interface RecordParts {
   readonly inventory: HostInventory | undefined;
 }
 
-/** The host's record, everything in it sorted, so that equal facts give equal records. */
+/** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
 export function buildRecord(parts: RecordParts): HostRecord {
   const { identity } = parts;
   const { promisedBytes, heldBytes, promisedCpuMilli } = totals(parts.ledger);
@@ -63,7 +63,7 @@ export function buildRecord(parts: RecordParts): HostRecord {
   };
 }
 
-/** The record as it travels. What people can do without is left out of one that would be too large to travel. */
+/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers and inventory are omitted. */
 function encodeRecord(record: HostRecord): string {
   const whole = canonicalJson(record);
   if (whole.length <= limits.hostRecordBytes) return whole;
@@ -76,7 +76,7 @@ function encodeRecord(record: HostRecord): string {
 
 export type RecordListener = (record: HostRecord, json: string) => void;
 
-/** Tells listeners of a new record: the first change at once, those close behind it together, and never an equal one. */
+/** Publishes the host record to listeners. The first change goes out at once, rapid changes are batched, and duplicates are skipped. */
 export class RecordFeed {
   readonly #clock: Clock;
   readonly #build: () => HostRecord;
@@ -96,7 +96,7 @@ export class RecordFeed {
     return () => this.#listeners.delete(listener);
   }
 
-  /** @param isProgress a container came a step closer to running, and that is all */
+  /** @param isProgress true if the only change is that a container advanced toward being ready */
   changed(isProgress = false): void {
     const nowMs = this.#clock.monotonicMs();
     const atMs = isProgress ? nowMs + PROGRESS_WAIT_MS : this.#lastAtMs + PUBLISH_EVERY_MS;
@@ -107,7 +107,7 @@ export class RecordFeed {
       this.#next = { atMs, cancel: this.#clock.after(waitMs, () => this.#publish()) };
       return;
     }
-    // What changes in this same turn, such as all claims of one award, belongs to the same record.
+    // A microtask lets all changes in this tick, such as the claims of one award, share a record.
     this.#next = { atMs: Number.NEGATIVE_INFINITY, cancel: () => {} };
     queueMicrotask(() => this.#publish());
   }

@@ -13,14 +13,14 @@ const tables: readonly { readonly file: string; readonly protocol: Protocol }[] 
   { file: '/proc/net/udp6', protocol: 'udp' },
 ];
 
-/** The Linux machine that this process runs on. */
+/** Creates the Machine adapter for the local Linux host. */
 export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, runnable });
 
 /** Loads `systeminformation` on first use, so that it does not delay the agent's start. */
 const readInventory: Machine['readInventory'] = async (section) =>
   (await import('./system-inventory.ts')).readSystemInventory(section);
 
-/** Read, and no command asked: each would hold up the starting agent. */
+/** Reads files rather than running programs, because the agent's start waits for the result. */
 async function facts(): Promise<MachineFacts> {
   const [osRelease = '', cpuInfo = ''] = await Promise.all(
     ['/etc/os-release', '/proc/cpuinfo'].map(async (file) => (await readIfPresent(file))?.toString()),
@@ -36,20 +36,20 @@ async function facts(): Promise<MachineFacts> {
   };
 }
 
-/** Node's word for the processor as Docker's. */
+/** Converts Node's architecture name to Docker's. */
 const dockerArch = (arch: NodeJS.Architecture): string => (arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch);
 
-/** Cheaper than trying to bind each candidate, and it does not take the port from anybody while it looks. */
+/** Reads the kernel's socket tables. That is cheaper than binding each candidate port, and never occupies one. */
 async function takenPorts(): Promise<ReadonlySet<PortKey>> {
   const read = tables.map(async ({ file, protocol }) => {
-    // A machine without IPv6 has no tables for it.
+    // The IPv6 tables do not exist if IPv6 is disabled.
     const table = (await readIfPresent(file))?.toString() ?? '';
     return parseTakenPorts(table, protocol);
   });
   return new Set((await Promise.all(read)).flat());
 }
 
-/** At once, for the kernel makes the file up as it is read: `0.20 0.18 0.12 1/80 11206`, of which the fourth counts here. */
+/** Reads the first number of the fourth field of `0.20 0.18 0.12 1/80 11206`. A synchronous read is fine, because /proc needs no disk I/O. */
 function runnable(): number {
   return Number.parseInt(readFileSync('/proc/loadavg', 'latin1').split(' ')[3] ?? '', 10);
 }
