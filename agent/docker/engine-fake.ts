@@ -16,11 +16,11 @@ import {
   SUBSCRIBED,
 } from './engine.ts';
 import { EventQueue } from './engine-event-queue.ts';
-import { MemoryExec } from './engine-exec-fake.ts';
 import { runScript, type Script } from './engine-script.ts';
+import { FakeExec } from './exec-fake.ts';
 
 /** Configures the fake engine's images and how long its calls take. */
-export interface MemoryEngineOptions {
+export interface FakeEngineOptions {
   readonly clock: Clock;
   /** Images that are present locally. */
   readonly images?: readonly string[];
@@ -36,7 +36,7 @@ export interface MemoryEngineOptions {
 }
 
 interface Entry {
-  readonly made: CreateContainer;
+  readonly request: CreateContainer;
   container: EngineContainer;
   script: Script | undefined;
   cancelHealth: () => void;
@@ -44,7 +44,7 @@ interface Entry {
   readonly messages: LogMessage[];
   /** Callbacks to run when a log message is added or the log ends. */
   readonly logReaders: Set<() => void>;
-  readonly execs: Set<MemoryExec>;
+  readonly execs: Set<FakeExec>;
 }
 
 const CALL_DEADLINE_MS = 10_000;
@@ -54,20 +54,20 @@ const KILLED = 137;
  * An in-memory engine with fault injection. Its containers run small scripts (see `engine-script.ts`) on a virtual clock, and
  * a container without a command runs forever. A health check passes if its command ends in `true` or `exit 0`.
  */
-export class MemoryEngine implements Engine {
+export class FakeEngine implements Engine {
   readonly #clock: Clock;
-  readonly #options: MemoryEngineOptions;
+  readonly #options: FakeEngineOptions;
   readonly #images: Set<string>;
   readonly #entries = new Map<string, Entry>();
   readonly #streams = new Set<EventQueue>();
   #state: 'up' | 'down' | 'frozen' = 'up';
-  #made = 0;
+  #createdCount = 0;
   #started = 0;
   #execs = 0;
   /** The number of calls to each method, for tests to assert on. */
   readonly calls = new Map<string, number>();
 
-  constructor(options: MemoryEngineOptions) {
+  constructor(options: FakeEngineOptions) {
     this.#clock = options.clock;
     this.#options = options;
     this.#images = new Set(options.images ?? []);
@@ -197,15 +197,15 @@ export class MemoryEngine implements Engine {
     });
   }
 
-  create(made: CreateContainer, signal: AbortSignal): Promise<string> {
+  create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {
-      const { name, image, labels, memoryBytes, cpuMilli, ports } = made;
+      const { name, image, labels, memoryBytes, cpuMilli, ports } = request;
       if (!this.#images.has(image)) throw new ShoalError('image-not-found', `No such image: ${image}`);
       const isTaken = [...this.#entries.values()].some((entry) => entry.container.name === name);
       if (isTaken) throw new ShoalError('conflict', `The container name "/${name}" is already in use`);
-      this.#mount(made);
-      this.#made += 1;
-      const engineId = this.#made.toString(16).padStart(64, '0');
+      this.#mount(request);
+      this.#createdCount += 1;
+      const engineId = this.#createdCount.toString(16).padStart(64, '0');
       const container: EngineContainer = {
         engineId,
         name,
@@ -213,7 +213,7 @@ export class MemoryEngine implements Engine {
         labels: sortedByKey(labels),
         state: 'created',
         health: 'none',
-        hasHealthcheck: this.#checkOf(made) !== undefined,
+        hasHealthcheck: this.#checkOf(request) !== undefined,
         address: '',
         exitCode: 0,
         error: '',
@@ -226,7 +226,7 @@ export class MemoryEngine implements Engine {
         finishedAt: '',
       };
       const entry: Entry = {
-        made,
+        request,
         container,
         script: undefined,
         cancelHealth: () => {},
@@ -246,8 +246,8 @@ export class MemoryEngine implements Engine {
       const entry = this.#get(engineId);
       if (entry.container.state === 'running') return;
       this.#refusePortsInUse(entry);
-      const mounted = this.#mount(entry.made);
-      const health = this.#checkOf(entry.made) === undefined ? 'none' : 'starting';
+      const mounted = this.#mount(entry.request);
+      const health = this.#checkOf(entry.request) === undefined ? 'none' : 'starting';
       this.#started += 1;
       entry.container = {
         ...entry.container,
@@ -258,7 +258,7 @@ export class MemoryEngine implements Engine {
         startedAt: this.#now(),
         address: `10.0.${Math.floor(this.#started / 250) % 250}.${this.#started % 250}`,
       };
-      entry.script = runScript(entry.made, this.#clock, {
+      entry.script = runScript(entry.request, this.#clock, {
         print: (text, stream) => this.#print(entry, text, stream),
         end: (exitCode) => this.#end(entry, exitCode, true),
         mounted: (path) => mounted.get(path),
@@ -301,7 +301,7 @@ export class MemoryEngine implements Engine {
     return this.#call('exec', 0, signal, () => {
       const entry = this.#get(engineId);
       if (entry.container.state !== 'running') throw new ShoalError('conflict', `Container ${engineId} is not running`);
-      const exec = new MemoryExec(request, `exec${++this.#execs}`);
+      const exec = new FakeExec(request, `exec${++this.#execs}`);
       entry.execs.add(exec);
       return exec;
     }).then(async (exec) => {
@@ -390,14 +390,14 @@ export class MemoryEngine implements Engine {
     });
   }
 
-  #end(entry: Entry, exitCode: number, isTold: boolean): void {
+  #end(entry: Entry, exitCode: number, shouldEmit: boolean): void {
     if (entry.container.state !== 'running') return;
     entry.script?.cancel();
     entry.cancelHealth();
     entry.container = { ...entry.container, state: 'exited', exitCode, address: '', finishedAt: this.#now() };
     for (const wake of [...entry.logReaders]) wake();
     for (const exec of entry.execs) void exec.kill();
-    if (isTold) this.#emit(entry, 'die', { exitCode });
+    if (shouldEmit) this.#emit(entry, 'die', { exitCode });
   }
 
   /** Returns the container's own health check, or else that of its image. */
@@ -413,13 +413,13 @@ export class MemoryEngine implements Engine {
 
   /** Runs the health check every interval. */
   #probe(entry: Entry): void {
-    const check = this.#checkOf(entry.made);
+    const check = this.#checkOf(entry.request);
     if (check === undefined) return;
     let failures = 0;
     entry.cancelHealth = this.#clock.every(check.intervalMs, () => {
-      const isGood = check.command.at(-1) === 'true' || check.command.at(-1) === 'exit 0';
-      failures = isGood ? 0 : failures + 1;
-      if (isGood) this.setHealth(entry.container.engineId, 'healthy');
+      const isHealthy = check.command.at(-1) === 'true' || check.command.at(-1) === 'exit 0';
+      failures = isHealthy ? 0 : failures + 1;
+      if (isHealthy) this.setHealth(entry.container.engineId, 'healthy');
       else if (failures >= check.retries) this.setHealth(entry.container.engineId, 'unhealthy');
     });
   }
@@ -442,7 +442,7 @@ export class MemoryEngine implements Engine {
           container.state === 'running' &&
           container.ports.some((p) => p.host === port.host && p.protocol === port.protocol),
       );
-    const taken = entry.made.ports.find(isUsed);
+    const taken = entry.request.ports.find(isUsed);
     if (taken !== undefined)
       throw new ShoalError('create-failed', `Bind for 0.0.0.0:${taken.host} failed: port is already allocated`);
   }

@@ -7,7 +7,7 @@ export interface Script {
   cancel(): void;
 }
 
-interface World {
+interface ScriptIo {
   readonly print: (text: string, stream: 'stdout' | 'stderr') => void;
   readonly end: (exitCode: number) => void;
   /** Returns the content of the file mounted at this path. All mounts are read-only. */
@@ -20,7 +20,7 @@ interface World {
  * mounted files, and `trap "" TERM` to ignore SIGTERM. A script exits with 0 when it reaches its end. A container without a
  * command runs forever.
  */
-export function runScript({ command = [] }: CreateContainer, clock: Clock, { print, end, mounted }: World): Script {
+export function runScript({ command = [] }: CreateContainer, clock: Clock, { print, end, mounted }: ScriptIo): Script {
   const text = command[0] === 'sh' && command[1] === '-c' ? (command[2] ?? '') : command.join(' ');
   const lines = text.split(';').map((line) => line.trim());
   let cancel = () => {};

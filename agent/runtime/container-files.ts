@@ -33,7 +33,7 @@ export interface ContainerFilesDeps {
 export class ContainerFiles {
   readonly #deps: ContainerFilesDeps;
   /** Serializes disk operations, so that a cleanup cannot delete a file that another operation has just found. */
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(deps: ContainerFilesDeps) {
     this.#deps = deps;
@@ -66,17 +66,17 @@ export class ContainerFiles {
 
   /** Deletes the files that no container on this host uses. @throws ShoalError not-stored */
   collect(): Promise<void> {
-    return this.#inTurn(() => this.#deps.disk.retain(this.#deps.wanted()));
+    return this.#serialized(() => this.#deps.disk.retain(this.#deps.wanted()));
   }
 
   async #ensure(owner: Owner, file: StoredFile, signal: AbortSignal): Promise<{ source: string; isNew: boolean }> {
     const { disk, contentOf } = this.#deps;
-    const found = await this.#inTurn(() => disk.find(file));
+    const found = await this.#serialized(() => disk.find(file));
     if (found !== undefined) return { source: found, isNew: false };
     try {
       const content = await contentOf({ ...owner, sha256: file.sha256 }, signal);
       // Another container may have written the file in the meantime.
-      const source = await this.#inTurn(async () => (await disk.find(file)) ?? disk.put(file, content));
+      const source = await this.#serialized(async () => (await disk.find(file)) ?? disk.put(file, content));
       return { source, isNew: true };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
@@ -84,9 +84,9 @@ export class ContainerFiles {
     }
   }
 
-  #inTurn<T>(act: () => Promise<T>): Promise<T> {
-    const mine = this.#turn.then(act, act);
-    this.#turn = mine.catch(() => undefined);
+  #serialized<T>(act: () => Promise<T>): Promise<T> {
+    const mine = this.#queue.then(act, act);
+    this.#queue = mine.catch(() => undefined);
     return mine;
   }
 }

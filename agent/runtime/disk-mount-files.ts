@@ -27,7 +27,7 @@ export class DiskMountFiles implements MountFiles {
       // Do not follow symlinks, which could point to any file on the host.
       const handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       try {
-        return (await isWhole(handle, file)) ? path : undefined;
+        return (await isIntact(handle, file)) ? path : undefined;
       } finally {
         await handle.close();
       }
@@ -41,9 +41,9 @@ export class DiskMountFiles implements MountFiles {
     return translated(async () => {
       await makePrivateDirectory(this.#directory);
       const path = this.#pathOf(file);
-      const beside = `${path}.new`;
-      await rm(beside, { force: true, recursive: true });
-      const handle = await open(beside, 'wx', 0o600);
+      const temporary = `${path}.new`;
+      await rm(temporary, { force: true, recursive: true });
+      const handle = await open(temporary, 'wx', 0o600);
       try {
         await handle.writeFile(content);
         await handle.chmod(Number.parseInt(file.mode, 8));
@@ -53,7 +53,7 @@ export class DiskMountFiles implements MountFiles {
       } finally {
         await handle.close();
       }
-      await this.#replace(beside, path);
+      await this.#replace(temporary, path);
       return path;
     });
   }
@@ -67,11 +67,11 @@ export class DiskMountFiles implements MountFiles {
     });
   }
 
-  async #replace(beside: string, path: string): Promise<void> {
+  async #replace(temporary: string, path: string): Promise<void> {
     // Older Docker versions create a directory when a mount source is missing, and a file cannot be renamed over a directory.
     const before = await lstat(path).catch(() => undefined);
     if (before?.isDirectory() === true) await rm(path, { recursive: true });
-    await rename(beside, path);
+    await rename(temporary, path);
     const folder = await open(this.#directory, 'r');
     try {
       await folder.sync();
@@ -94,7 +94,7 @@ export class DiskMountFiles implements MountFiles {
   }
 }
 
-async function isWhole(handle: FileHandle, { sha256, mode, uid = 0, gid = 0 }: MountFile): Promise<boolean> {
+async function isIntact(handle: FileHandle, { sha256, mode, uid = 0, gid = 0 }: MountFile): Promise<boolean> {
   const seen = await handle.stat();
   if (!seen.isFile() || seen.size > limits.fileBytes) return false;
   if ((seen.mode & MODE_BITS) !== Number.parseInt(mode, 8) || seen.uid !== uid || seen.gid !== gid) return false;
@@ -109,7 +109,7 @@ async function translated<T>(act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (cause) {
-    const words = cause instanceof Error ? cause.message : String(cause);
-    throw new ShoalError('not-stored', `a file for containers could not be written: ${words}`, { cause });
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new ShoalError('not-stored', `a file for containers could not be written: ${reason}`, { cause });
   }
 }

@@ -8,7 +8,7 @@ import type { ContainerFiles } from './container-files.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
-import { STOP_GRACE_MS } from './core/moves.ts';
+import { STOP_GRACE_MS } from './core/transitions.ts';
 import type { ImageFetcher } from './image-fetcher.ts';
 import { encodeLabels } from './labels.ts';
 import { Limiter } from './limiter.ts';
@@ -18,19 +18,19 @@ import type { Machine } from './machine.ts';
 const LOG_MAX_BYTES = 10 * 1024 ** 2;
 
 /** Limit on concurrent creates and starts. Docker handles about this many per second, and more only cause timeouts. */
-const RISING_MAX = 32;
+const CREATES_AND_STARTS_MAX = 32;
 /** Concurrent starts allowed even on a single CPU, because a start also waits for the disk and the kernel. */
 const STARTS_MIN = 2;
 /** The host is overloaded when it has more than this many runnable tasks per CPU. */
-const CROWD = 4;
+const OVERLOAD_TASKS_PER_CPU = 4;
 /** A start that takes longer than this gives up its slot, so that it does not block other starts. */
-const START_TURN_MS = 2_000;
+const START_SLOT_MS = 2_000;
 /** Limit on concurrent stops and removals. It is high because they mostly wait for the container's grace period. */
-const FALLING_MAX = 128;
-const FAREWELL_LINES = 20;
+const STOPS_AND_REMOVALS_MAX = 128;
+const LAST_OUTPUT_LINES = 20;
 
 /** The effects that are performed by calling the engine. */
-export type EngineEffect = Exclude<Effect, { type: 'free' | 'note' | 'check' }>;
+export type EngineEffect = Exclude<Effect, { type: 'free' | 'timeline' | 'check' }>;
 
 export interface ExecutorDeps {
   readonly clock: Clock;
@@ -43,7 +43,7 @@ export interface ExecutorDeps {
   readonly machine: Pick<Machine, 'runnable'>;
   readonly log: Log;
   /** Delivers the result of a call to the container's state machine. */
-  readonly answer: (identity: ContainerIdentity, event: ContainerEvent) => void;
+  readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
   /** Runs before a container is removed, so that its last log lines can be saved. */
   readonly farewell: (identity: ContainerIdentity, engineId: string) => Promise<void>;
   /** Called when a call got no response. A new container list is needed to learn its outcome. */
@@ -53,9 +53,9 @@ export interface ExecutorDeps {
 /** Performs the state machines' effects as engine calls, and reports exactly one result for each call. */
 export class Executor {
   readonly #deps: ExecutorDeps;
-  readonly #rising = new Limiter(RISING_MAX);
-  readonly #falling = new Limiter(FALLING_MAX);
-  readonly #starting = new Limiter(() => this.#startsAtOnce());
+  readonly #createsAndStarts = new Limiter(CREATES_AND_STARTS_MAX);
+  readonly #stopsAndRemovals = new Limiter(STOPS_AND_REMOVALS_MAX);
+  readonly #starting = new Limiter(() => this.#startConcurrency());
   readonly #stopped = new AbortController();
   readonly #fetches = new Map<string, AbortController>();
 
@@ -75,13 +75,13 @@ export class Executor {
       return;
     }
     const call = 'call' in effect ? effect.call : NO_CALL;
-    this.#carryOut(identity, effect).then(
+    this.#execute(identity, effect).then(
       (result) => this.#done(identity, call, result),
       (error: unknown) => this.#failed(identity, call, error),
     );
   }
 
-  #carryOut(identity: ContainerIdentity, effect: Exclude<EngineEffect, { type: 'abandon' }>): Promise<Result> {
+  #execute(identity: ContainerIdentity, effect: Exclude<EngineEffect, { type: 'abandon' }>): Promise<Result> {
     const { engine } = this.#deps;
     const { signal } = this.#stopped;
     switch (effect.type) {
@@ -92,13 +92,13 @@ export class Executor {
       case 'start':
         return this.#start(identity, effect.engineId).then(nothing);
       case 'stop':
-        return this.#falling.run(() => engine.stop(effect.engineId, effect.graceMs, signal)).then(nothing);
+        return this.#stopsAndRemovals.run(() => engine.stop(effect.engineId, effect.graceMs, signal)).then(nothing);
       case 'kill':
         return engine.kill(effect.engineId, effect.signal, signal).then(nothing);
       case 'remove':
-        return this.#falling.run(() => this.#remove(identity, effect));
-      case 'bury':
-        return this.#falling.run(() => this.#bury(identity, effect.engineId));
+        return this.#stopsAndRemovals.run(() => this.#remove(identity, effect));
+      case 'discard':
+        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect.engineId));
     }
   }
 
@@ -106,8 +106,8 @@ export class Executor {
     const { engine, images, files, meshId } = this.#deps;
     const { signal } = this.#stopped;
     const { mounts } = await files.prepare(identity, signal);
-    const wanted = describe(identity, images.engineName(identity.spec), mounts, meshId);
-    return this.#rising.run(async () => ({ engineId: await engine.create(wanted, signal) }));
+    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, meshId);
+    return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
   }
 
   /** Verifies the container's files before every start, because they may have been modified on disk. */
@@ -119,39 +119,39 @@ export class Executor {
       const fields = { container: identity.containerId, files: written };
       log.warn(fields, 'files of a container were missing or changed on the disk and are put right');
     }
-    await this.#inTurn(() => this.#rising.run(() => engine.start(engineId, signal)));
+    await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
   }
 
   /**
    * Allows one concurrent start per CPU. With more, every container becomes ready later and the last one no sooner. On an
    * overloaded host this is already true of two starts.
    */
-  #startsAtOnce(): number {
+  #startConcurrency(): number {
     const { processors, machine } = this.#deps;
-    return machine.runnable() > CROWD * processors() ? 1 : Math.max(STARTS_MIN, processors());
+    return machine.runnable() > OVERLOAD_TASKS_PER_CPU * processors() ? 1 : Math.max(STARTS_MIN, processors());
   }
 
-  async #inTurn(start: () => Promise<void>): Promise<void> {
+  async #withStartSlot(start: () => Promise<void>): Promise<void> {
     const { clock } = this.#deps;
     let started = Promise.resolve();
     await this.#starting.run(() => {
       started = start();
       const { promise: isLate, resolve } = Promise.withResolvers<void>();
-      const cancel = clock.after(START_TURN_MS, resolve);
+      const cancel = clock.after(START_SLOT_MS, resolve);
       return Promise.race([started, isLate]).finally(cancel);
     });
     await started;
   }
 
   async #fetch(identity: ContainerIdentity, call: Call): Promise<Result> {
-    const { answer, images } = this.#deps;
+    const { onResult, images } = this.#deps;
     const cancel = new AbortController();
     this.#fetches.set(identity.containerId, cancel);
     const signal = AbortSignal.any([cancel.signal, this.#stopped.signal]);
     try {
       const { hasHealthcheck } = await images.ensure(
         identity.spec,
-        (progress) => answer(identity, { type: 'pull-progress', call, progress }),
+        (progress) => onResult(identity, { type: 'pull-progress', call, progress }),
         signal,
       );
       return { hasHealthcheck };
@@ -182,12 +182,12 @@ export class Executor {
     return {};
   }
 
-  async #bury(identity: ContainerIdentity, engineId: string): Promise<Result> {
+  async #discard(identity: ContainerIdentity, engineId: string): Promise<Result> {
     const { engine, farewell } = this.#deps;
     const { signal } = this.#stopped;
     let output = '';
     try {
-      output = await engine.logsTail(engineId, FAREWELL_LINES, signal);
+      output = await engine.logsTail(engineId, LAST_OUTPUT_LINES, signal);
     } catch (error) {
       // Remove the container even if its output cannot be read.
       if (!(error instanceof ShoalError)) throw error;
@@ -198,21 +198,21 @@ export class Executor {
   }
 
   #done(identity: ContainerIdentity, call: Call, result: Result): void {
-    if (!this.#stopped.signal.aborted) this.#deps.answer(identity, { type: 'done', call, ...result });
+    if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'done', call, ...result });
   }
 
   #failed(identity: ContainerIdentity, call: Call, error: unknown): void {
     if (this.#stopped.signal.aborted) return;
     if (!(error instanceof ShoalError)) throw error;
-    const { answer, onLost, log } = this.#deps;
+    const { onResult, onLost, log } = this.#deps;
     if (isLost(error)) {
-      answer(identity, { type: 'lost', call });
+      onResult(identity, { type: 'lost', call });
       onLost();
       return;
     }
     const { code, message } = error;
     log.debug({ container: identity.containerId, code, detail: message }, 'the engine refused a call');
-    answer(identity, { type: 'refused', call, code, detail: message });
+    onResult(identity, { type: 'refused', call, code, detail: message });
   }
 }
 
@@ -228,7 +228,7 @@ const nothing = (): Result => ({});
 const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';
 
 /** Builds the create request. Volume names are prefixed with the group, so that volumes are shared only within a group. */
-function describe(
+function createRequest(
   identity: ContainerIdentity,
   image: string,
   files: CreateContainer['files'],

@@ -15,7 +15,7 @@ const LOOPBACK = '127.0.0.1';
 export interface HealthCheckerDeps {
   readonly engine: Pick<Engine, 'inspect'>;
   readonly prober: Prober;
-  readonly answer: (identity: ContainerIdentity, event: ContainerEvent) => void;
+  readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
 }
 
 /** Identifies the container and the run to check. */
@@ -24,8 +24,8 @@ export interface Check {
   readonly runMs: number;
 }
 
-/** A probe result in which `isGood` is undefined if the check was inconclusive. */
-type Found = Pick<ProbeResult, 'detail'> & { readonly isGood: boolean | undefined };
+/** A probe result in which `isHealthy` is undefined if the check was inconclusive. */
+type CheckResult = Pick<ProbeResult, 'detail'> & { readonly isHealthy: boolean | undefined };
 
 /** Runs HTTP and TCP health checks. `core/` schedules them and evaluates their results. */
 export class HealthChecker {
@@ -46,9 +46,9 @@ export class HealthChecker {
   /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
     void this.#limiter
-      .run(() => this.#look(identity, { engineId, runMs }))
-      .then(({ isGood, detail }) => {
-        if (!this.#stopped.signal.aborted) this.#deps.answer(identity, { type: 'checked', runMs, isGood, detail });
+      .run(() => this.#probe(identity, { engineId, runMs }))
+      .then(({ isHealthy, detail }) => {
+        if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
       });
   }
 
@@ -57,19 +57,21 @@ export class HealthChecker {
     this.#addresses.delete(engineId);
   }
 
-  async #look({ spec }: ContainerIdentity, check: Check): Promise<Found> {
+  async #probe({ spec }: ContainerIdentity, check: Check): Promise<CheckResult> {
     const { prober } = this.#deps;
     const { signal } = this.#stopped;
     const health = spec.health ?? {};
     try {
       const address = await this.#addressOf(check);
       const target = targetOf(health, address);
-      if (target === undefined) return { isGood: true, detail: 'nothing to check' };
+      if (target === undefined) return { isHealthy: true, detail: 'nothing to check' };
       const found = await prober.probe(target, health.timeoutMs ?? healthDefaults.timeoutMs, signal);
-      return found.isGood || !(await this.#isPaused(check)) ? found : { isGood: undefined, detail: 'it is paused' };
+      return found.isHealthy || !(await this.#isPaused(check))
+        ? found
+        : { isHealthy: undefined, detail: 'it is paused' };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      return { isGood: false, detail: error.message };
+      return { isHealthy: false, detail: error.message };
     }
   }
 
@@ -92,6 +94,6 @@ function targetOf({ http, tcp }: HealthSpec, address: string): ProbeTarget | und
   if (tcp !== undefined) return { kind: 'tcp', address, port: tcp.port };
   if (http === undefined) return undefined;
   const { port, path = '/', host, status, bodyIncludes } = http;
-  const isWanted = (code: number) => status?.includes(code) ?? (code >= 200 && code < 400);
-  return { kind: 'http', address, port, path, host, isWanted, bodyIncludes };
+  const isExpectedStatus = (code: number) => status?.includes(code) ?? (code >= 200 && code < 400);
+  return { kind: 'http', address, port, path, host, isExpectedStatus, bodyIncludes };
 }

@@ -5,46 +5,46 @@ import type { EngineEvent } from '../docker/engine.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import { Bidder, defaultPortRange, defaultReserveBytes } from './bidder.ts';
+import { classifyContainers } from './classify-containers.ts';
 import { containerEventOf } from './container-events.ts';
 import { ContainerFiles } from './container-files.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
-import type { NoteKind, PowerAction } from './core/messages.ts';
+import type { PowerAction, TimelineKind } from './core/messages.ts';
+import { DesiredStateStore } from './desired-state-store.ts';
+import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
 import { Executor } from './executor.ts';
 import { HealthChecker } from './health-checker.ts';
-import type { HostDuties, PowerManner } from './host-calls.ts';
+import type { HostService, PowerOptions } from './host-calls.ts';
 import { ImageFetcher } from './image-fetcher.ts';
-import { sortInventory } from './inventory.ts';
 import { InventoryPoller } from './inventory-poller.ts';
 import { identityOf, labelKeys } from './labels.ts';
 import { LastContainers } from './last-containers.ts';
 import type { MachineFacts } from './machine.ts';
-import { type Inventory, Observer } from './observer.ts';
 import { OldImages } from './old-images.ts';
 import { type HostAgentOptions, hostLabels } from './options.ts';
-import { buildRecord, RecordFeed, type RecordListener } from './record.ts';
-import { Roster } from './roster.ts';
-import { WantedStates } from './wanted.ts';
+import { buildRecord, RecordFeed, type RecordListener } from './record-feed.ts';
+import { Supervisor } from './supervisor.ts';
 
 /**
  * Runs the containers of one host: bids in auctions, starts what it is awarded, keeps it running and reports it in the host record.
  *
  * Docker is the source of truth. A starting agent adopts the containers it finds, and a stopping agent leaves them running.
  */
-export class HostAgent implements HostDuties {
+export class HostAgent implements HostService {
   readonly #options: HostAgentOptions;
   readonly #bidder: Bidder;
   readonly #files: ContainerFiles;
   readonly #executor: Executor;
   readonly #checker: HealthChecker;
-  readonly #roster: Roster;
-  readonly #observer: Observer;
+  readonly #supervisor: Supervisor;
+  readonly #watcher: EngineWatcher;
   readonly #oldImages: OldImages | undefined;
   readonly #inventoryPoller: InventoryPoller;
   readonly #feed: RecordFeed;
-  readonly #wanted: WantedStates;
+  readonly #wanted: DesiredStateStore;
   readonly #last: LastContainers;
   /** The containers of the previous agent process, reported until the engine has been listed once. */
-  #former: readonly ContainerState[] = [];
+  #previousContainers: readonly ContainerState[] = [];
   #facts: MachineFacts | undefined;
   #engine: 'unknown' | 'ready' | 'lost' = 'unknown';
   #engineVersion = '';
@@ -55,7 +55,7 @@ export class HostAgent implements HostDuties {
   constructor(options: HostAgentOptions) {
     const { engine, clock, log, machine, store, identity } = options;
     this.#options = options;
-    this.#wanted = new WantedStates(store);
+    this.#wanted = new DesiredStateStore(store);
     this.#last = new LastContainers(store, clock, (write) => this.#save(write));
     this.#feed = new RecordFeed(clock, () => this.record());
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
@@ -71,9 +71,9 @@ export class HostAgent implements HostDuties {
       isEngineReady: () => this.#engine === 'ready',
       hasImage: async (image) => {
         const name = images.engineName(image);
-        const look = images.has(name);
+        const lookup = images.has(name);
         // The last image list is recent enough for a bid. The lookup continues, because an award may follow.
-        return this.#images.includes(name) || (await look) === true;
+        return this.#images.includes(name) || (await lookup) === true;
       },
       changed,
     });
@@ -81,7 +81,7 @@ export class HostAgent implements HostDuties {
       clock,
       disk: options.mountFiles,
       contentOf: options.contentOf,
-      wanted: () => this.#roster.containers.flatMap(({ identity: { spec } }) => spec.files ?? []),
+      wanted: () => this.#supervisor.containers.flatMap(({ identity: { spec } }) => spec.files ?? []),
     });
     this.#executor = new Executor({
       clock,
@@ -92,29 +92,29 @@ export class HostAgent implements HostDuties {
       processors: () => this.#facts?.cores ?? 1,
       machine,
       log,
-      answer: ({ containerId }, event) => this.#roster.apply(containerId, event),
+      onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
       farewell: async (container, engineId) => options.farewell?.(container, engineId),
-      onLost: () => this.#observer.resyncSoon(),
+      onLost: () => this.#watcher.resyncSoon(),
     });
     this.#checker = new HealthChecker({
       engine,
       prober: options.prober,
-      answer: ({ containerId }, event) => this.#roster.apply(containerId, event),
+      onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
     });
-    this.#roster = new Roster({
+    this.#supervisor = new Supervisor({
       clock,
       perform: (container, effect) =>
         effect.type === 'check' ? this.#checker.check(container, effect) : this.#executor.perform(container, effect),
       free: (container) => this.#free(container),
-      note: (container, kind, message) => this.#note(container, kind, message),
+      timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
       changed,
     });
-    this.#observer = new Observer({
+    this.#watcher = new EngineWatcher({
       engine,
       clock,
       log,
-      mark: () => this.#roster.changes,
-      onInventory: (inventory, mark, isAfterLoss) => this.#onInventory(inventory, mark, isAfterLoss),
+      mark: () => this.#supervisor.changes,
+      onSnapshot: (snapshot, mark, isAfterLoss) => this.#onSnapshot(snapshot, mark, isAfterLoss),
       onEvent: (event) => this.#onEngineEvent(event),
       onState: (isReady) => this.#onEngineState(isReady),
     });
@@ -126,16 +126,16 @@ export class HostAgent implements HostDuties {
     const { machine, capacity = {} } = this.#options;
     this.#oldImages?.start();
     this.#inventoryPoller.start();
-    const [facts, former] = await Promise.all([machine.facts(), this.#last.load(), this.#wanted.load()]);
+    const [facts, previous] = await Promise.all([machine.facts(), this.#last.load(), this.#wanted.load()]);
     this.#facts = facts;
-    this.#former = former;
+    this.#previousContainers = previous;
     const memoryBytes = capacity.memoryBytes ?? facts.memoryBytes;
     this.#bidder.start({
       memoryBytes,
       reserveBytes: capacity.reserveBytes ?? defaultReserveBytes(memoryBytes),
       cpuMilli: capacity.cpuMilli ?? facts.cores * 1_000,
     });
-    await this.#observer.start();
+    await this.#watcher.start();
     this.#isStarted = true;
     this.#feed.listen((record) => this.#last.keep(record));
     this.#feed.changed();
@@ -145,10 +145,10 @@ export class HostAgent implements HostDuties {
   stop(): void {
     this.#oldImages?.stop();
     this.#inventoryPoller.stop();
-    this.#observer.stop();
+    this.#watcher.stop();
     this.#executor.stop();
     this.#checker.stop();
-    this.#roster.stop();
+    this.#supervisor.stop();
     this.#bidder.stop();
     this.#feed.stop();
     this.#last.stop();
@@ -166,14 +166,14 @@ export class HostAgent implements HostDuties {
 
   /** Turns a reservation into containers and begins to start them. Repeating an award has no effect. */
   award(request: Award): AwardResult {
-    const answer = this.#bidder.award(request);
-    if (!answer.ok) return answer;
+    const result = this.#bidder.award(request);
+    if (!result.ok) return result;
     const replicas = new Map(request.assignments.map(({ containerId, replica }) => [containerId, replica]));
-    for (const claim of answer.claims) {
+    for (const claim of result.claims) {
       const replica = replicas.get(claim.containerId) ?? 0;
-      this.#roster.add(identityOf(request, claim, replica, this.#options.clock.nowMs()));
+      this.#supervisor.add(identityOf(request, claim, replica, this.#options.clock.nowMs()));
     }
-    return answer;
+    return result;
   }
 
   /** Releases an unused reservation. */
@@ -183,7 +183,7 @@ export class HostAgent implements HostDuties {
 
   /** Begins to stop and remove a container, without waiting for that. Succeeds if the container does not exist. */
   async remove(containerId: ContainerId, why: string): Promise<void> {
-    this.#roster.apply(containerId, { type: 'remove', why });
+    this.#supervisor.apply(containerId, { type: 'remove', why });
   }
 
   /**
@@ -191,17 +191,17 @@ export class HostAgent implements HostDuties {
    *
    * @throws ShoalError not-found, conflict if the container has failed, engine-unavailable (only kill needs the engine immediately)
    */
-  async power(containerId: ContainerId, action: PowerAction, { killSignal, why }: PowerManner = {}): Promise<void> {
-    const { life, identity } = this.#get(containerId);
+  async power(containerId: ContainerId, action: PowerAction, { killSignal, why }: PowerOptions = {}): Promise<void> {
+    const { lifecycle, identity } = this.#get(containerId);
     if (action === 'remove') return this.remove(containerId, why ?? 'on request');
-    if (life.phase === 'failed')
+    if (lifecycle.phase === 'failed')
       throw new ShoalError('conflict', `${identity.name} has failed and can only be removed`);
     if (action === 'kill' && this.#engine !== 'ready') {
       throw new ShoalError('engine-unavailable', 'the Docker engine does not answer, so nothing can be killed');
     }
     if (action === 'stop') await this.#wanted.set(containerId, 'stopped');
     if (action === 'start' || action === 'restart') await this.#wanted.set(containerId, 'running');
-    this.#roster.apply(containerId, {
+    this.#supervisor.apply(containerId, {
       type: 'power',
       action,
       ...(killSignal === undefined ? {} : { signal: killSignal }),
@@ -220,14 +220,14 @@ export class HostAgent implements HostDuties {
       engineVersion: this.#engineVersion,
       memory: this.#bidder.memory,
       ledger: this.#bidder.ledger,
-      containers: this.#roster.containers,
+      containers: this.#supervisor.containers,
       unmanaged: this.#unmanaged,
       images: this.#images,
       blobs: this.#options.images?.blobs(),
       tasks: this.#options.images?.tasks() ?? [],
       inventory: this.#inventoryPoller.inventory,
     });
-    return this.#engine === 'unknown' ? { ...record, containers: [...this.#former] } : record;
+    return this.#engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;
   }
 
   /** Signals an outside change to the record. Ignored until started, because an earlier record would omit running containers. */
@@ -246,7 +246,7 @@ export class HostAgent implements HostDuties {
   }
 
   #get(containerId: ContainerId): ManagedContainer {
-    const container = this.#roster.get(containerId);
+    const container = this.#supervisor.get(containerId);
     if (container !== undefined) return container;
     if (this.#engine === 'unknown') {
       throw new ShoalError(
@@ -265,42 +265,42 @@ export class HostAgent implements HostDuties {
     return this.#facts === undefined ? identity.labels : hostLabels(identity, this.#facts, this.#engineVersion);
   }
 
-  #onInventory(inventory: Inventory, mark: number, isAfterLoss: boolean): void {
-    const { own, unmanaged, unmanagedPorts } = sortInventory(inventory.containers, this.#options.identity.meshId);
-    this.#engineVersion = inventory.engineVersion ?? this.#engineVersion;
-    this.#images = inventory.images ?? this.#images;
+  #onSnapshot(snapshot: EngineSnapshot, mark: number, isAfterLoss: boolean): void {
+    const { own, unmanaged, unmanagedPorts } = classifyContainers(snapshot.containers, this.#options.identity.meshId);
+    this.#engineVersion = snapshot.engineVersion ?? this.#engineVersion;
+    this.#images = snapshot.images ?? this.#images;
     this.#unmanaged = unmanaged;
     this.#bidder.setUnmanaged(unmanaged, unmanagedPorts);
 
-    const strangers = [...own.values()].filter(({ identity }) => this.#roster.isNew(identity.containerId, mark));
-    this.#bidder.adopt(strangers.map(({ identity }) => identity));
+    const toAdopt = [...own.values()].filter(({ identity }) => this.#supervisor.isNew(identity.containerId, mark));
+    this.#bidder.adopt(toAdopt.map(({ identity }) => identity));
     this.#bidder.refresh([...own.values()].map(({ identity }) => identity));
-    this.#roster.reconcile(new Map([...own].map(([id, { sighting }]) => [id, sighting])), mark, isAfterLoss);
-    for (const { identity, sighting } of strangers) {
-      this.#roster.adopt(identity, sighting, this.#wanted.get(identity.containerId));
+    this.#supervisor.reconcile(new Map([...own].map(([id, { observed }]) => [id, observed])), mark, isAfterLoss);
+    for (const { identity, observed } of toAdopt) {
+      this.#supervisor.adopt(identity, observed, this.#wanted.get(identity.containerId));
     }
     if (this.#engine === 'unknown') this.#save(this.#wanted.retain(new Set(own.keys())));
     // After a full resync all containers are known, so this also deletes files left by an earlier agent process.
-    if (inventory.images !== undefined) this.#collectFiles();
+    if (snapshot.images !== undefined) this.#collectFiles();
     this.#feed.changed();
   }
 
   #onEngineEvent(event: EngineEvent): void {
     const id = this.#ownIdOf(event);
     if (id === undefined) {
-      this.#observer.resyncSoon();
+      this.#watcher.resyncSoon();
       return;
     }
-    const meant = containerEventOf(event);
-    if (meant !== undefined) this.#roster.apply(id, meant);
+    const containerEvent = containerEventOf(event);
+    if (containerEvent !== undefined) this.#supervisor.apply(id, containerEvent);
   }
 
   /** Returns the id of the managed container that the event is about, provided that the Docker id matches too. */
   #ownIdOf(event: EngineEvent): ContainerId | undefined {
     if (event.labels[labelKeys.mesh] !== this.#options.identity.meshId) return undefined;
-    const container = this.#roster.get(event.labels[labelKeys.container] as ContainerId);
+    const container = this.#supervisor.get(event.labels[labelKeys.container] as ContainerId);
     if (container === undefined) return undefined;
-    const engineId = engineIdOf(container.life);
+    const engineId = engineIdOf(container.lifecycle);
     return engineId === undefined || engineId === event.engineId ? container.identity.containerId : undefined;
   }
 
@@ -309,7 +309,7 @@ export class HostAgent implements HostDuties {
     const before = this.#engine;
     this.#engine = isReady ? 'ready' : 'lost';
     if (!isReady) {
-      onEvent?.({ kind: 'engine.lost', message: `the Docker engine of ${identity.hostName} does not answer` });
+      onEvent?.({ kind: 'engine.lost', message: `the Docker engine of ${identity.hostName} does not result` });
     } else if (before === 'lost') {
       onEvent?.({ kind: 'engine.back', message: `the Docker engine of ${identity.hostName} answers again` });
     }
@@ -322,7 +322,7 @@ export class HostAgent implements HostDuties {
     this.#save(this.#wanted.set(container.containerId, 'running'));
   }
 
-  #note(container: ContainerIdentity, kind: NoteKind, message: string): void {
+  #emitTimelineEvent(container: ContainerIdentity, kind: TimelineKind, message: string): void {
     if (kind === 'container.failed') this.#bidder.failed(container);
     const { containerId, group, app, operationId } = container;
     this.#options.onEvent?.({ kind, message, container: containerId, group, app, operation: operationId });

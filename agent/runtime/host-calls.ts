@@ -11,7 +11,7 @@ import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import type { PowerAction } from './core/messages.ts';
 
 /** Options of a start, stop, restart, kill or remove request. */
-export interface PowerManner {
+export interface PowerOptions {
   /** The signal for `kill`. Default: SIGKILL. */
   readonly killSignal?: string | undefined;
   /** The reason for `remove` to show in the timeline, such as `surplus`. */
@@ -19,14 +19,14 @@ export interface PowerManner {
 }
 
 /** The operations that a host offers to the members of the mesh. */
-export interface HostDuties {
+export interface HostService {
   ask(ask: Ask): Promise<Bid>;
   /** Returns the bid that `ask` would make, without reserving anything. */
   quote(ask: Ask): Promise<Bid>;
   award(award: Award): AwardResult;
   release(reservationId: ReservationId): void;
   /** @throws ShoalError not-found, conflict, engine-unavailable. Removing a container that does not exist succeeds. */
-  power(containerId: ContainerId, action: PowerAction, how?: PowerManner): Promise<void>;
+  power(containerId: ContainerId, action: PowerAction, powerOptions?: PowerOptions): Promise<void>;
 }
 
 const ASK_MS = 2_000;
@@ -47,9 +47,9 @@ const powerBody = Compile(PowerBody);
 /** Calls any host: the local one directly, and the others over the mesh. It also serves those calls for the local host. */
 export class HostCalls {
   readonly #transport: Transport;
-  readonly #own: HostDuties;
+  readonly #own: HostService;
 
-  constructor(transport: Transport, own: HostDuties) {
+  constructor(transport: Transport, own: HostService) {
     this.#transport = transport;
     this.#own = own;
     serve(transport, own);
@@ -88,11 +88,11 @@ export class HostCalls {
     hostId: HostId,
     containerId: ContainerId,
     action: PowerAction,
-    options: PowerManner & { readonly signal?: AbortSignal } = {},
+    options: PowerOptions & { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const { signal, ...how } = options;
-    if (hostId === this.#transport.hostId) return this.#own.power(containerId, action, how);
-    await this.#call(hostId, 'host.power', encodeJson({ containerId, action, ...how }), POWER_MS, signal);
+    const { signal, ...powerOptions } = options;
+    if (hostId === this.#transport.hostId) return this.#own.power(containerId, action, powerOptions);
+    await this.#call(hostId, 'host.power', encodeJson({ containerId, action, ...powerOptions }), POWER_MS, signal);
   }
 
   #call(to: HostId, method: string, body: Uint8Array, timeoutMs: number, signal?: AbortSignal): Promise<Uint8Array> {
@@ -102,13 +102,13 @@ export class HostCalls {
 
 const nothing = new Uint8Array();
 
-function serve(transport: Transport, own: HostDuties): void {
+function serve(transport: Transport, own: HostService): void {
   transport.handle('host.ask', async (_from, body) => bidCodec.encode(await own.ask(askCodec.decode(body))));
   transport.handle('host.quote', async (_from, body) => bidCodec.encode(await own.quote(askCodec.decode(body))));
   transport.handle('host.award', async (_from, body) => {
-    const answer = own.award(awardCodec.decode(body));
-    if (!answer.ok) throw new ShoalError(answer.reason, 'The award does not fit an open reservation.');
-    return claimsCodec.encode(answer);
+    const result = own.award(awardCodec.decode(body));
+    if (!result.ok) throw new ShoalError(result.reason, 'The award does not fit an open reservation.');
+    return claimsCodec.encode(result);
   });
   transport.handle('host.release', async (_from, body) => {
     own.release(releaseCodec.decode(body).reservationId);

@@ -8,9 +8,9 @@ import type { HostImages } from './options.ts';
 /** Minimum interval between progress updates, because each update is gossiped to the whole mesh. */
 const PROGRESS_EVERY_MS = 500;
 /** Timeout for an image lookup during an auction, so that a busy engine does not delay the bid. */
-const ANSWER_MS = 500;
+const LOOKUP_TIMEOUT_MS = 500;
 /** How long a successful lookup is cached. An award follows its bid closely and can reuse the lookup. */
-const SEEN_MS = 2_000;
+const LOOKUP_CACHE_MS = 2_000;
 
 type WantedImage = Pick<ResolvedSpec, 'image' | 'resolvedImage'>;
 
@@ -33,7 +33,7 @@ export class ImageFetcher {
   readonly #clock: Clock;
   readonly #mesh: Pick<HostImages, 'engineReference' | 'progressOf'> | undefined;
   readonly #fetches = new Map<string, Fetch>();
-  readonly #looks = new Map<string, Promise<boolean | undefined>>();
+  readonly #lookups = new Map<string, Promise<boolean | undefined>>();
   #lastSeen: { readonly reference: string; readonly atMs: number; readonly image: EngineImage } | undefined;
 
   /** @param mesh provides images through the mesh. Without it, Docker pulls directly from the image's registry. */
@@ -51,16 +51,16 @@ export class ImageFetcher {
 
   /** Checks whether the image is present. Returns undefined if the engine fails or is slow. Concurrent callers share one lookup. */
   has(reference: string): Promise<boolean | undefined> {
-    const known = this.#looks.get(reference);
+    const known = this.#lookups.get(reference);
     if (known !== undefined) return known;
-    const look = this.#look(reference).finally(() => this.#looks.delete(reference));
-    this.#looks.set(reference, look);
-    return look;
+    const lookup = this.#lookUp(reference).finally(() => this.#lookups.delete(reference));
+    this.#lookups.set(reference, lookup);
+    return lookup;
   }
 
-  async #look(reference: string): Promise<boolean | undefined> {
+  async #lookUp(reference: string): Promise<boolean | undefined> {
     const deadline = new AbortController();
-    const cancel = this.#clock.after(ANSWER_MS, () => deadline.abort());
+    const cancel = this.#clock.after(LOOKUP_TIMEOUT_MS, () => deadline.abort());
     try {
       const image = await this.#engine.findImage(reference, deadline.signal);
       if (image !== undefined) this.#lastSeen = { reference, atMs: this.#clock.monotonicMs(), image };
@@ -87,7 +87,7 @@ export class ImageFetcher {
     signal.throwIfAborted();
     const reference = this.engineName(wanted);
     // An auction may have just started a lookup.
-    await this.#looks.get(reference);
+    await this.#lookups.get(reference);
     signal.throwIfAborted();
     const seen = this.#seen(reference);
     if (seen !== undefined) return seen;
@@ -109,7 +109,7 @@ export class ImageFetcher {
 
   #seen(reference: string): EngineImage | undefined {
     const seen = this.#lastSeen;
-    if (seen?.reference !== reference || this.#clock.monotonicMs() - seen.atMs > SEEN_MS) return undefined;
+    if (seen?.reference !== reference || this.#clock.monotonicMs() - seen.atMs > LOOKUP_CACHE_MS) return undefined;
     return seen.image;
   }
 
@@ -132,10 +132,10 @@ export class ImageFetcher {
     const { signal } = fetch.cancel;
     const known = await this.#engine.findImage(reference, signal);
     if (known !== undefined) return known;
-    this.#tell(fetch, { bytes: 0, totalBytes: 0 });
+    this.#reportProgress(fetch, { bytes: 0, totalBytes: 0 });
     await this.#engine.pull(
       reference,
-      (told) => this.#tell(fetch, told),
+      (reported) => this.#reportProgress(fetch, reported),
       signal,
       () => fetch.arrived()?.bytes,
     );
@@ -144,11 +144,11 @@ export class ImageFetcher {
     return pulled;
   }
 
-  #tell(fetch: Fetch, told: PullProgress): void {
+  #reportProgress(fetch: Fetch, reported: PullProgress): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - fetch.lastProgressMs < PROGRESS_EVERY_MS) return;
     fetch.lastProgressMs = nowMs;
-    const progress = fetch.arrived() ?? told;
+    const progress = fetch.arrived() ?? reported;
     for (const waiter of fetch.waiters) waiter.onProgress(progress);
   }
 
@@ -157,8 +157,8 @@ export class ImageFetcher {
     if (this.#fetches.get(reference) === fetch) this.#fetches.delete(reference);
   }
 
-  #end(reference: string, fetch: Fetch, tell: (waiter: Waiter) => void): void {
+  #end(reference: string, fetch: Fetch, notify: (waiter: Waiter) => void): void {
     if (this.#fetches.get(reference) === fetch) this.#fetches.delete(reference);
-    for (const waiter of fetch.waiters) tell(waiter);
+    for (const waiter of fetch.waiters) notify(waiter);
   }
 }

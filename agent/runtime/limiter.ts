@@ -18,7 +18,7 @@ export class Limiter {
 
   /** Runs the task when a slot is free. @throws ShoalError rate-limited if the queue is full */
   async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#waiting.length === 0 && this.#hasRoom()) this.#running += 1;
+    if (this.#waiting.length === 0 && this.#hasFreeSlot()) this.#running += 1;
     else if (this.#waiting.length >= this.#waitingMax) throw new ShoalError('rate-limited', 'Too many wait already.');
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
@@ -30,13 +30,13 @@ export class Limiter {
   }
 
   #admit(): void {
-    while (this.#waiting.length > 0 && this.#hasRoom()) {
+    while (this.#waiting.length > 0 && this.#hasFreeSlot()) {
       this.#running += 1;
       this.#waiting.shift()?.();
     }
   }
 
-  #hasRoom(): boolean {
+  #hasFreeSlot(): boolean {
     return this.#running === 0 || this.#running < this.#max();
   }
 }

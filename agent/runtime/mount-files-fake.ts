@@ -4,15 +4,15 @@ import { type MountFile, type MountFiles, mountFileName } from './mount-files.ts
 const FOLDER = '/files/';
 
 /** Keeps the files in memory, where tests can modify them. */
-export class MemoryMountFiles implements MountFiles {
+export class FakeMountFiles implements MountFiles {
   /** File contents by path. */
   readonly files = new Map<string, Uint8Array>();
 
   async find(file: MountFile): Promise<string | undefined> {
     const path = FOLDER + mountFileName(file);
     const content = this.files.get(path);
-    const isWhole = content !== undefined && createHash('sha256').update(content).digest('hex') === file.sha256;
-    return isWhole ? path : undefined;
+    const isIntact = content !== undefined && createHash('sha256').update(content).digest('hex') === file.sha256;
+    return isIntact ? path : undefined;
   }
 
   async put(file: MountFile, content: Uint8Array): Promise<string> {

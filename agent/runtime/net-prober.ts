@@ -9,31 +9,31 @@ const DETAIL_MAX = 200;
 /** Probes a port over the host's network, with a TCP connection or one HTTP request. Redirects are not followed. */
 export class NetProber implements Prober {
   async probe(target: ProbeTarget, timeoutMs: number, signal: AbortSignal): Promise<ProbeResult> {
-    const late = AbortSignal.timeout(timeoutMs);
-    const both = AbortSignal.any([signal, late]);
+    const timeout = AbortSignal.timeout(timeoutMs);
+    const both = AbortSignal.any([signal, timeout]);
     try {
-      return target.kind === 'tcp' ? await connects(target, both) : await answers(target, both);
+      return target.kind === 'tcp' ? await probeTcp(target, both) : await probeHttp(target, both);
     } catch (error) {
-      if (late.aborted) return { isGood: false, detail: `no answer within ${timeoutMs} ms` };
-      return { isGood: false, detail: String(error instanceof Error ? error.message : error).slice(0, DETAIL_MAX) };
+      if (timeout.aborted) return { isHealthy: false, detail: `no answer within ${timeoutMs} ms` };
+      return { isHealthy: false, detail: String(error instanceof Error ? error.message : error).slice(0, DETAIL_MAX) };
     }
   }
 }
 
-function connects({ address, port }: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
+function probeTcp({ address, port }: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address, port });
     const abort = () => socket.destroy(new Error('ended'));
     signal.addEventListener('abort', abort, { once: true });
-    socket.once('connect', () => resolve({ isGood: true, detail: 'connects' }));
+    socket.once('connect', () => resolve({ isHealthy: true, detail: 'connects' }));
     socket.once('error', reject);
     socket.once('close', () => signal.removeEventListener('abort', abort));
     socket.once('connect', () => socket.destroy());
   });
 }
 
-function answers(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult> {
-  const { address, port, path, host, isWanted, bodyIncludes } = target;
+function probeHttp(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult> {
+  const { address, port, path, host, isExpectedStatus, bodyIncludes } = target;
   return new Promise((resolve, reject) => {
     const headers = { 'user-agent': 'shoal-health', ...(host === undefined ? {} : { host }) };
     // Use a new connection for each check. A reused one would not detect a process that has stopped accepting connections.
@@ -41,15 +41,18 @@ function answers(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult> 
     request.once('error', reject);
     request.once('response', (response) => {
       const status = response.statusCode ?? 0;
-      if (!isWanted(status) || bodyIncludes === undefined) {
+      if (!isExpectedStatus(status) || bodyIncludes === undefined) {
         response.destroy();
-        resolve({ isGood: isWanted(status), detail: `status ${status}` });
+        resolve({ isHealthy: isExpectedStatus(status), detail: `status ${status}` });
         return;
       }
       let body = '';
       const decide = () => {
-        const isGood = body.includes(bodyIncludes);
-        resolve({ isGood, detail: isGood ? `status ${status}` : `status ${status}, and the body lacks the text` });
+        const isHealthy = body.includes(bodyIncludes);
+        resolve({
+          isHealthy,
+          detail: isHealthy ? `status ${status}` : `status ${status}, and the body lacks the text`,
+        });
       };
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => {

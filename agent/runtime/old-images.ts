@@ -7,7 +7,7 @@ import type { Log } from '../lib/log.ts';
 import { digestsOf } from './core/image-digests.ts';
 import type { HostImages } from './options.ts';
 
-const LOOK_EVERY_MS = 3_600_000;
+const SWEEP_EVERY_MS = 3_600_000;
 /** Unused images are kept this long, in case they are needed again. */
 const KEPT_MS = 24 * 3_600_000;
 
@@ -33,7 +33,7 @@ export class OldImages {
   }
 
   start(): void {
-    const cancel = this.#deps.clock.every(LOOK_EVERY_MS, () => void this.#look());
+    const cancel = this.#deps.clock.every(SWEEP_EVERY_MS, () => void this.#sweep());
     this.#stopped.signal.addEventListener('abort', cancel, { once: true });
   }
 
@@ -41,7 +41,7 @@ export class OldImages {
     this.#stopped.abort();
   }
 
-  async #look(): Promise<void> {
+  async #sweep(): Promise<void> {
     const { log } = this.#deps;
     let removed = 0;
     try {

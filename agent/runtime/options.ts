@@ -8,14 +8,14 @@ import type { Store } from '../mesh/store.ts';
 import type { PortRange } from '../placement/core/ports.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
 import type { ContainerIdentity } from './core/container.ts';
-import type { NoteKind } from './core/messages.ts';
+import type { TimelineKind } from './core/messages.ts';
 import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { Prober } from './prober.ts';
 
 /** A timeline event that originates on this host. */
 export interface HostEvent {
-  readonly kind: NoteKind | 'engine.lost' | 'engine.back';
+  readonly kind: TimelineKind | 'engine.lost' | 'engine.back';
   readonly message: string;
   readonly container?: ContainerId;
   readonly group?: string;

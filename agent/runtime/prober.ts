@@ -8,7 +8,7 @@ export type ProbeTarget =
       readonly path: string;
       /** The Host header. Default: the address. */
       readonly host: string | undefined;
-      readonly isWanted: (status: number) => boolean;
+      readonly isExpectedStatus: (status: number) => boolean;
       /** Text that must occur in the first {@link PROBE_BODY_BYTES} of the body. */
       readonly bodyIncludes: string | undefined;
     };
@@ -17,7 +17,7 @@ export type ProbeTarget =
 export const PROBE_BODY_BYTES = 64 * 1024;
 
 /** The outcome of a probe. `detail` is a short description, such as the HTTP status or the connection error. */
-export type ProbeResult = { readonly isGood: boolean; readonly detail: string };
+export type ProbeResult = { readonly isHealthy: boolean; readonly detail: string };
 
 /** Probes container ports. `probe` never rejects: an error is returned as a failed result. */
 export interface Prober {

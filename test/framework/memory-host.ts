@@ -1,13 +1,13 @@
 import type { Services } from '../../agent/daemon/assemble.ts';
 import type { Platform } from '../../agent/daemon/platform.ts';
-import type { MemoryEngine } from '../../agent/docker/engine-fake.ts';
+import type { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
-import type { MemoryMountFiles } from '../../agent/runtime/mount-files-fake.ts';
+import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
 import type { FakeDisk } from './disk-fake.ts';
@@ -16,12 +16,12 @@ import type { FakeDisk } from './disk-fake.ts';
 export class MemoryHost {
   readonly number: number;
   readonly identity: FakeIdentity;
-  readonly engine: MemoryEngine;
+  readonly engine: FakeEngine;
   readonly disk: FakeDisk;
   /** The blob store on its disk. */
   readonly layers: FakeBlobStore;
   /** The config files that are mounted into containers. */
-  readonly files: MemoryMountFiles;
+  readonly files: FakeMountFiles;
   readonly #folders = new Map<string, FakeFolder>();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
@@ -40,11 +40,11 @@ export class MemoryHost {
   constructor(
     number: number,
     identity: FakeIdentity,
-    engine: MemoryEngine,
+    engine: FakeEngine,
     memoryBytes: number,
     disk: FakeDisk,
     layers: FakeBlobStore,
-    files: MemoryMountFiles,
+    files: FakeMountFiles,
   ) {
     this.number = number;
     this.identity = identity;

@@ -1,7 +1,7 @@
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import { assemble } from '../../agent/daemon/assemble.ts';
 import { retentionRules } from '../../agent/daemon/modules.ts';
-import { MemoryEngine } from '../../agent/docker/engine-fake.ts';
+import { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import { memberRecords } from '../../agent/hosts/records.ts';
 import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
@@ -20,9 +20,9 @@ import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { MemoryUsageMeter } from '../../agent/metrics/usage-meter.ts';
-import { MemoryMachine } from '../../agent/runtime/machine.ts';
-import { MemoryMountFiles } from '../../agent/runtime/mount-files-fake.ts';
-import { MemoryProber } from '../../agent/runtime/prober-fake.ts';
+import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
+import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
+import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
@@ -66,7 +66,7 @@ export class MemoryMesh {
   /** The network for layer transfers. */
   readonly pieces: FakePieceNetwork;
   /** Controls the results of health checks on all hosts. */
-  readonly prober = new MemoryProber();
+  readonly prober = new FakeProber();
   /** The upstream registries. */
   readonly upstream: FakeUpstream;
   readonly hosts: readonly MemoryHost[];
@@ -89,8 +89,8 @@ export class MemoryMesh {
     this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
     const contents = new Map<string, Uint8Array>();
     this.hosts = Array.from({ length: hosts }, (_, index) => {
-      const files = new MemoryMountFiles();
-      const engine = new MemoryEngine({
+      const files = new FakeMountFiles();
+      const engine = new FakeEngine({
         clock: this.clock,
         images: ['test:1', 'test:2'],
         registry,
@@ -181,7 +181,7 @@ export class MemoryMesh {
       store,
       transport: process.transport(transport, latencyMs, host.traffic),
       engine: process.wrap(host.engine),
-      machine: new MemoryMachine(),
+      machine: new FakeMachine(),
       prober: this.prober,
       mountFiles: process.wrap(host.files),
       meter: new MemoryUsageMeter(),

@@ -1,5 +1,5 @@
 import { duplexPair } from 'node:stream';
-import { MemoryExec } from '../../agent/docker/engine-exec-fake.ts';
+import { FakeExec } from '../../agent/docker/exec-fake.ts';
 import type { Happening } from '../../agent/events/event-recorder.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
@@ -28,7 +28,7 @@ export function shellsOfHost() {
         engine.starting += 1;
         await engine.ready;
         engine.starting -= 1;
-        return new MemoryExec(request);
+        return new FakeExec(request);
       },
       inspect: async () => undefined,
     },

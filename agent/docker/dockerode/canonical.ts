@@ -42,7 +42,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
  *
  * @param seen the container as last seen, which supplies the fields that a list entry lacks
  */
-export function canonicalLine(line: Docker.ContainerInfo, seen: EngineContainer | undefined): EngineContainer {
+export function canonicalFromList(line: Docker.ContainerInfo, seen: EngineContainer | undefined): EngineContainer {
   const { Id, Names, Image, Labels, State, Status, Ports, Created, NetworkSettings } = line;
   const now = {
     state: stateOf(State),

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { type Doing, translate } from './errors.ts';
+import { type CallKind, translate } from './errors.ts';
 
 /**
  * Runs one engine call with a timeout that does not depend on dockerode. A frozen engine accepts the connection but never
@@ -8,7 +8,7 @@ import { type Doing, translate } from './errors.ts';
  * @throws ShoalError `timeout`, `cancelled` if the caller aborted, or Docker's error mapped by {@link translate}
  */
 export async function withDeadline<T>(
-  { timeoutMs, doing, signal }: { timeoutMs: number; doing: Doing; signal: AbortSignal },
+  { timeoutMs, callKind, signal }: { timeoutMs: number; callKind: CallKind; signal: AbortSignal },
   call: (abortSignal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   if (signal.aborted) throw cancelled();
@@ -19,12 +19,12 @@ export async function withDeadline<T>(
     abort.abort();
   };
   const onAbort = () => end(cancelled());
-  const timer = setTimeout(() => end(late(timeoutMs)), timeoutMs);
+  const timer = setTimeout(() => end(timedOut(timeoutMs)), timeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   try {
     return await Promise.race([over.promise, call(abort.signal)]);
   } catch (error) {
-    throw translate(error, doing);
+    throw translate(error, callKind);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', onAbort);
@@ -33,5 +33,5 @@ export async function withDeadline<T>(
 
 export const cancelled = () => new ShoalError('cancelled', 'the call was cancelled');
 
-const late = (timeoutMs: number) =>
-  new ShoalError('timeout', `the Docker engine did not answer within ${Math.round(timeoutMs / 1_000)} s`);
+const timedOut = (timeoutMs: number) =>
+  new ShoalError('timeout', `the Docker engine did not response within ${Math.round(timeoutMs / 1_000)} s`);

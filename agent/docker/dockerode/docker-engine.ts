@@ -18,10 +18,10 @@ import {
   type PullProgress,
   SUBSCRIBED,
 } from '../engine.ts';
-import { canonical, canonicalLine, hasHealthcheck } from './canonical.ts';
+import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
 import { createOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
-import { type Doing, isEngineAnswer, isSpoiledLayer, translate } from './errors.ts';
+import { type CallKind, isCorruptLayer, isErrorResponse, translate } from './errors.ts';
 import { engineEventOf, eventFilter } from './events.ts';
 import { DockerExec } from './exec.ts';
 import { endExec } from './exec-end.ts';
@@ -31,16 +31,16 @@ import { failureOf, PullMeter } from './pull-progress.ts';
 
 const READ_MS = 10_000;
 /** Timeout for creates, starts and removals, which wait for the disk and for each other. */
-const MAKE_MS = 60_000;
+const WRITE_MS = 60_000;
 /** Added to the grace period to get the timeout of a stop. */
 const STOP_EXTRA_MS = 10_000;
 /** A pull may take hours, but fails after this long without progress. Docker has no such timeout of its own. */
-const PULL_SILENCE_MS = 60_000;
+const PULL_STALL_MS = 60_000;
 /** Multiplies the stall timeout during a mesh transfer. With many hosts on slow links, the first pieces can take minutes. */
-const ARRIVING_PATIENCE = 5;
-const INSPECTS_AT_ONCE = 8;
+const MESH_STALL_FACTOR = 5;
+const INSPECT_CONCURRENCY = 8;
 /** Timeout for inspecting one container during a list. After it, the container's list entry is used instead. */
-const LOOK_MS = 5_000;
+const LIST_INSPECT_MS = 5_000;
 const LOG_TAIL_BYTES = 8 * 1024;
 const LOG_LINES_MAX = 1_000;
 
@@ -53,7 +53,7 @@ export class DockerEngine implements Engine {
   /** @param socketPath Docker's socket, such as /var/run/docker.sock */
   constructor(socketPath: string) {
     // One connection per call, because a connection opened before an engine restart would fail the next call.
-    const options = { socketPath, agent: new ShyAgent({ keepAlive: false }) };
+    const options = { socketPath, agent: new OpaqueAgent({ keepAlive: false }) };
     this.#docker = new Docker(options);
   }
 
@@ -69,11 +69,11 @@ export class DockerEngine implements Engine {
     const inspectNext = async () => {
       for (let line = queue.shift(); line !== undefined; line = queue.shift()) {
         // The result is undefined if the container was removed after it was listed.
-        const container = await this.#look(line, signal);
+        const container = await this.#inspectListed(line, signal);
         if (container !== undefined) found.push(container);
       }
     };
-    await Promise.all(Array.from({ length: INSPECTS_AT_ONCE }, inspectNext));
+    await Promise.all(Array.from({ length: INSPECT_CONCURRENCY }, inspectNext));
     this.#seen = new Map(found.map((container) => [container.engineId, container]));
     return found.sort((a, b) => compareText(a.engineId, b.engineId));
   }
@@ -97,16 +97,16 @@ export class DockerEngine implements Engine {
    * Inspects a listed container, falling back to its list entry so that one bad container does not fail the whole list. An inspect
    * fails if the container's files are damaged. It blocks while the container starts, which is forever if a volume's server is gone.
    */
-  async #look(line: Docker.ContainerInfo, signal: AbortSignal): Promise<EngineContainer | undefined> {
+  async #inspectListed(line: Docker.ContainerInfo, signal: AbortSignal): Promise<EngineContainer | undefined> {
     try {
-      return await this.#inspect(line.Id, LOOK_MS, signal);
+      return await this.#inspect(line.Id, LIST_INSPECT_MS, signal);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       // If the ping times out too, the whole engine is frozen and the list fails.
       if (error.code === 'timeout')
-        await this.#call('read', LOOK_MS, signal, cancellable(this.#docker.ping.bind(this.#docker)));
-      else if (!isEngineAnswer(error.cause)) throw error;
-      return canonicalLine(line, this.#seen.get(line.Id));
+        await this.#call('read', LIST_INSPECT_MS, signal, cancellable(this.#docker.ping.bind(this.#docker)));
+      else if (!isErrorResponse(error.cause)) throw error;
+      return canonicalFromList(line, this.#seen.get(line.Id));
     }
   }
 
@@ -116,7 +116,7 @@ export class DockerEngine implements Engine {
     signal.addEventListener('abort', end, { once: true });
     try {
       // dockerode's signal stays attached for the life of the stream, so it must not be the one that times out the request.
-      const stream = await withDeadline({ timeoutMs: READ_MS, doing: 'read', signal }, () =>
+      const stream = await withDeadline({ timeoutMs: READ_MS, callKind: 'read', signal }, () =>
         this.#docker.getEvents({ filters: eventFilter, abortSignal: abort.signal }),
       );
       yield { engineId: '', action: SUBSCRIBED, atMs: Date.now(), labels: {} };
@@ -161,7 +161,7 @@ export class DockerEngine implements Engine {
     try {
       await this.#pull(reference, onProgress, signal, arrivedBytes);
     } catch (error) {
-      if (!isSpoiledLayer(error)) throw error;
+      if (!isCorruptLayer(error)) throw error;
       await this.#pull(reference, onProgress, signal, arrivedBytes);
     }
   }
@@ -177,20 +177,20 @@ export class DockerEngine implements Engine {
     const end = () => abort.abort();
     signal.addEventListener('abort', end, { once: true });
     let lastArrivedBytes = arrivedBytes();
-    let silences = 0;
-    const silence = setInterval(() => {
+    let stalls = 0;
+    const stallTimer = setInterval(() => {
       const before = lastArrivedBytes;
       lastArrivedBytes = arrivedBytes();
-      silences = lastArrivedBytes === before ? silences + 1 : 0;
-      if (silences === (lastArrivedBytes === undefined ? 1 : ARRIVING_PATIENCE)) end();
-    }, PULL_SILENCE_MS);
+      stalls = lastArrivedBytes === before ? stalls + 1 : 0;
+      if (stalls === (lastArrivedBytes === undefined ? 1 : MESH_STALL_FACTOR)) end();
+    }, PULL_STALL_MS);
     try {
       const stream = (await this.#docker.pull(reference, { abortSignal: abort.signal })) as Readable;
       abort.signal.addEventListener('abort', () => stream.destroy(), { once: true });
       const meter = new PullMeter();
       for await (const event of jsonLines(stream)) {
-        silence.refresh();
-        silences = 0;
+        stallTimer.refresh();
+        stalls = 0;
         const failure = failureOf(event);
         if (failure !== undefined) throw new ShoalError('image-not-found', failure);
         const progress = meter.take(event);
@@ -202,7 +202,7 @@ export class DockerEngine implements Engine {
       if (abort.signal.aborted) throw new ShoalError('timeout', `no progress with the pull of ${reference}`);
       throw translate(error, 'pull');
     } finally {
-      clearInterval(silence);
+      clearInterval(stallTimer);
       signal.removeEventListener('abort', end);
     }
   }
@@ -215,7 +215,7 @@ export class DockerEngine implements Engine {
       if (reference.includes('@') && (tags ?? []).length > 0)
         throw new ShoalError('conflict', `${reference} has a tag as well`);
       const image = this.#docker.getImage(reference);
-      await this.#call('change', MAKE_MS, signal, (abortSignal) => image.remove({ noprune: true, abortSignal }));
+      await this.#call('change', WRITE_MS, signal, (abortSignal) => image.remove({ noprune: true, abortSignal }));
     } catch (error) {
       undefinedIf('not-found', error);
     }
@@ -225,22 +225,24 @@ export class DockerEngine implements Engine {
     // Without `_query` and `_body`, dockerode also puts every option into the URL, including secrets in the environment. Docker logs URLs.
     const { name, ...body } = createOptions(container);
     const request = { _query: { name }, _body: body };
-    const made = await this.#call('create', MAKE_MS, signal, (abortSignal) =>
+    const created = await this.#call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createContainer({ ...request, abortSignal }),
     );
-    return made.id;
+    return created.id;
   }
 
   async start(engineId: string, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
-    await this.#call('start', MAKE_MS, signal, (abortSignal) => container.start({ abortSignal }).catch(wasSo));
+    await this.#call('start', WRITE_MS, signal, (abortSignal) =>
+      container.start({ abortSignal }).catch(ignoreNotModified),
+    );
   }
 
   async stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
     const t = seconds(graceMs);
     await this.#call('change', graceMs + STOP_EXTRA_MS, signal, (abortSignal) =>
-      container.stop({ t, abortSignal }).catch(wasSo),
+      container.stop({ t, abortSignal }).catch(ignoreNotModified),
     );
   }
 
@@ -252,7 +254,7 @@ export class DockerEngine implements Engine {
   async remove(engineId: string, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
     try {
-      await this.#call('change', MAKE_MS, signal, (abortSignal) =>
+      await this.#call('change', WRITE_MS, signal, (abortSignal) =>
         container.remove({ force: true, v: true, abortSignal }),
       );
     } catch (error) {
@@ -266,7 +268,7 @@ export class DockerEngine implements Engine {
     const end = () => abort.abort();
     signal.addEventListener('abort', end, { once: true });
     try {
-      const stream = await withDeadline({ timeoutMs: READ_MS, doing: 'read', signal }, () =>
+      const stream = await withDeadline({ timeoutMs: READ_MS, callKind: 'read', signal }, () =>
         this.#openLog(engineId, range, abort.signal),
       );
       const frames = new LogFrameReader();
@@ -325,8 +327,8 @@ export class DockerEngine implements Engine {
       options,
     };
     return new Promise<Readable>((resolve, reject) => {
-      this.#docker.modem.dial(call, (error: unknown, answer: unknown) =>
-        error ? reject(error) : resolve(answer as Readable),
+      this.#docker.modem.dial(call, (error: unknown, response: unknown) =>
+        error ? reject(error) : resolve(response as Readable),
       );
     });
   }
@@ -351,12 +353,12 @@ export class DockerEngine implements Engine {
   }
 
   #call<T>(
-    doing: Doing,
+    callKind: CallKind,
     timeoutMs: number,
     signal: AbortSignal,
     call: (abortSignal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    return withDeadline({ timeoutMs, doing, signal }, call);
+    return withDeadline({ timeoutMs, callKind, signal }, call);
   }
 }
 
@@ -364,7 +366,7 @@ export class DockerEngine implements Engine {
  * An HTTP agent that hides its contents from `util.inspect`. docker-modem formats the options of every request for a debug message,
  * even when debugging is off. Formatting a normal agent and its sockets takes several milliseconds per call.
  */
-class ShyAgent extends Agent {
+class OpaqueAgent extends Agent {
   [inspect.custom](): string {
     return 'Agent';
   }
@@ -384,6 +386,6 @@ const cancellable =
 const NOT_MODIFIED = 304;
 
 /** Treats "already started" and "already stopped" as success. */
-function wasSo(error: unknown): void {
+function ignoreNotModified(error: unknown): void {
   if (!(error instanceof Error && 'statusCode' in error && error.statusCode === NOT_MODIFIED)) throw error;
 }

@@ -1,39 +1,40 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 
 /** The kind of engine call. The same HTTP status can mean different things for different calls. */
-export type Doing = 'read' | 'pull' | 'create' | 'start' | 'change';
+export type CallKind = 'read' | 'pull' | 'create' | 'start' | 'change';
 
 /** The error that docker-modem throws for an HTTP error response. */
-interface EngineAnswer {
+interface EngineErrorResponse {
   readonly statusCode: number;
   readonly message: string;
   readonly json?: unknown;
 }
 
-export const isEngineAnswer = (error: unknown): error is EngineAnswer =>
+export const isErrorResponse = (error: unknown): error is EngineErrorResponse =>
   error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number';
 
 /**
  * Errors that only the message identifies. A create returns 404 for a missing image or a missing volume driver, and a start
  * returns 404 for a missing container or a missing network.
  */
-const sentences: readonly { readonly doing: Doing; readonly pattern: RegExp; readonly code: ErrorCode }[] = [
-  { doing: 'create', pattern: /no such image/i, code: 'image-not-found' },
-  { doing: 'start', pattern: /no such container/i, code: 'not-found' },
-];
+const messagePatterns: readonly { readonly callKind: CallKind; readonly pattern: RegExp; readonly code: ErrorCode }[] =
+  [
+    { callKind: 'create', pattern: /no such image/i, code: 'image-not-found' },
+    { callKind: 'start', pattern: /no such container/i, code: 'not-found' },
+  ];
 
 /** Maps a failed call to a ShoalError by its HTTP status, or by its message where the status is ambiguous. */
-export function translate(error: unknown, doing: Doing): ShoalError {
+export function translate(error: unknown, callKind: CallKind): ShoalError {
   if (error instanceof ShoalError) return error;
-  if (!isEngineAnswer(error)) {
+  if (!isErrorResponse(error)) {
     // There was no response: the connection was refused or reset, or the socket does not exist.
     return new ShoalError('engine-unavailable', error instanceof Error ? error.message : String(error), {
       cause: error,
     });
   }
   const detail = reasonOf(error);
-  const sentence = sentences.find((each) => each.doing === doing && each.pattern.test(detail));
-  return new ShoalError(sentence?.code ?? codeOf(error.statusCode, doing), detail, { cause: error });
+  const match = messagePatterns.find((each) => each.callKind === callKind && each.pattern.test(detail));
+  return new ShoalError(match?.code ?? codeOf(error.statusCode, callKind), detail, { cause: error });
 }
 
 const statuses: ReadonlyMap<number, ErrorCode> = new Map([
@@ -42,8 +43,8 @@ const statuses: ReadonlyMap<number, ErrorCode> = new Map([
   [409, 'conflict'],
 ]);
 
-function codeOf(status: number, doing: Doing): ErrorCode {
-  switch (doing) {
+function codeOf(status: number, callKind: CallKind): ErrorCode {
+  switch (callKind) {
     case 'pull':
       return 'image-not-found';
     case 'create':
@@ -57,21 +58,24 @@ function codeOf(status: number, doing: Doing): ErrorCode {
 }
 
 /** Docker's message with a graph driver, and its message with the containerd image store. */
-const SPOILED = /layer verification failed|unexpected commit digest/;
+const CORRUPT_LAYER = /layer verification failed|unexpected commit digest/;
 
 /** Checks whether a pull failed because a layer did not match its digest. */
-export const isSpoiledLayer = (error: unknown): boolean =>
-  error instanceof ShoalError && error.code === 'image-not-found' && SPOILED.test(error.message);
+export const isCorruptLayer = (error: unknown): boolean =>
+  error instanceof ShoalError && error.code === 'image-not-found' && CORRUPT_LAYER.test(error.message);
 
 /** Extracts Docker's own message, without the prefix that docker-modem adds. */
-function reasonOf({ json, message }: EngineAnswer): string {
-  const words = typeof json === 'object' && json !== null && 'message' in json ? json.message : undefined;
-  const given = typeof words === 'string' && words !== '' ? words : message.replace(/^\(HTTP code \d+\) .*? - /, '');
-  return mountFault(given) ?? given.trim();
+function reasonOf({ json, message }: EngineErrorResponse): string {
+  const bodyMessage = typeof json === 'object' && json !== null && 'message' in json ? json.message : undefined;
+  const given =
+    typeof bodyMessage === 'string' && bodyMessage !== ''
+      ? bodyMessage
+      : message.replace(/^\(HTTP code \d+\) .*? - /, '');
+  return mountError(given) ?? given.trim();
 }
 
 /** Shortens runc's mount error, a paragraph full of host paths, to the mount target and the cause. */
-function mountFault(text: string): string | undefined {
+function mountError(text: string): string | undefined {
   const target = /error mounting ".*?" to rootfs at "([^"]+)"/.exec(text)?.[1];
   // containerd 1 appends "unknown" to the cause and containerd 2 does not. Docker may append a question.
   const cause = /: ([a-z -]+)(?:: unknown\b|: Are you trying|$)/.exec(text)?.[1];

@@ -2,8 +2,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
 
 /** A process gets 40 polls (2 seconds) to exit after SIGHUP. */
-const HANG_UP_LOOKS = 40;
-const LOOK_MS = 50;
+const HANG_UP_POLLS = 40;
+const POLL_MS = 50;
 
 /**
  * Ends an exec process with signals. Docker has no API for this, and closing the connection leaves the process running.
@@ -15,9 +15,9 @@ export async function endExec(docker: Docker, exec: Docker.Exec): Promise<void> 
   const pid = await pidOf(found);
   if (pid === undefined) return;
   await send(docker, found, pid, 'HUP');
-  for (let look = 0; look < HANG_UP_LOOKS; look++) {
+  for (let poll = 0; poll < HANG_UP_POLLS; poll++) {
     if (!(await exec.inspect()).Running) return;
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
   // Look the process up again, in case its PID has been reused.
   if ((await pidOf(found)) === pid) await send(docker, found, pid, 'KILL');

@@ -6,8 +6,8 @@ import { endExec } from './exec-end.ts';
 import { StreamFrames } from './log-frames.ts';
 
 /** The exit code is polled, because Docker can close the output shortly before it records the exit. */
-const EXIT_LOOKS = 40;
-const EXIT_LOOK_MS = 50;
+const EXIT_POLLS = 40;
+const EXIT_POLL_MS = 50;
 /** The exit code to report if Docker never provides one. */
 const UNKNOWN_EXIT = 255;
 
@@ -50,7 +50,7 @@ export class DockerExec implements Exec {
     if (abortSignal.aborted) {
       await started.kill();
       stream.destroy();
-    } else if (tty) await started.#begun(cols, rows);
+    } else if (tty) await started.#waitForStart(cols, rows);
     return started;
   }
 
@@ -78,18 +78,18 @@ export class DockerExec implements Exec {
   }
 
   /** Waits until the process runs or has exited. A resize returns once it runs, but blocks for 10 seconds if it fails to start. */
-  async #begun(cols: number, rows: number): Promise<void> {
+  async #waitForStart(cols: number, rows: number): Promise<void> {
     const hasSize = this.resize(cols, rows).then(() => true);
-    const isOver = async () => {
+    const hasExited = async () => {
       await pause();
       const { Running, ExitCode } = await this.#exec.inspect();
       return !Running && ExitCode !== null;
     };
-    while (!(await Promise.race([hasSize, isOver()])));
+    while (!(await Promise.race([hasSize, hasExited()])));
   }
 
   async exitCode(): Promise<number> {
-    for (let look = 0; look < EXIT_LOOKS; look++) {
+    for (let poll = 0; poll < EXIT_POLLS; poll++) {
       const { Running, ExitCode } = await this.#exec.inspect();
       if (!Running) return ExitCode ?? UNKNOWN_EXIT;
       await pause();
@@ -120,4 +120,4 @@ export class DockerExec implements Exec {
   }
 }
 
-const pause = () => new Promise((resolve) => setTimeout(resolve, EXIT_LOOK_MS));
+const pause = () => new Promise((resolve) => setTimeout(resolve, EXIT_POLL_MS));

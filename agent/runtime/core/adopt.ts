@@ -1,15 +1,21 @@
 import type { Context } from '../../lib/core/context.ts';
-import { onCreated } from './answers.ts';
-import { type ContainerIdentity, type ManagedContainer, newContainer, SETTLE_MS, type Wanted } from './container.ts';
+import { onCreated } from './call-results.ts';
+import {
+  type ContainerIdentity,
+  type DesiredState,
+  type ManagedContainer,
+  newContainer,
+  SETTLE_MS,
+} from './container.ts';
 import { firstCheck } from './health-check.ts';
-import type { Effect, Sighting } from './messages.ts';
-import { onFallen } from './sighted.ts';
+import type { Effect, ObservedState } from './messages.ts';
+import { onStoppedInOutage } from './observed.ts';
 
 /**
  * A container that never becomes ready fails within its first few restarts. So if its last start or exit is at least this long
  * after its creation, it must have been ready before.
  */
-const PROVEN_MS = 60_000;
+const ASSUME_READY_MS = 60_000;
 
 /**
  * Takes over a managed container that the agent finds on the engine, typically at startup. A created container is started, a
@@ -17,26 +23,26 @@ const PROVEN_MS = 60_000;
  */
 export function adopt(
   identity: ContainerIdentity,
-  found: Sighting,
-  wanted: Wanted,
+  found: ObservedState,
+  wanted: DesiredState,
   ctx: Context,
 ): { readonly container: ManagedContainer; readonly effects: readonly Effect[] } {
   const c = newContainer(identity, wanted);
   // With a health check, a long run does not prove readiness: the container may never have been healthy.
-  const isChecked = c.checkedBy !== 'nobody' || found.hasHealthcheck;
+  const isChecked = c.checkedBy !== 'none' || found.hasHealthcheck;
   const lastMs = isChecked ? found.startedAtMs : Math.max(found.startedAtMs, found.finishedAtMs);
-  c.hasBeenReady = lastMs - found.createdAtMs >= PROVEN_MS;
+  c.hasBeenReady = lastMs - found.createdAtMs >= ASSUME_READY_MS;
   // The start time is in the future if the clock has been set back.
   const seen = { ...found, startedAtMs: Math.min(found.startedAtMs, ctx.nowMs) };
   if (seen.hasHealthcheck && identity.spec.health === undefined) c.checkedBy = 'engine';
   if (seen.state === 'created') return { container: c, effects: onCreated(c, seen.engineId, ctx) };
-  if (seen.state === 'down') return { container: c, effects: onFallen(c, seen, ctx) };
+  if (seen.state === 'down') return { container: c, effects: onStoppedInOutage(c, seen, ctx) };
 
   const ranMs = ctx.nowMs - seen.startedAtMs;
-  if (c.checkedBy === 'agent') return { container: takenAsGood(c, seen, ctx), effects: [] };
+  if (c.checkedBy === 'agent') return { container: adoptAgentChecked(c, seen, ctx), effects: [] };
   const isReady = seen.health === 'healthy' || (seen.health === 'none' && ranMs >= SETTLE_MS);
   c.hasBeenReady ||= isReady;
-  c.life = {
+  c.lifecycle = {
     phase: 'running',
     engineId: seen.engineId,
     issuedAtMs: seen.startedAtMs,
@@ -51,9 +57,9 @@ export function adopt(
  * Adopts a running container whose health the agent checks. Earlier check results are lost, so a container that has been running
  * for a long time counts as healthy until a check fails.
  */
-function takenAsGood(c: ManagedContainer, seen: Sighting, ctx: Context): ManagedContainer {
-  c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= PROVEN_MS;
-  c.life = {
+function adoptAgentChecked(c: ManagedContainer, seen: ObservedState, ctx: Context): ManagedContainer {
+  c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= ASSUME_READY_MS;
+  c.lifecycle = {
     phase: 'running',
     engineId: seen.engineId,
     issuedAtMs: seen.startedAtMs,

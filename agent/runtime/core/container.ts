@@ -21,7 +21,7 @@ export interface ContainerIdentity {
 }
 
 export type Health = ContainerState['health'];
-export type Wanted = ContainerState['wanted'];
+export type DesiredState = ContainerState['wanted'];
 
 /** Explains why a container failed or is restarting. */
 export interface Reason {
@@ -37,7 +37,7 @@ export type Call = number;
 export const NO_CALL: Call = 0;
 
 /** The phase of a container. Phases with a `call` wait for the engine; the others wait for an event or a timer. */
-export type Life =
+export type Lifecycle =
   /** The agent is checking whether the image is present. If it is not, the phase becomes `pulling`. */
   | { readonly phase: 'claimed'; readonly call: Call }
   | { readonly phase: 'pulling'; readonly call: Call; readonly progress: PullProgress }
@@ -55,7 +55,7 @@ export type Life =
   | { readonly phase: 'backoff'; readonly engineId: string; readonly untilMs: number }
   | { readonly phase: 'completed'; readonly engineId: string }
   /** The container has failed for good. The agent reads its last output and then removes it from the engine. */
-  | { readonly phase: 'burying'; readonly call: Call; readonly engineId: string; readonly reason: Reason }
+  | { readonly phase: 'discarding'; readonly call: Call; readonly engineId: string; readonly reason: Reason }
   | { readonly phase: 'failed'; readonly reason: Reason; readonly untilMs: number }
   /** `engineId` is undefined while a create call is still in flight. */
   | { readonly phase: 'removing'; readonly call: Call; readonly engineId: string | undefined; readonly why: string }
@@ -84,13 +84,13 @@ export interface CheckState {
 }
 
 /** What runs the container's health checks: nothing, Docker, or the agent. */
-type CheckedBy = 'nobody' | 'engine' | 'agent';
+type CheckedBy = 'none' | 'engine' | 'agent';
 
 /** The state of a container that Shoal manages. `step` updates it in place. */
 export interface ManagedContainer {
   readonly identity: ContainerIdentity;
-  life: Life;
-  wanted: Wanted;
+  lifecycle: Lifecycle;
+  wanted: DesiredState;
   lastCall: Call;
   restarts: number;
   /** Consecutive exits before the container was ever ready. */
@@ -100,9 +100,9 @@ export interface ManagedContainer {
   hasBeenReady: boolean;
   checkedBy: CheckedBy;
   /** Exits, health failures and failed starts since the container was first ready. A long run resets the count. */
-  setbacks: number;
+  failuresAfterReady: number;
   /** Why the container is restarting, if the cause is not its last exit. */
-  trouble: Reason | undefined;
+  restartReason: Reason | undefined;
   /** How many times the restart delay has doubled. */
   backoffSteps: number;
   /** True if Docker has reported an OOM kill in the container since its last start. */
@@ -118,15 +118,15 @@ export const FAILURES_MAX = 3;
  * A container that was ready before fails after this many consecutive failures, which takes about 13 s with backoff. At that point
  * restarting does not help, and another host may do better.
  */
-export const SETBACKS_MAX = 8;
+export const FAILURES_AFTER_READY_MAX = 8;
 /** A failed container stays in the host record this long, so that users and controllers can see the reason. */
 export const FAILED_RETENTION_MS = 5 * 60_000;
 
 /** Creates the state of a newly claimed container. Send it the `run` event to begin. */
-export function newContainer(identity: ContainerIdentity, wanted: Wanted = 'running'): ManagedContainer {
+export function newContainer(identity: ContainerIdentity, wanted: DesiredState = 'running'): ManagedContainer {
   return {
     identity,
-    life: { phase: 'claimed', call: NO_CALL },
+    lifecycle: { phase: 'claimed', call: NO_CALL },
     wanted,
     lastCall: NO_CALL,
     restarts: 0,
@@ -134,8 +134,8 @@ export function newContainer(identity: ContainerIdentity, wanted: Wanted = 'runn
     longestFailedRunMs: 0,
     hasBeenReady: false,
     checkedBy: checkedBy(identity.spec.health),
-    setbacks: 0,
-    trouble: undefined,
+    failuresAfterReady: 0,
+    restartReason: undefined,
     backoffSteps: 0,
     isOomSeen: false,
     lastExit: undefined,
@@ -145,24 +145,25 @@ export function newContainer(identity: ContainerIdentity, wanted: Wanted = 'runn
 /** If the spec has no health check, the image may still have one. That becomes known when the image is fetched. */
 function checkedBy(health: HealthSpec | undefined): CheckedBy {
   if (health?.command !== undefined) return 'engine';
-  return health?.http !== undefined || health?.tcp !== undefined ? 'agent' : 'nobody';
+  return health?.http !== undefined || health?.tcp !== undefined ? 'agent' : 'none';
 }
 
 /** Returns the Docker container id, or undefined if the container does not exist on the engine. */
-export const engineIdOf = (life: Life): string | undefined => ('engineId' in life ? life.engineId : undefined);
+export const engineIdOf = (lifecycle: Lifecycle): string | undefined =>
+  'engineId' in lifecycle ? lifecycle.engineId : undefined;
 
 /** Checks whether an engine call is in flight. A container list may be outdated for such a container. */
-export const isCalling = (life: Life): boolean => 'call' in life && life.call !== NO_CALL;
+export const isCalling = (lifecycle: Lifecycle): boolean => 'call' in lifecycle && lifecycle.call !== NO_CALL;
 
 /** Returns when the container next needs a `tick`, or undefined if it only waits for events. */
-export function deadlineOf({ life }: ManagedContainer): number | undefined {
-  switch (life.phase) {
+export function deadlineOf({ lifecycle }: ManagedContainer): number | undefined {
+  switch (lifecycle.phase) {
     case 'backoff':
     case 'failed':
-      return life.untilMs;
+      return lifecycle.untilMs;
     case 'running':
-      if (life.check !== undefined) return life.check.dueMs;
-      return life.health === 'none' && !life.isReady ? life.startedAtMs + SETTLE_MS : undefined;
+      if (lifecycle.check !== undefined) return lifecycle.check.dueMs;
+      return lifecycle.health === 'none' && !lifecycle.isReady ? lifecycle.startedAtMs + SETTLE_MS : undefined;
     default:
       return undefined;
   }

@@ -1,17 +1,23 @@
 import type { Context } from '../../lib/core/context.ts';
 import { BACKOFF_RESET_MS } from './backoff.ts';
-import { FAILURES_MAX, type ManagedContainer, type Reason, type Running, SETBACKS_MAX } from './container.ts';
+import {
+  FAILURES_AFTER_READY_MAX,
+  FAILURES_MAX,
+  type ManagedContainer,
+  type Reason,
+  type Running,
+} from './container.ts';
 import type { Effect } from './messages.ts';
-import { note, seconds, toBackoff, toBurying, toCompleted, toStopped } from './moves.ts';
+import { seconds, timelineEvent, toBackoff, toCompleted, toDiscarding, toStopped } from './transitions.ts';
 
 /** The exit code for SIGKILL. After an OOM event, it means that the kernel killed the main process rather than a child. */
 const KILLED = 137;
 
 /** What happens to a container after it exits. */
-export type Verdict = 'restart' | 'completed' | 'failed';
+export type RestartDecision = 'restart' | 'completed' | 'failed';
 
 /** Applies the restart policy to an exit code. Unless the policy is `always`, exit code 0 completes the container. */
-export function verdict(policy: 'always' | 'on-failure' | 'never', exitCode: number): Verdict {
+export function restartDecision(policy: 'always' | 'on-failure' | 'never', exitCode: number): RestartDecision {
   if (policy === 'always') return 'restart';
   if (exitCode === 0) return 'completed';
   return policy === 'on-failure' ? 'restart' : 'failed';
@@ -24,38 +30,42 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   const isOomKilled = c.isOomSeen && exitCode === KILLED;
   c.lastExit = { code: exitCode, isOomKilled };
   const words = `${isOomKilled ? 'ran out of memory' : exited(exitCode)} after ${seconds(ranMs)}`;
-  const notes = [note(c, isOomKilled ? 'container.oom' : 'container.exited', words)];
+  const events = [timelineEvent(c, isOomKilled ? 'container.oom' : 'container.exited', words)];
 
-  if (c.wanted === 'stopped') return [...notes, ...toStopped(c, engineId)];
-  const next = verdict(c.identity.spec.restart ?? 'always', exitCode);
-  if (next === 'completed') return [...notes, ...toCompleted(c, engineId)];
-  if (next === 'failed') return [...notes, ...toBurying(c, engineId, exitReason(c, 1, ranMs))];
+  if (c.wanted === 'stopped') return [...events, ...toStopped(c, engineId)];
+  const next = restartDecision(c.identity.spec.restart ?? 'always', exitCode);
+  if (next === 'completed') return [...events, ...toCompleted(c, engineId)];
+  if (next === 'failed') return [...events, ...toDiscarding(c, engineId, exitReason(c, 1, ranMs))];
 
   if (ranMs >= BACKOFF_RESET_MS) {
     c.backoffSteps = 0;
-    c.setbacks = 0;
+    c.failuresAfterReady = 0;
   }
   if (!c.hasBeenReady) {
     c.failures += 1;
     c.longestFailedRunMs = Math.max(c.longestFailedRunMs, ranMs);
     if (c.failures >= FAILURES_MAX) {
-      return [...notes, ...toBurying(c, engineId, exitReason(c, c.failures, c.longestFailedRunMs))];
+      return [...events, ...toDiscarding(c, engineId, exitReason(c, c.failures, c.longestFailedRunMs))];
     }
   }
   if (c.hasBeenReady) {
-    c.setbacks += 1;
-    c.trouble = undefined;
-    if (c.setbacks >= SETBACKS_MAX) return [...notes, ...toBurying(c, engineId, exitReason(c, c.setbacks, ranMs))];
+    c.failuresAfterReady += 1;
+    c.restartReason = undefined;
+    if (c.failuresAfterReady >= FAILURES_AFTER_READY_MAX)
+      return [...events, ...toDiscarding(c, engineId, exitReason(c, c.failuresAfterReady, ranMs))];
   }
-  return [...notes, ...toBackoff(c, engineId, ctx)];
+  return [...events, ...toBackoff(c, engineId, ctx)];
 }
 
 /** Records an OOM kill. On a busy host, Docker may report it after the exit, so the failure reason is corrected. */
 export function onOom(c: ManagedContainer): Effect[] {
   c.isOomSeen = true;
-  if (c.life.phase !== 'burying' || c.lastExit?.code !== KILLED) return [];
-  const { reason } = c.life;
-  c.life = { ...c.life, reason: { ...reason, detail: reason.detail.replace(exited(KILLED), outOfMemory(c)) } };
+  if (c.lifecycle.phase !== 'discarding' || c.lastExit?.code !== KILLED) return [];
+  const { reason } = c.lifecycle;
+  c.lifecycle = {
+    ...c.lifecycle,
+    reason: { ...reason, detail: reason.detail.replace(exited(KILLED), outOfMemory(c)) },
+  };
   return [];
 }
 

@@ -21,24 +21,25 @@ export const firstCheck = (_spec: HealthSpec, { nowMs, rng }: Context): CheckSta
  * Evaluates the result of one check. Checks run more often while the container is starting. To keep the meaning of `retries`,
  * at most one failure per interval counts during that time, and none counts during the start period.
  *
- * @param isGood undefined if the check was inconclusive, which counts as neither a pass nor a failure
+ * @param isHealthy undefined if the check was inconclusive, which counts as neither a pass nor a failure
  * @param run the container's current health, and how long it has been running
  * @returns the new check state, and the new health or undefined if it is unchanged
  */
 export function afterCheck(
   state: CheckState,
-  isGood: boolean | undefined,
+  isHealthy: boolean | undefined,
   spec: HealthSpec,
   run: { readonly health: Health; readonly sinceStartMs: number },
   { nowMs, rng }: Context,
 ): { readonly check: CheckState; readonly health: Health | undefined } {
   const { intervalMs, retries, startPeriodMs } = { ...healthDefaults, ...spec };
   const isStarting = run.health === 'starting';
-  if (isGood) {
+  if (isHealthy) {
     return { check: { dueMs: nowMs + spread(intervalMs, rng), failures: 0, countedMs: nowMs }, health: 'healthy' };
   }
   const isCounted =
-    isGood === false && (!isStarting || (run.sinceStartMs >= startPeriodMs && nowMs - state.countedMs >= intervalMs));
+    isHealthy === false &&
+    (!isStarting || (run.sinceStartMs >= startPeriodMs && nowMs - state.countedMs >= intervalMs));
   const failures = state.failures + Number(isCounted);
   const everyMs = isStarting ? Math.min(intervalMs, STARTING_EVERY_MS) : intervalMs;
   return {

@@ -1,22 +1,22 @@
 import type { Context } from '../../lib/core/context.ts';
-import { type Health, type ManagedContainer, type Running, SETBACKS_MAX } from './container.ts';
+import { FAILURES_AFTER_READY_MAX, type Health, type ManagedContainer, type Running } from './container.ts';
 import { afterCheck } from './health-check.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
-import { note, toBurying, toReady, toStopping } from './moves.ts';
+import { timelineEvent, toDiscarding, toReady, toStopping } from './transitions.ts';
 
 /** If a container ran this long before it became unhealthy, its failure count and restart delay are reset. */
 const GOOD_RUN_MS = 60_000;
 
 /** Applies a new health status to a running container. An unhealthy container is restarted or fails. */
 export function onHealth(c: ManagedContainer, health: Health, { nowMs }: Context, why = ''): Effect[] {
-  const { life } = c;
-  if (life.phase !== 'running' || life.health === health) return [];
+  const { lifecycle } = c;
+  if (lifecycle.phase !== 'running' || lifecycle.health === health) return [];
   if (health === 'healthy') {
-    toReady(c, { ...life, health });
-    return [note(c, 'container.healthy', 'is healthy')];
+    toReady(c, { ...lifecycle, health });
+    return [timelineEvent(c, 'container.healthy', 'is healthy')];
   }
-  c.life = { ...life, health, isReady: false };
-  return health === 'unhealthy' ? onUnhealthy(c, life, why, nowMs) : [];
+  c.lifecycle = { ...lifecycle, health, isReady: false };
+  return health === 'unhealthy' ? onUnhealthy(c, lifecycle, why, nowMs) : [];
 }
 
 /** Restarts a container that was ready before, unless it has failed too often or its restart policy is `never`. */
@@ -24,39 +24,39 @@ function onUnhealthy(c: ManagedContainer, { engineId, startedAtMs }: Running, wh
   const last = why === '' ? '' : `; last: ${why}`;
   if (!c.hasBeenReady) {
     const detail = `its health check failed too often in a row before it was ever healthy${last}`;
-    return toBurying(c, engineId, { code: 'container-unhealthy', detail });
+    return toDiscarding(c, engineId, { code: 'container-unhealthy', detail });
   }
-  const notes = [note(c, 'container.unhealthy', `is unhealthy${last}`)];
+  const events = [timelineEvent(c, 'container.unhealthy', `is unhealthy${last}`)];
   if (nowMs - startedAtMs >= GOOD_RUN_MS) {
-    c.setbacks = 0;
+    c.failuresAfterReady = 0;
     c.backoffSteps = 0;
   }
-  c.setbacks += 1;
-  c.trouble = { code: 'container-unhealthy', detail: 'got unhealthy' };
-  if (c.setbacks >= SETBACKS_MAX || c.identity.spec.restart === 'never') {
+  c.failuresAfterReady += 1;
+  c.restartReason = { code: 'container-unhealthy', detail: 'got unhealthy' };
+  if (c.failuresAfterReady >= FAILURES_AFTER_READY_MAX || c.identity.spec.restart === 'never') {
     const detail = `it got unhealthy again and again${last}`;
-    return [...notes, ...toBurying(c, engineId, { code: 'container-unhealthy', detail })];
+    return [...events, ...toDiscarding(c, engineId, { code: 'container-unhealthy', detail })];
   }
-  return [...notes, ...toStopping(c, engineId, 'backoff')];
+  return [...events, ...toStopping(c, engineId, 'backoff')];
 }
 
 /** running -> running, with a health check in progress. */
-export function toChecking(c: ManagedContainer, life: Running): Effect[] {
-  if (life.check === undefined) return [];
-  c.life = { ...life, check: { ...life.check, dueMs: undefined } };
-  return [{ type: 'check', engineId: life.engineId, runMs: life.issuedAtMs }];
+export function toChecking(c: ManagedContainer, lifecycle: Running): Effect[] {
+  if (lifecycle.check === undefined) return [];
+  c.lifecycle = { ...lifecycle, check: { ...lifecycle.check, dueMs: undefined } };
+  return [{ type: 'check', engineId: lifecycle.engineId, runMs: lifecycle.issuedAtMs }];
 }
 
 /** Applies the result of a health check. Results from an earlier run are ignored. */
 export function onChecked(
   c: ManagedContainer,
-  { runMs, isGood, detail }: Extract<ContainerEvent, { type: 'checked' }>,
+  { runMs, isHealthy, detail }: Extract<ContainerEvent, { type: 'checked' }>,
   ctx: Context,
 ): Effect[] {
-  const { life } = c;
-  if (life.phase !== 'running' || life.check === undefined || life.issuedAtMs !== runMs) return [];
-  const run = { health: life.health, sinceStartMs: ctx.nowMs - life.startedAtMs };
-  const { check, health } = afterCheck(life.check, isGood, c.identity.spec.health ?? {}, run, ctx);
-  c.life = { ...life, check };
+  const { lifecycle } = c;
+  if (lifecycle.phase !== 'running' || lifecycle.check === undefined || lifecycle.issuedAtMs !== runMs) return [];
+  const run = { health: lifecycle.health, sinceStartMs: ctx.nowMs - lifecycle.startedAtMs };
+  const { check, health } = afterCheck(lifecycle.check, isHealthy, c.identity.spec.health ?? {}, run, ctx);
+  c.lifecycle = { ...lifecycle, check };
   return health === undefined ? [] : onHealth(c, health, ctx, detail);
 }

@@ -2,7 +2,7 @@ import type { PullProgress } from '../../../protocol/schemas/host.ts';
 import type { Call, Health } from './container.ts';
 
 /** The state of a container as observed in a container list from the engine. */
-export interface Sighting {
+export interface ObservedState {
   readonly engineId: string;
   /** `created` means that it has never started. */
   readonly state: 'created' | 'up' | 'down';
@@ -35,8 +35,13 @@ export type ContainerEvent =
       /** Set for a fetch: true if the image defines a health check that Docker runs. */
       readonly hasHealthcheck?: boolean;
     }
-  /** The result of an agent health check. `isGood` is undefined for a paused container. `runMs` is the run's `issuedAtMs`. */
-  | { readonly type: 'checked'; readonly runMs: number; readonly isGood: boolean | undefined; readonly detail: string }
+  /** The result of an agent health check. `isHealthy` is undefined for a paused container. `runMs` is the run's `issuedAtMs`. */
+  | {
+      readonly type: 'checked';
+      readonly runMs: number;
+      readonly isHealthy: boolean | undefined;
+      readonly detail: string;
+    }
   /** The engine rejected the call. */
   | { readonly type: 'refused'; readonly call: Call; readonly code: string; readonly detail: string }
   /** The engine went away or timed out, so the outcome of the call is unknown. */
@@ -50,7 +55,7 @@ export type ContainerEvent =
   | { readonly type: 'engine-health'; readonly health: Health }
   | { readonly type: 'engine-destroy' }
   // Results of a container list. `isAfterLoss` marks the first list after the engine was unreachable.
-  | { readonly type: 'sighted'; readonly sighting: Sighting; readonly isAfterLoss: boolean }
+  | { readonly type: 'observed'; readonly observed: ObservedState; readonly isAfterLoss: boolean }
   | { readonly type: 'absent' }
   // User requests
   | { readonly type: 'power'; readonly action: Exclude<PowerAction, 'remove'>; readonly signal?: string }
@@ -58,7 +63,7 @@ export type ContainerEvent =
   | { readonly type: 'remove'; readonly why: string };
 
 /** The kinds of timeline events that containers emit. */
-export type NoteKind =
+export type TimelineKind =
   | 'container.started'
   | 'container.started-externally'
   | 'container.exited'
@@ -89,7 +94,7 @@ export type Effect =
   /** Stop the container gracefully, then remove it. */
   | { readonly type: 'remove'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
   /** Read the container's last output, then force-remove it. */
-  | { readonly type: 'bury'; readonly call: Call; readonly engineId: string }
+  | { readonly type: 'discard'; readonly call: Call; readonly engineId: string }
   /** Release the container's memory, CPU and ports. */
   | { readonly type: 'free' }
-  | { readonly type: 'note'; readonly kind: NoteKind; readonly message: string };
+  | { readonly type: 'timeline'; readonly kind: TimelineKind; readonly message: string };

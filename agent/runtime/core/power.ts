@@ -1,7 +1,7 @@
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { type ManagedContainer, NO_CALL } from './container.ts';
 import type { Effect, PowerAction } from './messages.ts';
-import { toRemoved, toRemoving, toStarting, toStopped, toStopping } from './moves.ts';
+import { toRemoved, toRemoving, toStarting, toStopped, toStopping } from './transitions.ts';
 
 /** Handles a user's start, stop, restart or kill request. Repeating a request that is in progress has no further effect. */
 export function onPower(
@@ -25,20 +25,20 @@ export function onPower(
 }
 
 function start(c: ManagedContainer, ctx: Context): Effect[] {
-  const { life } = c;
+  const { lifecycle } = c;
   c.wanted = 'running';
-  switch (life.phase) {
+  switch (lifecycle.phase) {
     case 'stopped':
     case 'completed':
       c.backoffSteps = 0;
-      c.setbacks = 0;
-      return toStarting(c, life.engineId, ctx);
+      c.failuresAfterReady = 0;
+      return toStarting(c, lifecycle.engineId, ctx);
     case 'backoff':
       c.restarts += 1;
-      c.setbacks = 0;
-      return toStarting(c, life.engineId, ctx);
+      c.failuresAfterReady = 0;
+      return toStarting(c, lifecycle.engineId, ctx);
     case 'stopping':
-      c.life = { ...life, next: 'starting' };
+      c.lifecycle = { ...lifecycle, next: 'starting' };
       return [];
     default:
       return [];
@@ -46,16 +46,16 @@ function start(c: ManagedContainer, ctx: Context): Effect[] {
 }
 
 function stop(c: ManagedContainer): Effect[] {
-  const { life } = c;
+  const { lifecycle } = c;
   c.wanted = 'stopped';
-  switch (life.phase) {
+  switch (lifecycle.phase) {
     case 'running':
-      return toStopping(c, life.engineId, 'stopped');
+      return toStopping(c, lifecycle.engineId, 'stopped');
     case 'backoff':
     case 'completed':
-      return toStopped(c, life.engineId);
+      return toStopped(c, lifecycle.engineId);
     case 'stopping':
-      c.life = { ...life, next: 'stopped' };
+      c.lifecycle = { ...lifecycle, next: 'stopped' };
       return [];
     // A container that is still starting is stopped when the call in flight returns.
     default:
@@ -64,31 +64,31 @@ function stop(c: ManagedContainer): Effect[] {
 }
 
 /** Also kills a container that is slow to stop or to be removed. */
-function kill({ life }: ManagedContainer, signal: string): Effect[] {
-  const isUp = life.phase === 'running' || life.phase === 'stopping' || life.phase === 'removing';
-  return isUp && life.engineId !== undefined ? [{ type: 'kill', engineId: life.engineId, signal }] : [];
+function kill({ lifecycle }: ManagedContainer, signal: string): Effect[] {
+  const isUp = lifecycle.phase === 'running' || lifecycle.phase === 'stopping' || lifecycle.phase === 'removing';
+  return isUp && lifecycle.engineId !== undefined ? [{ type: 'kill', engineId: lifecycle.engineId, signal }] : [];
 }
 
 function restart(c: ManagedContainer, ctx: Context): Effect[] {
-  const { life } = c;
-  if (life.phase !== 'running') return start(c, ctx);
+  const { lifecycle } = c;
+  if (lifecycle.phase !== 'running') return start(c, ctx);
   c.wanted = 'running';
   c.restarts += 1;
-  return toStopping(c, life.engineId, 'starting');
+  return toStopping(c, lifecycle.engineId, 'starting');
 }
 
 /** Removes the container permanently, after a graceful stop. */
 export function onRemove(c: ManagedContainer, why: string): Effect[] {
-  const { life } = c;
-  switch (life.phase) {
+  const { lifecycle } = c;
+  switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
-      return [{ type: 'abandon', call: life.call }, ...toRemoved(c, 'container.removed', `is removed (${why})`)];
+      return [{ type: 'abandon', call: lifecycle.call }, ...toRemoved(c, 'container.removed', `is removed (${why})`)];
     case 'creating':
-      c.life = { phase: 'removing', call: life.call, engineId: undefined, why };
+      c.lifecycle = { phase: 'removing', call: lifecycle.call, engineId: undefined, why };
       return [];
-    case 'burying':
-      c.life = { phase: 'removing', call: life.call, engineId: life.engineId, why };
+    case 'discarding':
+      c.lifecycle = { phase: 'removing', call: lifecycle.call, engineId: lifecycle.engineId, why };
       return [];
     case 'starting':
     case 'running':
@@ -96,14 +96,16 @@ export function onRemove(c: ManagedContainer, why: string): Effect[] {
     case 'stopped':
     case 'backoff':
     case 'completed':
-      return toRemoving(c, life.engineId, why);
+      return toRemoving(c, lifecycle.engineId, why);
     case 'removing':
-      return life.call === NO_CALL && life.engineId !== undefined ? toRemoving(c, life.engineId, life.why) : [];
+      return lifecycle.call === NO_CALL && lifecycle.engineId !== undefined
+        ? toRemoving(c, lifecycle.engineId, lifecycle.why)
+        : [];
     case 'failed':
       return toRemoved(c, 'container.removed', `is removed (${why})`);
     case 'removed':
       return [];
     default:
-      return assertNever(life);
+      return assertNever(lifecycle);
   }
 }

@@ -1,22 +1,22 @@
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
-import type { ContainerIdentity, Life, ManagedContainer } from './container.ts';
+import type { ContainerIdentity, Lifecycle, ManagedContainer } from './container.ts';
 
 /** Converts a container to its entry in the host record. A failed container reserves no memory, CPU or ports. */
 export function report(c: ManagedContainer): ContainerState {
-  const { identity, life } = c;
+  const { identity, lifecycle } = c;
   return {
     ...described(identity),
-    ...(life.phase === 'failed' ? {} : held(identity)),
-    ...('engineId' in life && life.engineId !== undefined ? { engineId: life.engineId } : {}),
-    phase: visiblePhase(life),
+    ...(lifecycle.phase === 'failed' ? {} : held(identity)),
+    ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
+    phase: visiblePhase(lifecycle),
     wanted: c.wanted,
-    health: life.phase === 'running' ? life.health : 'none',
-    ready: life.phase === 'completed' || (life.phase === 'running' && life.isReady),
+    health: lifecycle.phase === 'running' ? lifecycle.health : 'none',
+    ready: lifecycle.phase === 'completed' || (lifecycle.phase === 'running' && lifecycle.isReady),
     restarts: c.restarts,
-    ...(c.lastExit !== undefined && life.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
+    ...(c.lastExit !== undefined && lifecycle.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
     ...explained(c),
-    ...(life.phase === 'pulling' ? { pull: life.progress } : {}),
-    ...(life.phase === 'running' ? { startedAt: new Date(life.startedAtMs).toISOString() } : {}),
+    ...(lifecycle.phase === 'pulling' ? { pull: lifecycle.progress } : {}),
+    ...(lifecycle.phase === 'running' ? { startedAt: new Date(lifecycle.startedAtMs).toISOString() } : {}),
   };
 }
 
@@ -46,24 +46,24 @@ const held = ({ spec, ports }: ContainerIdentity) => ({
 });
 
 /** A container that is being discarded shows as `backoff`. It shows as `failed` only once its reason includes the last output. */
-function visiblePhase(life: Life): ContainerState['phase'] {
-  switch (life.phase) {
-    case 'burying':
+function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
+  switch (lifecycle.phase) {
+    case 'discarding':
       return 'backoff';
     case 'removed':
       return 'removing';
     default:
-      return life.phase;
+      return lifecycle.phase;
   }
 }
 
-function explained({ life, lastExit, trouble }: ManagedContainer): Pick<ContainerState, 'reason'> {
-  if (life.phase === 'failed' || life.phase === 'burying') return { reason: life.reason };
-  const isDown = life.phase === 'backoff' || (life.phase === 'stopping' && life.next === 'backoff');
-  if (isDown && trouble !== undefined) {
-    return { reason: { code: trouble.code, detail: `${trouble.detail}; starts again after a delay` } };
+function explained({ lifecycle, lastExit, restartReason }: ManagedContainer): Pick<ContainerState, 'reason'> {
+  if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return { reason: lifecycle.reason };
+  const isDown = lifecycle.phase === 'backoff' || (lifecycle.phase === 'stopping' && lifecycle.next === 'backoff');
+  if (isDown && restartReason !== undefined) {
+    return { reason: { code: restartReason.code, detail: `${restartReason.detail}; starts again after a delay` } };
   }
-  if (life.phase === 'backoff' && lastExit !== undefined) {
+  if (lifecycle.phase === 'backoff' && lastExit !== undefined) {
     const how = lastExit.isOomKilled ? 'ran out of memory' : `exited with code ${lastExit.code}`;
     return { reason: { code: 'container-exited', detail: `${how}; starts again after a delay` } };
   }

@@ -5,19 +5,19 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { HostAgent } from '../../../agent/runtime/host-agent.ts';
-import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
+import { FakeMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import { NetProber } from '../../../agent/runtime/net-prober.ts';
 import { createMachine } from '../../../agent/runtime/system-machine.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
-import { Customer } from '../../unit/runtime/customer.ts';
+import { FakeAuctioneer } from '../../unit/runtime/auctioneer-fake.ts';
 import { RealHost } from './real-host.ts';
 
 const host = new RealHost('enghost');
-const nobody = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 const DEADLINE_MS = 60_000;
 
-class RealWorld extends Customer {
+class RealWorld extends FakeAuctioneer {
   readonly clock = systemClock;
   readonly engine = new DockerEngine(host.socketPath);
   readonly store = new FakeStore();
@@ -42,7 +42,7 @@ class RealWorld extends Customer {
       clock: this.clock,
       log: silentLog,
       onEvent: (event) => this.kinds.push(event.kind),
-      mountFiles: new MemoryMountFiles(),
+      mountFiles: new FakeMountFiles(),
       contentOf: () => Promise.reject(new ShoalError('not-found', 'there are no files')),
     });
   }
@@ -79,7 +79,7 @@ describe('a host agent on a real engine', () => {
   it('runs three containers with a published port each, and reserves their memory', async () => {
     const ids = await world.run({ ...forEver, ports: [{ container: 80 }] }, 3);
     await world.until('all are ready', () => world.areReady(ids));
-    const containers = await world.engine.list(nobody);
+    const containers = await world.engine.list(neverAborted);
     expect(containers.map(({ name, state }) => `${name.replace(/-\w+$/, '')} ${state}`).sort()).toEqual([
       'shop-web-0 running',
       'shop-web-1 running',
@@ -93,9 +93,9 @@ describe('a host agent on a real engine', () => {
     const [first, second] = await world.run(forEver, 2);
     if (first === undefined || second === undefined) throw new Error('no containers');
     await world.until('both are ready', () => world.areReady([first, second]));
-    await world.engine.kill(world.engineIdOf(first), 'SIGKILL', nobody);
+    await world.engine.kill(world.engineIdOf(first), 'SIGKILL', neverAborted);
     await world.until('it runs again', () => world.state(first)?.restarts === 1 && world.areReady([first]));
-    await world.engine.remove(world.engineIdOf(second), nobody);
+    await world.engine.remove(world.engineIdOf(second), neverAborted);
     await world.until('it is gone from the record', () => world.state(second) === undefined);
     expect(world.kinds).toContain('container.removed-externally');
     expect(world.agent.record().capacity.promisedBytes).toBe(64 * 1024 ** 2);
@@ -109,7 +109,7 @@ describe('a host agent on a real engine', () => {
     await world.until('the engine is lost', () => world.agent.record().engine.state === 'unreachable');
     await host.cluster('start', 'h1', 'engine');
     await world.until('all run again', () => world.agent.record().engine.state === 'ready' && world.areReady(ids));
-    const containers = await world.engine.list(nobody);
+    const containers = await world.engine.list(neverAborted);
     expect(containers.map((container) => container.engineId).sort()).toEqual(engineIds);
     expect(containers.every((container) => container.state === 'running')).toBe(true);
     expect(world.kinds).toEqual(expect.arrayContaining(['engine.lost', 'engine.back']));
@@ -141,6 +141,6 @@ describe('a host agent on a real engine', () => {
       detail: expect.stringContaining('no database'),
     });
     expect(world.state(absent)?.reason?.code).toBe('image-not-found');
-    expect(await world.engine.list(nobody)).toEqual([]);
+    expect(await world.engine.list(neverAborted)).toEqual([]);
   });
 });

@@ -7,7 +7,7 @@ import { hasNewEngine } from '../../framework/real-cluster.ts';
 import { RealHost } from './real-host.ts';
 
 const host = new RealHost('engpull');
-const nobody = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 const registries: ChildProcess[] = [];
 
 /** Starts a registry with one image inside the host, and returns the image's reference. */
@@ -36,10 +36,10 @@ describe('pulls by a real engine', () => {
   it('report progress and make the image available', async () => {
     const image = await registry(5_001, 3_000_000, 100);
     const told: number[] = [];
-    expect(await engine.findImage(image, nobody)).toBeUndefined();
-    await engine.pull(image, ({ bytes }) => told.push(bytes), nobody);
-    expect(await engine.findImage(image, nobody)).toBeDefined();
-    expect(await engine.images(nobody)).toContain(image);
+    expect(await engine.findImage(image, neverAborted)).toBeUndefined();
+    await engine.pull(image, ({ bytes }) => told.push(bytes), neverAborted);
+    expect(await engine.findImage(image, neverAborted)).toBeDefined();
+    expect(await engine.images(neverAborted)).toContain(image);
     expect(told.length).toBeGreaterThan(2);
     expect(told).toEqual([...told].sort((a, b) => a - b));
     expect(told.at(-1)).toBeGreaterThanOrEqual(3_000_000);
@@ -47,7 +47,7 @@ describe('pulls by a real engine', () => {
 
   it("of a missing tag fail with the registry's reason", async () => {
     await registry(5_002, 1_000, 0);
-    const pull = engine.pull('127.0.0.1:5002/tiny:2', () => {}, nobody);
+    const pull = engine.pull('127.0.0.1:5002/tiny:2', () => {}, neverAborted);
     const message = expect.stringMatching(hasNewEngine ? /tiny:2: not found/ : /manifest/);
     await expect(pull).rejects.toMatchObject({ code: 'image-not-found', message });
   });
@@ -57,6 +57,6 @@ describe('pulls by a real engine', () => {
     const caller = new AbortController();
     const pull = engine.pull(image, ({ bytes }) => bytes > 0 && caller.abort(), caller.signal);
     await expect(pull).rejects.toMatchObject({ code: 'cancelled' });
-    expect(await engine.findImage(image, nobody)).toBeUndefined();
+    expect(await engine.findImage(image, neverAborted)).toBeUndefined();
   });
 });

@@ -6,7 +6,7 @@ import { report } from '../../../agent/runtime/core/report.ts';
 import { step } from '../../../agent/runtime/core/step.ts';
 import { identityWith } from '../../unit/runtime/identity.ts';
 
-const sighting = fc.record({
+const observed = fc.record({
   engineId: fc.constant('e1'),
   state: fc.constantFrom('created', 'up', 'down'),
   health: fc.constantFrom('none', 'starting', 'healthy', 'unhealthy'),
@@ -32,7 +32,7 @@ const happening = fc.oneof(
       fc.record({ type: fc.constant('engine-start' as const), atMs: fc.nat(100_000) }),
       fc.record({ type: fc.constant('engine-die' as const), exitCode: fc.nat(255), atMs: fc.nat(100_000) }),
       fc.record({ type: fc.constant('engine-health' as const), health: fc.constantFrom('healthy', 'unhealthy') }),
-      fc.record({ type: fc.constant('sighted' as const), sighting, isAfterLoss: fc.boolean() }),
+      fc.record({ type: fc.constant('observed' as const), observed, isAfterLoss: fc.boolean() }),
       fc.record({ type: fc.constant('power' as const), action: fc.constantFrom('start', 'stop', 'restart', 'kill') }),
       fc.constant<ContainerEvent>({ type: 'remove', why: 'surplus' }),
     ) as fc.Arbitrary<ContainerEvent>,
@@ -40,7 +40,7 @@ const happening = fc.oneof(
 );
 
 function answer(c: ManagedContainer, how: string): ContainerEvent {
-  const call = 'call' in c.life ? c.life.call : 0;
+  const call = 'call' in c.lifecycle ? c.lifecycle.call : 0;
   switch (how) {
     case 'refused':
       return { type: 'refused', call, code: 'create-failed', detail: 'no' };
@@ -70,15 +70,15 @@ describe('a container, for any sequence of events', () => {
               : what.kind === 'late'
                 ? ({ type: 'done', call: c.lastCall + 1, engineId: 'e1' } as const)
                 : answer(c, what.how);
-          const wasCalling = isCalling(c.life);
+          const wasCalling = isCalling(c.lifecycle);
           const effects: Effect[] = step(c, event, { nowMs, rng: () => 0.5 });
           freed += effects.filter((effect) => effect.type === 'free').length;
           const calls = effects.filter((effect) => 'call' in effect && effect.call === c.lastCall && effect.call !== 0);
           expect(calls.length).toBeLessThanOrEqual(1);
-          if (isCalling(c.life) && !wasCalling) expect(calls.length).toBe(1);
-          const isOver = c.life.phase === 'failed' || c.life.phase === 'removed';
+          if (isCalling(c.lifecycle) && !wasCalling) expect(calls.length).toBe(1);
+          const isOver = c.lifecycle.phase === 'failed' || c.lifecycle.phase === 'removed';
           expect(freed).toBe(isOver ? 1 : 0);
-          expect(report(c).ready && c.life.phase !== 'running' && c.life.phase !== 'completed').toBe(false);
+          expect(report(c).ready && c.lifecycle.phase !== 'running' && c.lifecycle.phase !== 'completed').toBe(false);
           expect(deadlineOf(c) ?? nowMs).toBeLessThanOrEqual(nowMs + 300_000);
         }
       }),
@@ -96,11 +96,11 @@ describe('a container, for any sequence of events', () => {
           else if (what.kind === 'answer') step(c, answer(c, what.how), ctx);
         step(c, { type: 'remove', why: 'surplus' }, ctx);
         // At most two calls remain: the create in flight, then the removal.
-        for (let answers = 0; answers < 2 && c.life.phase !== 'removed'; answers++) {
-          if (isCalling(c.life)) step(c, answer(c, 'done'), ctx);
+        for (let answers = 0; answers < 2 && c.lifecycle.phase !== 'removed'; answers++) {
+          if (isCalling(c.lifecycle)) step(c, answer(c, 'done'), ctx);
           else step(c, { type: 'absent' }, ctx);
         }
-        expect(c.life.phase).toBe('removed');
+        expect(c.lifecycle.phase).toBe('removed');
       }),
       { numRuns: 2_000 },
     );

@@ -56,9 +56,9 @@ describe('a health check that agents make', () => {
           .platform.containers({ host: mesh.host(2).id })
           .every(({ ready }) => ready),
       ).toBe(true);
-      const looks = mesh.prober.looks;
+      const looks = mesh.prober.probes;
       await mesh.advance(5_000);
-      expect(mesh.prober.looks).toBeGreaterThan(looks + 20);
+      expect(mesh.prober.probes).toBeGreaterThan(looks + 20);
       expect(all(mesh, 'web').every(({ health }) => health === 'healthy')).toBe(true);
     });
   });
@@ -69,9 +69,9 @@ describe('a health check that agents make', () => {
       await deployed(mesh, 1, deployOf('web', 3, checked));
       await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'web' });
       await mesh.until('gone', () => onEngines(mesh, 'web').length === 0);
-      const looks = mesh.prober.looks;
+      const looks = mesh.prober.probes;
       await mesh.advance(20_000);
-      expect(mesh.prober.looks).toBe(looks);
+      expect(mesh.prober.probes).toBe(looks);
     });
   });
 });

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { createOptions } from '../../../agent/docker/dockerode/create-options.ts';
 import { withDeadline } from '../../../agent/docker/dockerode/deadline.ts';
-import { type Doing, translate } from '../../../agent/docker/dockerode/errors.ts';
+import { type CallKind, translate } from '../../../agent/docker/dockerode/errors.ts';
 import { engineEventOf } from '../../../agent/docker/dockerode/events.ts';
 import { jsonLines } from '../../../agent/docker/dockerode/json-lines.ts';
 import { printable, textOfLog } from '../../../agent/docker/dockerode/log-frames.ts';
@@ -14,7 +14,7 @@ const answered = (statusCode: number, message: string) =>
   Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode, json: { message } });
 
 describe('Docker errors', () => {
-  it.each<[Doing, number, string, string]>([
+  it.each<[CallKind, number, string, string]>([
     ['read', 404, 'No such container: x', 'not-found'],
     ['read', 500, 'oh', 'engine-unavailable'],
     ['change', 409, 'is not running', 'conflict'],
@@ -27,8 +27,8 @@ describe('Docker errors', () => {
     ['start', 404, 'network x not found', 'create-failed'],
     ['start', 500, 'port is already allocated', 'create-failed'],
     ['pull', 500, 'no basic auth credentials', 'image-not-found'],
-  ])('%s, %i "%s" maps to %s and keeps the message', (doing, status, message, code) => {
-    expect(translate(answered(status, message), doing)).toMatchObject({ code, message });
+  ])('%s, %i "%s" maps to %s and keeps the message', (callKind, status, message, code) => {
+    expect(translate(answered(status, message), callKind)).toMatchObject({ code, message });
   });
 
   it.each([
@@ -40,13 +40,13 @@ describe('Docker errors', () => {
     ['is so with containerd 2', 'not a directory: Are you trying to mount a directory?', 'not a directory (the image'],
     ['is too long', 'file name too long: unknown', 'file name too long'],
     ['is too long for containerd 2', 'file name too long', 'file name too long'],
-  ])('name the mount target but no host paths when the target %s', (_what, cause, told) => {
+  ])('name the mount target but no host paths when the target %s', (_what, cause, expected) => {
     const runc =
       'failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: ' +
       'error during container init: error mounting "/host/path" to rootfs at "/etc": mount /host/path:/etc (via ' +
       `/proc/self/fd/6), flags: 0x5001: ${cause}`;
     const { message } = translate(answered(400, runc), 'start');
-    expect(message).toContain(`nothing can be mounted at /etc: ${told}`);
+    expect(message).toContain(`nothing can be mounted at /etc: ${expected}`);
     expect(message).not.toContain('/host/path');
   });
 
@@ -58,22 +58,22 @@ describe('Docker errors', () => {
 describe('a call with a deadline', () => {
   it('times out even if dockerode never settles', async () => {
     const signal = new AbortController().signal;
-    const call = withDeadline({ timeoutMs: 10, doing: 'read', signal }, () => new Promise(() => {}));
+    const call = withDeadline({ timeoutMs: 10, callKind: 'read', signal }, () => new Promise(() => {}));
     await expect(call).rejects.toMatchObject({ code: 'timeout' });
   });
 
   it('is cancelled by its caller and aborts the dockerode call', async () => {
     const caller = new AbortController();
-    let told = false;
-    const call = withDeadline({ timeoutMs: 60_000, doing: 'read', signal: caller.signal }, (signal) => {
+    let expected = false;
+    const call = withDeadline({ timeoutMs: 60_000, callKind: 'read', signal: caller.signal }, (signal) => {
       signal.addEventListener('abort', () => {
-        told = true;
+        expected = true;
       });
       return new Promise(() => {});
     });
     caller.abort();
     await expect(call).rejects.toMatchObject({ code: 'cancelled' });
-    expect(told).toBe(true);
+    expect(expected).toBe(true);
   });
 });
 

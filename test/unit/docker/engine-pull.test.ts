@@ -38,13 +38,13 @@ describe('a pull for which Docker reports no progress', () => {
       signal,
       () => arrivedBytes,
     );
-    const [, answer] = await nextPull();
-    answer.flushHeaders();
+    const [, response] = await nextPull();
+    response.flushHeaders();
     for (let minute = 0; minute < 5; minute++) {
       arrivedBytes += 1;
       vi.advanceTimersByTime(4 * MINUTE_MS);
     }
-    answer.end('{"status":"Pull complete"}\n');
+    response.end('{"status":"Pull complete"}\n');
     await expect(pull).resolves.toBeUndefined();
   });
 
@@ -74,11 +74,11 @@ describe('a pull for which Docker reports no progress', () => {
 });
 
 describe('a pull with a corrupt layer', () => {
-  const spoiled = JSON.stringify({ error: 'filesystem layer verification failed for digest sha256:ab' });
+  const corrupt = JSON.stringify({ error: 'filesystem layer verification failed for digest sha256:ab' });
 
   it.each([
     ['done once more', '{"status":"Pull complete"}', undefined],
-    ['given up when that does not help', spoiled, { code: 'image-not-found' }],
+    ['given up when that does not help', corrupt, { code: 'image-not-found' }],
   ])('is %s', async (_what, second, failure) => {
     const pull = engine
       .pull('app:1', () => {}, signal)
@@ -86,9 +86,9 @@ describe('a pull with a corrupt layer', () => {
         () => undefined,
         (error: unknown) => error,
       );
-    for (const end of [spoiled, second]) {
-      const [, answer] = await nextPull();
-      answer.end(`${end}\n`);
+    for (const end of [corrupt, second]) {
+      const [, response] = await nextPull();
+      response.end(`${end}\n`);
     }
     if (failure === undefined) expect(await pull).toBeUndefined();
     else expect(await pull).toMatchObject(failure);

@@ -12,9 +12,9 @@ const byDigest = `127.0.0.1:5000/team/app@sha256:${'a'.repeat(64)}`;
 /** A stub engine with one image that has a digest and the given tags. */
 let tags: readonly string[];
 let removals: string[];
-const fakeEngine = createServer(({ method, url = '' }, answer) => {
+const fakeEngine = createServer(({ method, url = '' }, response) => {
   if (method === 'DELETE') removals.push(url);
-  answer
+  response
     .setHeader('content-type', 'application/json')
     .end(JSON.stringify(method === 'DELETE' ? [] : { RepoTags: tags }));
 });

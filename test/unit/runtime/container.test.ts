@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { adopt } from '../../../agent/runtime/core/adopt.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../../agent/runtime/core/backoff.ts';
 import {
+  type DesiredState,
   deadlineOf,
-  type Life,
+  type Lifecycle,
   type ManagedContainer,
   newContainer,
-  type Wanted,
 } from '../../../agent/runtime/core/container.ts';
-import { verdict } from '../../../agent/runtime/core/exits.ts';
-import type { ContainerEvent, Sighting } from '../../../agent/runtime/core/messages.ts';
+import { restartDecision } from '../../../agent/runtime/core/exits.ts';
+import type { ContainerEvent, ObservedState } from '../../../agent/runtime/core/messages.ts';
 import { report } from '../../../agent/runtime/core/report.ts';
 import { step } from '../../../agent/runtime/core/step.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
@@ -30,28 +30,31 @@ const lives = {
   stopped: { phase: 'stopped', engineId },
   backoff: { phase: 'backoff', engineId, untilMs: T + 100 },
   completed: { phase: 'completed', engineId },
-  burying: { phase: 'burying', call: 1, engineId, reason: { code: 'container-exited', detail: 'exited' } },
+  discarding: { phase: 'discarding', call: 1, engineId, reason: { code: 'container-exited', detail: 'exited' } },
   failed: { phase: 'failed', reason: { code: 'container-exited', detail: 'exited' }, untilMs: T + 1 },
   removing: { phase: 'removing', call: 1, engineId, why: 'surplus' },
   removingUncreated: { phase: 'removing', call: 1, engineId: undefined, why: 'surplus' },
-} as const satisfies Record<string, Life>;
+} as const satisfies Record<string, Lifecycle>;
 type Name = keyof typeof lives;
 
-const lost = (name: Name): Life => ({ ...lives[name], call: 0 }) as Life;
+const lost = (name: Name): Lifecycle => ({ ...lives[name], call: 0 }) as Lifecycle;
 
-function at(life: Life, { spec = {}, ...over }: Partial<ManagedContainer> & { spec?: Partial<ResolvedSpec> } = {}) {
-  return Object.assign(newContainer(identityWith(spec)), { life, lastCall: 1, ...over });
+function at(
+  lifecycle: Lifecycle,
+  { spec = {}, ...over }: Partial<ManagedContainer> & { spec?: Partial<ResolvedSpec> } = {},
+) {
+  return Object.assign(newContainer(identityWith(spec)), { lifecycle, lastCall: 1, ...over });
 }
 
 /** Applies one event, and returns the new phase and the effects other than timeline events. */
 function outcome(c: ManagedContainer, event: ContainerEvent) {
   const effects = step(c, event, ctx);
-  return { phase: c.life.phase, does: effects.filter((e) => e.type !== 'note').map((e) => e.type) };
+  return { phase: c.lifecycle.phase, does: effects.filter((e) => e.type !== 'timeline').map((e) => e.type) };
 }
 
-const sighted = (state: Sighting['state'], extra: Partial<Sighting> = {}): ContainerEvent => ({
-  type: 'sighted',
-  sighting: {
+const observed = (state: ObservedState['state'], extra: Partial<ObservedState> = {}): ContainerEvent => ({
+  type: 'observed',
+  observed: {
     engineId,
     state,
     health: 'none',
@@ -91,11 +94,17 @@ describe('container state transitions', () => {
     ['starting', 'the event is earlier than the answer', { type: 'engine-start', atMs: T }, 'running', []],
     ['starting', 'an event of an earlier run', { type: 'engine-start', atMs: T - 1 }, 'starting', []],
     ['starting', 'an exit of an earlier run', die, 'starting', []],
-    ['starting', 'the engine refuses', refused, 'burying', ['bury']],
+    ['starting', 'the engine refuses', refused, 'discarding', ['discard']],
     ['starting', 'it is gone', { type: 'refused', call: 1, code: 'not-found', detail: '' }, 'removed', ['free']],
     ['running', 'it exits', die, 'backoff', []],
     ['running', 'an exit of an earlier run', { type: 'engine-die', exitCode: 1, atMs: T - 61 }, 'running', []],
-    ['running', 'unhealthy before it was ready', { type: 'engine-health', health: 'unhealthy' }, 'burying', ['bury']],
+    [
+      'running',
+      'unhealthy before it was ready',
+      { type: 'engine-health', health: 'unhealthy' },
+      'discarding',
+      ['discard'],
+    ],
     ['running', 'removed by hand', { type: 'engine-destroy' }, 'removed', ['free']],
     ['running', 'stop', power('stop'), 'stopping', ['stop']],
     ['running', 'restart', power('restart'), 'stopping', ['stop']],
@@ -114,9 +123,9 @@ describe('container state transitions', () => {
     ['backoff', 'stop', power('stop'), 'stopped', []],
     ['backoff', 'remove', remove, 'removing', ['remove']],
     ['completed', 'restart', power('restart'), 'starting', ['start']],
-    ['burying', 'buried', { type: 'done', call: 1, output: 'oh' }, 'failed', ['free']],
-    ['burying', 'destroyed by us', { type: 'engine-destroy' }, 'burying', []],
-    ['burying', 'remove', remove, 'removing', []],
+    ['discarding', 'buried', { type: 'done', call: 1, output: 'oh' }, 'failed', ['free']],
+    ['discarding', 'destroyed by us', { type: 'engine-destroy' }, 'discarding', []],
+    ['discarding', 'remove', remove, 'removing', []],
     ['failed', 'remove', remove, 'removed', []],
     ['claimed', 'remove', remove, 'removed', ['abandon', 'free']],
     ['pulling', 'remove', remove, 'removed', ['abandon', 'free']],
@@ -138,9 +147,9 @@ describe('container state transitions', () => {
   });
 
   it.each<[Name, ContainerEvent]>([
-    ['starting', sighted('down')],
+    ['starting', observed('down')],
     ['creating', { type: 'absent' }],
-    ['stopping', sighted('up')],
+    ['stopping', observed('up')],
   ])('%s ignores a list while its call is in flight', (from, event) => {
     expect(outcome(at(lives[from]), event)).toEqual({ phase: lives[from].phase, does: [] });
   });
@@ -150,25 +159,25 @@ describe('after a lost response, the next list decides', () => {
   it.each<[Name, ContainerEvent, string, string[]]>([
     ['claimed', { type: 'absent' }, 'claimed', ['fetch']],
     ['creating', { type: 'absent' }, 'claimed', ['fetch']],
-    ['creating', sighted('created'), 'starting', ['start']],
-    ['creating', sighted('up'), 'running', []],
-    ['starting', sighted('created'), 'starting', ['start']],
-    ['starting', sighted('up'), 'running', []],
+    ['creating', observed('created'), 'starting', ['start']],
+    ['creating', observed('up'), 'running', []],
+    ['starting', observed('created'), 'starting', ['start']],
+    ['starting', observed('up'), 'running', []],
     ['starting', { type: 'absent' }, 'removed', ['free']],
-    ['stopping', sighted('up'), 'stopping', ['stop']],
-    ['stopping', sighted('down'), 'stopped', []],
-    ['restarting', sighted('down'), 'starting', ['start']],
-    ['burying', sighted('down'), 'burying', ['bury']],
-    ['burying', { type: 'absent' }, 'failed', ['free']],
-    ['removing', sighted('up'), 'removing', ['remove']],
+    ['stopping', observed('up'), 'stopping', ['stop']],
+    ['stopping', observed('down'), 'stopped', []],
+    ['restarting', observed('down'), 'starting', ['start']],
+    ['discarding', observed('down'), 'discarding', ['discard']],
+    ['discarding', { type: 'absent' }, 'failed', ['free']],
+    ['removing', observed('up'), 'removing', ['remove']],
     ['removing', { type: 'absent' }, 'removed', ['free']],
-    ['removingUncreated', sighted('created'), 'removing', ['remove']],
+    ['removingUncreated', observed('created'), 'removing', ['remove']],
   ])('%s', (from, event, to, effects) => {
     expect(outcome(at(lost(from)), event)).toEqual({ phase: to, does: effects });
   });
 
   it('a failed container that appears on the engine is removed, because its memory was released', () => {
-    expect(outcome(at(lives.failed), sighted('created'))).toEqual({ phase: 'failed', does: ['remove'] });
+    expect(outcome(at(lives.failed), observed('created'))).toEqual({ phase: 'failed', does: ['remove'] });
   });
 });
 
@@ -192,12 +201,12 @@ describe('exits', () => {
     ['never', 0, 'completed'],
     ['never', 1, 'failed'],
   ] as const)('policy %s makes of code %i: %s', (policy, code, expected) => {
-    expect(verdict(policy, code)).toBe(expected);
+    expect(restartDecision(policy, code)).toBe(expected);
   });
 
   it('fail a container after three in a row, but only if it was never ready', () => {
     const never = at(lives.running, { failures: 2 });
-    expect(outcome(never, die)).toEqual({ phase: 'burying', does: ['bury'] });
+    expect(outcome(never, die)).toEqual({ phase: 'discarding', does: ['discard'] });
     const proven = at(lives.running, { failures: 2, hasBeenReady: true });
     expect(outcome(proven, die)).toEqual({ phase: 'backoff', does: [] });
   });
@@ -206,23 +215,26 @@ describe('exits', () => {
     const nowMs = T - 3_600_000;
     const c = at(lives.running, { hasBeenReady: true });
     step(c, { type: 'engine-die', exitCode: 1, atMs: nowMs }, { ...ctx, nowMs });
-    expect(c.life.phase).toBe('backoff');
+    expect(c.lifecycle.phase).toBe('backoff');
   });
 
   it('are reported as out of memory only after an OOM event with exit code 137', () => {
     const oom: ContainerEvent = { type: 'engine-oom' };
     const killed = at(lives.running);
     step(killed, oom, ctx);
-    const notes = step(killed, { type: 'engine-die', exitCode: 137, atMs: T }, ctx);
-    expect(notes).toContainEqual(expect.objectContaining({ kind: 'container.oom' }));
+    const events = step(killed, { type: 'engine-die', exitCode: 137, atMs: T }, ctx);
+    expect(events).toContainEqual(expect.objectContaining({ kind: 'container.oom' }));
     const late = at(lives.running);
     for (let run = 0; run < 3; run++) {
-      late.life = lives.running;
+      late.lifecycle = lives.running;
       late.isOomSeen = false;
       step(late, { type: 'engine-die', exitCode: 137, atMs: T }, ctx);
     }
     step(late, oom, ctx);
-    expect(late.life).toMatchObject({ phase: 'burying', reason: { detail: expect.stringMatching(/more than its/) } });
+    expect(late.lifecycle).toMatchObject({
+      phase: 'discarding',
+      reason: { detail: expect.stringMatching(/more than its/) },
+    });
     const childOnly = at(lives.running);
     step(childOnly, oom, ctx);
     expect(step(childOnly, { type: 'engine-die', exitCode: 0, atMs: T }, ctx)).toContainEqual(
@@ -233,14 +245,14 @@ describe('exits', () => {
   it('double the restart delay until the container fails, and a 10 s run resets it', () => {
     const c = at(lives.running, { hasBeenReady: true });
     const delays = Array.from({ length: 7 }, () => {
-      c.life = { ...lives.running, startedAtMs: T - 1 };
+      c.lifecycle = { ...lives.running, startedAtMs: T - 1 };
       step(c, die, ctx);
       return (deadlineOf(c) ?? 0) - T;
     });
     expect(delays).toEqual([100, 200, 400, 800, 1_600, 3_200, 6_400]);
-    const last = at(lives.running, { hasBeenReady: true, setbacks: c.setbacks });
-    expect(outcome(last, die)).toEqual({ phase: 'burying', does: ['bury'] });
-    c.life = { ...lives.running, startedAtMs: T - 10_000 };
+    const last = at(lives.running, { hasBeenReady: true, failuresAfterReady: c.failuresAfterReady });
+    expect(outcome(last, die)).toEqual({ phase: 'discarding', does: ['discard'] });
+    c.lifecycle = { ...lives.running, startedAtMs: T - 10_000 };
     step(c, die, ctx);
     expect((deadlineOf(c) ?? 0) - T).toBe(100);
   });
@@ -277,16 +289,32 @@ describe('readiness', () => {
 
 describe('adoption', () => {
   const M = 60_000;
-  it.each<[string, Partial<Sighting> & Pick<Sighting, 'state'>, Wanted, Partial<ResolvedSpec>, string, string[]]>([
+  it.each<
+    [
+      string,
+      Partial<ObservedState> & Pick<ObservedState, 'state'>,
+      DesiredState,
+      Partial<ResolvedSpec>,
+      string,
+      string[],
+    ]
+  >([
     ['made and never started', { state: 'created', startedAtMs: 0 }, 'running', {}, 'starting', ['start']],
     ['made, and stopped by people', { state: 'created', startedAtMs: 0 }, 'stopped', {}, 'stopped', []],
     ['up', { state: 'up', startedAtMs: T - M }, 'running', {}, 'running', []],
     ['fallen with the host', { state: 'down', exitCode: 255 }, 'running', {}, 'starting', ['start']],
     ['fallen, and stopped by people', { state: 'down', exitCode: 255 }, 'stopped', {}, 'stopped', []],
     ['ended well, policy on-failure', { state: 'down' }, 'running', { restart: 'on-failure' }, 'completed', []],
-    ['ended badly, policy never', { state: 'down', exitCode: 2 }, 'running', { restart: 'never' }, 'burying', ['bury']],
+    [
+      'ended badly, policy never',
+      { state: 'down', exitCode: 2 },
+      'running',
+      { restart: 'never' },
+      'discarding',
+      ['discard'],
+    ],
   ])('of one %s', (_what, seen, wanted, spec, phase, does) => {
-    const sighting = {
+    const observed = {
       engineId,
       health: 'none',
       exitCode: 0,
@@ -297,9 +325,9 @@ describe('adoption', () => {
       finishedAtMs: 0,
       ...seen,
     } as const;
-    const { container, effects } = adopt(identityWith(spec), sighting, wanted, ctx);
-    expect(container.life.phase).toBe(phase);
-    expect(effects.filter((e) => e.type !== 'note').map((e) => e.type)).toEqual(does);
+    const { container, effects } = adopt(identityWith(spec), observed, wanted, ctx);
+    expect(container.lifecycle.phase).toBe(phase);
+    expect(effects.filter((e) => e.type !== 'timeline').map((e) => e.type)).toEqual(does);
   });
 
   it('of one whose start time is in the future takes no longer than usual', () => {
@@ -311,9 +339,9 @@ describe('adoption', () => {
 
   it('treats one that has run for a minute as having been ready', () => {
     const seen = { engineId, health: 'starting', exitCode: 0, isOomKilled: false, state: 'up' } as const;
-    const sighting = { ...seen, hasHealthcheck: true, finishedAtMs: 0 };
-    const proven = adopt(identityWith(), { ...sighting, createdAtMs: T - 2 * M, startedAtMs: T - M }, 'running', ctx);
-    const young = adopt(identityWith(), { ...sighting, createdAtMs: T - 500, startedAtMs: T - 400 }, 'running', ctx);
+    const observed = { ...seen, hasHealthcheck: true, finishedAtMs: 0 };
+    const proven = adopt(identityWith(), { ...observed, createdAtMs: T - 2 * M, startedAtMs: T - M }, 'running', ctx);
+    const young = adopt(identityWith(), { ...observed, createdAtMs: T - 500, startedAtMs: T - 400 }, 'running', ctx);
     expect([proven.container.hasBeenReady, young.container.hasBeenReady]).toEqual([true, false]);
   });
 

@@ -8,7 +8,7 @@ const text = 'port = 80\n';
 const sha256 = createHash('sha256').update(text).digest('hex');
 const file = { path: '/etc/app.conf', sha256, sizeBytes: text.length, mode: '0444' };
 const script = ['sh', '-c', 'cat /etc/app.conf; sleep 1000'];
-const nobody = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 describe('a container with configuration files', () => {
   let world: HostWorld;
@@ -24,7 +24,7 @@ describe('a container with configuration files', () => {
     return id;
   };
   const printed = async (id: ContainerId) => {
-    const tail = world.engine.logsTail(world.engineIdOf(id), 20, nobody);
+    const tail = world.engine.logsTail(world.engineIdOf(id), 20, neverAborted);
     await world.clock.advance(0);
     return tail;
   };

@@ -12,8 +12,8 @@ function run(results: readonly (boolean | undefined)[], change: Partial<HealthSp
   let state = firstCheck(spec, { nowMs: 0, rng });
   let nowMs = state.dueMs ?? 0;
   const seen: [number, Health][] = [];
-  for (const isGood of results) {
-    const next = afterCheck(state, isGood, { ...spec, ...change }, { health, sinceStartMs: nowMs }, { nowMs, rng });
+  for (const isHealthy of results) {
+    const next = afterCheck(state, isHealthy, { ...spec, ...change }, { health, sinceStartMs: nowMs }, { nowMs, rng });
     state = next.check;
     if (next.health !== undefined && next.health !== health) {
       health = next.health;

@@ -3,10 +3,10 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { HostRecord } from '../../../protocol/schemas/host.ts';
-import { MiB } from './customer.ts';
+import { MiB } from './auctioneer-fake.ts';
 import { HostWorld, RESOLVED } from './host-world.ts';
 
-const nobody = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 describe('awarded containers', () => {
   let world: HostWorld;
@@ -194,9 +194,9 @@ describe('power operations', () => {
     const [ours] = await world.list();
     const other = { name: 'other', image: 'app:1', env: {}, labels: {}, memoryBytes: 32 * MiB, cpuMilli: 0 };
     const rest = { ports: ours?.ports ?? [], volumes: [], files: [], stopGraceMs: 0, logMaxBytes: 1 };
-    const made = world.engine.create({ ...other, ...rest }, nobody);
+    const made = world.engine.create({ ...other, ...rest }, neverAborted);
     await world.clock.advance(500);
-    const started = world.engine.start(await made, nobody);
+    const started = world.engine.start(await made, neverAborted);
     await world.clock.advance(500);
     await started;
     await world.agent.power(id, 'start');
@@ -227,7 +227,7 @@ describe('power operations', () => {
     await world.agent.remove(id, 'surplus');
     await world.clock.advance(120_000);
     expect(world.agent.record().containers).toEqual([]);
-    expect(await world.engine.findImage('app:1', nobody)).toBeUndefined();
+    expect(await world.engine.findImage('app:1', neverAborted)).toBeUndefined();
   });
 
   it('kill a container, which restarts by its policy, and restart one immediately', async () => {
@@ -260,7 +260,7 @@ describe('engine outages and changes made outside Shoal', () => {
   it('a container removed with docker rm is reported and its claim is freed', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
-    await world.engine.remove(world.engineIdOf(id), nobody);
+    await world.engine.remove(world.engineIdOf(id), neverAborted);
     await world.clock.advance(300);
     expect(world.kinds()).toContain('container.removed-externally');
     expect(world.agent.record()).toMatchObject({ containers: [], capacity: { promisedBytes: 0 } });
@@ -347,13 +347,13 @@ describe('engine outages and changes made outside Shoal', () => {
     await world.clock.advance(10_000);
     world.engine.crash();
     await world.replaceAgent();
-    const told = () => world.agent.record().containers.map(({ id, phase, ready }) => ({ id, phase, ready }));
+    const published = () => world.agent.record().containers.map(({ id, phase, ready }) => ({ id, phase, ready }));
     expect(world.agent.record().engine.state).toBe('unreachable');
-    expect(told()).toEqual(ids.toSorted().map((id) => ({ id, phase: 'running', ready: false })));
+    expect(published()).toEqual(ids.toSorted().map((id) => ({ id, phase: 'running', ready: false })));
     await expect(world.agent.power(ids[0] as never, 'stop')).rejects.toMatchObject({ code: 'engine-unavailable' });
     world.engine.recover();
     await world.clock.advance(20_000);
-    expect(told()).toEqual(ids.toSorted().map((id) => ({ id, phase: 'running', ready: true })));
+    expect(published()).toEqual(ids.toSorted().map((id) => ({ id, phase: 'running', ready: true })));
   });
 
   it('containers of another mesh are left alone and count as unmanaged', async () => {
@@ -387,7 +387,7 @@ describe('engine outages and changes made outside Shoal', () => {
     const copy = { name: 'copy', image: 'app:1', env: {}, labels: ours.labels, memoryBytes: 32 * MiB, cpuMilli: 0 };
     const made = world.engine.create(
       { ...copy, ports: [], volumes: [], files: [], stopGraceMs: 0, logMaxBytes: 1 },
-      nobody,
+      neverAborted,
     );
     await world.clock.advance(2_000);
     expect(world.agent.record().unmanaged).toMatchObject([{ engineId: await made, name: 'copy' }]);
@@ -408,7 +408,7 @@ describe('engine outages and changes made outside Shoal', () => {
   it('a container stopped with docker stop restarts, and an event explains why', async () => {
     const [id] = await world.run();
     await world.clock.advance(2_000);
-    await world.engine.stop(world.engineIdOf(id), 1_000, nobody);
+    await world.engine.stop(world.engineIdOf(id), 1_000, neverAborted);
     await world.clock.advance(2_000);
     expect(world.state(id)?.phase).toBe('running');
     expect(world.kinds()).toContain('container.stopped-externally');
@@ -436,11 +436,11 @@ describe('the host record', () => {
     await world.started();
     await world.run({ ports: [{ container: 80 }] }, 5);
     await world.clock.advance(2_000);
-    const told = records.length;
-    expect(new Set(records).size).toBe(told);
-    expect(told).toBeLessThan(12);
+    const published = records.length;
+    expect(new Set(records).size).toBe(published);
+    expect(published).toBeLessThan(12);
     await world.clock.advance(300_000);
-    expect(records.length).toBe(told);
+    expect(records.length).toBe(published);
   });
 });
 

@@ -1,15 +1,15 @@
-import { MemoryEngine, type MemoryEngineOptions } from '../../../agent/docker/engine-fake.ts';
+import { FakeEngine, type FakeEngineOptions } from '../../../agent/docker/engine-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { HostAgent } from '../../../agent/runtime/host-agent.ts';
-import { MemoryMachine } from '../../../agent/runtime/machine.ts';
-import { MemoryMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
+import { FakeMachine } from '../../../agent/runtime/machine-fake.ts';
+import { FakeMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import type { HostEvent } from '../../../agent/runtime/options.ts';
-import { MemoryProber } from '../../../agent/runtime/prober-fake.ts';
+import { FakeProber } from '../../../agent/runtime/prober-fake.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
-import { Customer } from './customer.ts';
+import { FakeAuctioneer } from './auctioneer-fake.ts';
 
 const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo' as HostId;
 const meshId = 'mesh-one' as MeshId;
@@ -17,21 +17,21 @@ const meshId = 'mesh-one' as MeshId;
 export const RESOLVED = `team/app@sha256:${'a'.repeat(64)}`;
 
 /** One host agent with a fake engine and a virtual clock. */
-export class HostWorld extends Customer {
+export class HostWorld extends FakeAuctioneer {
   readonly clock = new FakeClock();
   readonly store = new FakeStore();
-  readonly machine = new MemoryMachine();
-  readonly prober = new MemoryProber();
-  readonly engine: MemoryEngine;
+  readonly machine = new FakeMachine();
+  readonly prober = new FakeProber();
+  readonly engine: FakeEngine;
   readonly events: HostEvent[] = [];
-  readonly mountFiles = new MemoryMountFiles();
+  readonly mountFiles = new FakeMountFiles();
   /** The file contents available from the mesh, by SHA-256. */
   readonly contents = new Map<string, Uint8Array>();
   agent: HostAgent;
 
-  constructor(options: Partial<MemoryEngineOptions> = {}) {
+  constructor(options: Partial<FakeEngineOptions> = {}) {
     super();
-    this.engine = new MemoryEngine({
+    this.engine = new FakeEngine({
       clock: this.clock,
       images: ['app:1', RESOLVED],
       createMs: 10,

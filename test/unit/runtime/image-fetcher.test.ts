@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
+import { FakeEngine } from '../../../agent/docker/engine-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { ImageFetcher } from '../../../agent/runtime/image-fetcher.ts';
 
 it('does not pull an image if the caller aborts while an auction is looking it up', async () => {
   const clock = new FakeClock();
-  const engine = new MemoryEngine({ clock, registry: ['app:1'], pullMs: 1_000 });
+  const engine = new FakeEngine({ clock, registry: ['app:1'], pullMs: 1_000 });
   const fetcher = new ImageFetcher(engine, clock);
   const looked = fetcher.has('app:1');
   const cancel = new AbortController();

@@ -1,6 +1,6 @@
 import { duplexPair } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { MemoryExec } from '../../../agent/docker/engine-exec-fake.ts';
+import { FakeExec } from '../../../agent/docker/exec-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { Replay } from '../../../agent/terminal/core/replay.ts';
 import { FrameCutter, framed } from '../../../agent/terminal/frame-stream.ts';
@@ -15,7 +15,7 @@ const request = { tty: true, cols: 80, rows: 24 };
 
 /** A session of the engine's twin, and somebody who looks at it and acknowledges when told to. */
 function shell(command: string, parts: Omit<Partial<ShellSessionParts>, 'exec'> = {}) {
-  const exec = new MemoryExec({ ...request, command: [command] });
+  const exec = new FakeExec({ ...request, command: [command] });
   const clock = new FakeClock();
   const session = new ShellSession({ exec, clock, ...parts });
   void session.run();
@@ -184,8 +184,8 @@ describe('a shell session', () => {
   });
 
   it('tells the exit code to who hangs up, also when the output was cut off by that', async () => {
-    class CutOff extends MemoryExec {
-      override get output(): MemoryExec['output'] {
+    class CutOff extends FakeExec {
+      override get output(): FakeExec['output'] {
         const all = super.output;
         return (async function* () {
           yield* all;

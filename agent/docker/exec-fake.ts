@@ -10,7 +10,7 @@ const FLOOD_BYTES = 16 * 1024;
  * A process in the fake engine. `cat` echoes its input, `yes` writes forever, and `sh` echoes its input until it reads
  * `exit CODE`. Any other command prints its own command line and exits. Only `root` and numeric users exist.
  */
-export class MemoryExec implements Exec {
+export class FakeExec implements Exec {
   readonly id: string;
   readonly #request: ExecRequest;
   readonly #queue: Output[] = [];

@@ -19,7 +19,7 @@ const PROGRESS_WAIT_MS = 700;
 const IMAGES_MAX = 200;
 
 /** The inputs from which a host record is built. */
-export interface RecordParts {
+export interface HostRecordInput {
   readonly identity: HostIdentity;
   readonly addresses: readonly string[];
   readonly api: string | undefined;
@@ -37,29 +37,29 @@ export interface RecordParts {
 }
 
 /** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
-export function buildRecord(parts: RecordParts): HostRecord {
-  const { identity } = parts;
-  const { promisedBytes, heldBytes, promisedCpuMilli } = totals(parts.ledger);
-  const { allocatableBytes, cpuMilli } = parts.ledger.capacity;
+export function buildRecord(input: HostRecordInput): HostRecord {
+  const { identity } = input;
+  const { promisedBytes, heldBytes, promisedCpuMilli } = totals(input.ledger);
+  const { allocatableBytes, cpuMilli } = input.ledger.capacity;
   return {
     hostId: identity.hostId,
     name: identity.hostName,
-    addresses: [...parts.addresses].sort(),
-    ...(parts.api === undefined ? {} : { api: parts.api }),
+    addresses: [...input.addresses].sort(),
+    ...(input.api === undefined ? {} : { api: input.api }),
     agentVersion: identity.agentVersion,
     protocolVersion: PROTOCOL_VERSION,
     zone: identity.zone,
-    labels: { ...parts.labels },
-    engine: { state: parts.isEngineReady ? 'ready' : 'unreachable', version: parts.engineVersion },
-    capacity: { ...parts.memory, allocatableBytes, promisedBytes, heldBytes, cpuMilli, promisedCpuMilli },
-    containers: parts.containers.map(report).sort((a, b) => (a.id < b.id ? -1 : 1)),
-    unmanaged: [...parts.unmanaged]
+    labels: { ...input.labels },
+    engine: { state: input.isEngineReady ? 'ready' : 'unreachable', version: input.engineVersion },
+    capacity: { ...input.memory, allocatableBytes, promisedBytes, heldBytes, cpuMilli, promisedCpuMilli },
+    containers: input.containers.map(report).sort((a, b) => (a.id < b.id ? -1 : 1)),
+    unmanaged: [...input.unmanaged]
       .sort((a, b) => (a.engineId < b.engineId ? -1 : 1))
-      .slice(0, limits.containersPerHost - parts.containers.length),
-    images: [...parts.images].sort().slice(0, IMAGES_MAX),
-    ...(parts.blobs === undefined ? {} : { blobs: parts.blobs }),
-    ...(parts.tasks.length === 0 ? {} : { tasks: [...parts.tasks] }),
-    ...(parts.inventory === undefined ? {} : { inventory: parts.inventory }),
+      .slice(0, limits.containersPerHost - input.containers.length),
+    images: [...input.images].sort().slice(0, IMAGES_MAX),
+    ...(input.blobs === undefined ? {} : { blobs: input.blobs }),
+    ...(input.tasks.length === 0 ? {} : { tasks: [...input.tasks] }),
+    ...(input.inventory === undefined ? {} : { inventory: input.inventory }),
   };
 }
 

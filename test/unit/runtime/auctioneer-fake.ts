@@ -8,7 +8,7 @@ import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 export const MiB = 1024 ** 2;
 
 /** Requests containers from one host, as an auctioneer does. */
-export abstract class Customer {
+export abstract class FakeAuctioneer {
   abstract readonly agent: HostAgent;
   abstract readonly clock: Clock;
   /** The default image. */

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { MemoryEngine } from '../../../agent/docker/engine-fake.ts';
+import { FakeEngine } from '../../../agent/docker/engine-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { engineSuite } from './engine.suite.ts';
 
@@ -12,7 +12,7 @@ const readFile = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8'
 
 engineSuite('fake', async () => {
   const clock = new FakeClock();
-  const engine = new MemoryEngine({
+  const engine = new FakeEngine({
     clock,
     images: ['shoal-test:1', 'shoal-test:3'],
     createMs: 10,

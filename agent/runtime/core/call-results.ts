@@ -1,63 +1,63 @@
 import type { Context } from '../../lib/core/context.ts';
-import { type ManagedContainer, NO_CALL, type Reason, SETBACKS_MAX } from './container.ts';
-import { verdict } from './exits.ts';
+import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason } from './container.ts';
+import { restartDecision } from './exits.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import {
   toBackoff,
-  toBurying,
   toCreating,
+  toDiscarding,
   toFailed,
   toRemoved,
-  toRemovedByHand,
+  toRemovedExternally,
   toRemoving,
   toRunning,
   toStarting,
   toStopped,
   toStopping,
-} from './moves.ts';
+} from './transitions.ts';
 
-type Answer = Extract<ContainerEvent, { type: 'pull-progress' | 'done' | 'refused' | 'lost' }>;
+type CallResult = Extract<ContainerEvent, { type: 'pull-progress' | 'done' | 'refused' | 'lost' }>;
 
 /** Handles the result of the engine call in flight. Results of any other call are ignored. */
-export function onAnswer(c: ManagedContainer, answer: Answer, ctx: Context): Effect[] {
-  const { life } = c;
-  if (!('call' in life) || life.call === NO_CALL || life.call !== answer.call) return [];
-  switch (answer.type) {
+export function onCallResult(c: ManagedContainer, result: CallResult, ctx: Context): Effect[] {
+  const { lifecycle } = c;
+  if (!('call' in lifecycle) || lifecycle.call === NO_CALL || lifecycle.call !== result.call) return [];
+  switch (result.type) {
     case 'pull-progress':
-      if (life.phase === 'claimed' || life.phase === 'pulling') {
-        c.life = { phase: 'pulling', call: life.call, progress: answer.progress };
+      if (lifecycle.phase === 'claimed' || lifecycle.phase === 'pulling') {
+        c.lifecycle = { phase: 'pulling', call: lifecycle.call, progress: result.progress };
       }
       return [];
     case 'done':
-      if (answer.hasHealthcheck === true && c.identity.spec.health === undefined) c.checkedBy = 'engine';
-      return onDone(c, answer.engineId, answer.output ?? '', ctx);
+      if (result.hasHealthcheck === true && c.identity.spec.health === undefined) c.checkedBy = 'engine';
+      return onDone(c, result.engineId, result.output ?? '', ctx);
     case 'refused':
       // The other half of the limit is left for the container's last output.
-      return onRefused(c, answer.code, answer.detail.slice(0, DETAIL_MAX / 2), ctx);
+      return onRefused(c, result.code, result.detail.slice(0, DETAIL_MAX / 2), ctx);
     case 'lost':
-      c.life = { ...life, call: NO_CALL };
+      c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
   }
 }
 
 function onDone(c: ManagedContainer, engineId: string | undefined, output: string, ctx: Context): Effect[] {
-  const { life } = c;
-  switch (life.phase) {
+  const { lifecycle } = c;
+  switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
       return toCreating(c);
     case 'creating':
       return engineId === undefined ? [] : onCreated(c, engineId, ctx);
     case 'starting':
-      return onStarted(c, life.engineId, life.issuedAtMs, ctx);
+      return onStarted(c, lifecycle.engineId, lifecycle.issuedAtMs, ctx);
     case 'stopping':
-      return afterStop(c, life, ctx);
-    case 'burying':
-      return toFailed(c, withOutput(life.reason, output), ctx);
+      return afterStop(c, lifecycle, ctx);
+    case 'discarding':
+      return toFailed(c, withOutput(lifecycle.reason, output), ctx);
     case 'removing':
-      return life.engineId === undefined && engineId !== undefined
-        ? toRemoving(c, engineId, life.why)
-        : toRemoved(c, 'container.removed', `is removed (${life.why})`);
+      return lifecycle.engineId === undefined && engineId !== undefined
+        ? toRemoving(c, engineId, lifecycle.why)
+        : toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
     default:
       return [];
   }
@@ -90,24 +90,25 @@ export function onStarted(c: ManagedContainer, engineId: string, issuedAtMs: num
 }
 
 function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Context): Effect[] {
-  const { life } = c;
-  if (code === 'not-found' && (life.phase === 'starting' || life.phase === 'stopping')) return toRemovedByHand(c);
-  switch (life.phase) {
+  const { lifecycle } = c;
+  if (code === 'not-found' && (lifecycle.phase === 'starting' || lifecycle.phase === 'stopping'))
+    return toRemovedExternally(c);
+  switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
       return toFailed(c, { code: 'image-not-found', detail: `cannot pull ${c.identity.spec.image}: ${detail}` }, ctx);
     case 'creating':
       return toFailed(c, { code: code === 'image-not-found' ? code : 'create-failed', detail }, ctx);
     case 'starting':
-      return onStartRefused(c, life.engineId, detail, ctx);
+      return onStartRefused(c, lifecycle.engineId, detail, ctx);
     // The call is retried if the next container list shows that it is still needed.
     case 'stopping':
-    case 'burying':
-      c.life = { ...life, call: NO_CALL };
+    case 'discarding':
+      c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
     case 'removing':
-      if (life.engineId === undefined) return toRemoved(c, 'container.removed', `is removed (${life.why})`);
-      c.life = { ...life, call: NO_CALL };
+      if (lifecycle.engineId === undefined) return toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
+      c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
     default:
       return [];
@@ -120,19 +121,21 @@ function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Conte
  */
 function onStartRefused(c: ManagedContainer, engineId: string, detail: string, ctx: Context): Effect[] {
   const reason: Reason = { code: 'create-failed', detail };
-  const mayRestart = verdict(c.identity.spec.restart ?? 'always', 1) === 'restart';
-  if (!c.hasBeenReady || !mayRestart) return toBurying(c, engineId, reason);
-  c.setbacks += 1;
-  c.trouble = reason;
-  return c.setbacks >= SETBACKS_MAX ? toBurying(c, engineId, reason) : toBackoff(c, engineId, ctx);
+  const mayRestart = restartDecision(c.identity.spec.restart ?? 'always', 1) === 'restart';
+  if (!c.hasBeenReady || !mayRestart) return toDiscarding(c, engineId, reason);
+  c.failuresAfterReady += 1;
+  c.restartReason = reason;
+  return c.failuresAfterReady >= FAILURES_AFTER_READY_MAX
+    ? toDiscarding(c, engineId, reason)
+    : toBackoff(c, engineId, ctx);
 }
 
 const DETAIL_MAX = 4_000;
 
 /** Appends the container's last output to the reason. If the output is too long, its end is kept. */
 function withOutput(reason: Reason, output: string): Reason {
-  const words = output.trim();
-  if (words === '') return reason;
-  const room = DETAIL_MAX - reason.detail.length;
-  return { code: reason.code, detail: `${reason.detail}; last output: ${words.slice(-room)}` };
+  const text = output.trim();
+  if (text === '') return reason;
+  const available = DETAIL_MAX - reason.detail.length;
+  return { code: reason.code, detail: `${reason.detail}; last output: ${text.slice(-available)}` };
 }

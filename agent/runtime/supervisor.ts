@@ -3,14 +3,14 @@ import type { Clock } from '../lib/clock.ts';
 import { adopt } from './core/adopt.ts';
 import {
   type ContainerIdentity,
+  type DesiredState,
   deadlineOf,
   engineIdOf,
-  type Life,
+  type Lifecycle,
   type ManagedContainer,
   newContainer,
-  type Wanted,
 } from './core/container.ts';
-import type { ContainerEvent, Effect, NoteKind, Sighting } from './core/messages.ts';
+import type { ContainerEvent, Effect, ObservedState, TimelineKind } from './core/messages.ts';
 import { step } from './core/step.ts';
 
 /** Limit on the failed containers in the host record. The oldest are dropped first. */
@@ -18,15 +18,16 @@ const FAILED_MAX = 32;
 /** How many removed containers are remembered. This exceeds the number that can be removed while one list is in flight. */
 const GONE_MAX = 1_000;
 
-const isOnItsWay = (life: Life): boolean =>
-  ['claimed', 'pulling', 'creating', 'starting'].includes(life.phase) || (life.phase === 'running' && !life.isReady);
+const isStartingUp = (lifecycle: Lifecycle): boolean =>
+  ['claimed', 'pulling', 'creating', 'starting'].includes(lifecycle.phase) ||
+  (lifecycle.phase === 'running' && !lifecycle.isReady);
 
-export interface RosterDeps {
+export interface SupervisorDeps {
   readonly clock: Clock;
-  readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'note' }>) => void;
+  readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'timeline' }>) => void;
   /** Releases the container's memory, CPU and ports. */
   readonly free: (identity: ContainerIdentity) => void;
-  readonly note: (identity: ContainerIdentity, kind: NoteKind, message: string) => void;
+  readonly timelineEvent: (identity: ContainerIdentity, kind: TimelineKind, message: string) => void;
   /** Called when the host record may have changed. `isProgress` means that a container only advanced toward being ready. */
   readonly changed: (isProgress: boolean) => void;
 }
@@ -39,14 +40,14 @@ interface Entry {
 }
 
 /** Runs the state machines of the host's containers: applies events, manages timers and dispatches effects. */
-export class Roster {
-  readonly #deps: RosterDeps;
+export class Supervisor {
+  readonly #deps: SupervisorDeps;
   readonly #entries = new Map<ContainerId, Entry>();
   /** The change counter at which each container was removed, oldest first. */
   readonly #gone = new Map<ContainerId, number>();
   #changes = 0;
 
-  constructor(deps: RosterDeps) {
+  constructor(deps: SupervisorDeps) {
     this.#deps = deps;
   }
 
@@ -78,21 +79,21 @@ export class Roster {
   }
 
   /** Adds a managed container that was found on the engine. */
-  adopt(identity: ContainerIdentity, sighting: Sighting, wanted: Wanted): void {
-    const { container, effects } = adopt(identity, sighting, wanted, this.#context());
+  adopt(identity: ContainerIdentity, observed: ObservedState, wanted: DesiredState): void {
+    const { container, effects } = adopt(identity, observed, wanted, this.#context());
     this.#settle(this.#insert(container), effects, false);
   }
 
   apply(id: ContainerId, event: ContainerEvent): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
-    const before = entry.container.life;
+    const before = entry.container.lifecycle;
     const effects = step(entry.container, event, this.#context());
-    const { life } = entry.container;
+    const { lifecycle } = entry.container;
     // Agent health checks do not reflect the engine's state, so they do not make a list in flight outdated.
-    const isOfCheck = (event.type === 'tick' || event.type === 'checked') && life.phase === before.phase;
+    const isOfCheck = (event.type === 'tick' || event.type === 'checked') && lifecycle.phase === before.phase;
     if (!isOfCheck) entry.touchedAt = this.#changes + 1;
-    this.#settle(entry, effects, isOnItsWay(before) && isOnItsWay(life));
+    this.#settle(entry, effects, isStartingUp(before) && isStartingUp(lifecycle));
   }
 
   /**
@@ -100,13 +101,17 @@ export class Roster {
    *
    * @param changesBefore the value of {@link changes} when the list was requested. Containers changed since then are skipped.
    */
-  reconcile(sightings: ReadonlyMap<ContainerId, Sighting>, changesBefore: number, isAfterLoss: boolean): void {
+  reconcile(
+    observedStates: ReadonlyMap<ContainerId, ObservedState>,
+    changesBefore: number,
+    isAfterLoss: boolean,
+  ): void {
     for (const [id, entry] of [...this.#entries]) {
       if (entry.touchedAt > changesBefore) continue;
-      const sighting = sightings.get(id);
-      const known = engineIdOf(entry.container.life);
-      const isAbsent = sighting === undefined || (known !== undefined && known !== sighting.engineId);
-      this.apply(id, isAbsent ? { type: 'absent' } : { type: 'sighted', sighting, isAfterLoss });
+      const observed = observedStates.get(id);
+      const known = engineIdOf(entry.container.lifecycle);
+      const isAbsent = observed === undefined || (known !== undefined && known !== observed.engineId);
+      this.apply(id, isAbsent ? { type: 'absent' } : { type: 'observed', observed, isAfterLoss });
     }
   }
 
@@ -124,16 +129,16 @@ export class Roster {
   #settle(entry: Entry, effects: readonly Effect[], isProgress: boolean): void {
     const { identity } = entry.container;
     this.#changes += 1;
-    if (entry.container.life.phase === 'removed') this.#forget(entry);
+    if (entry.container.lifecycle.phase === 'removed') this.#forget(entry);
     else this.#arm(entry);
-    for (const effect of effects) this.#carryOut(identity, effect);
-    if (entry.container.life.phase === 'failed') this.#forgetOldestFailed();
+    for (const effect of effects) this.#execute(identity, effect);
+    if (entry.container.lifecycle.phase === 'failed') this.#forgetOldestFailed();
     this.#deps.changed(isProgress);
   }
 
-  #carryOut(identity: ContainerIdentity, effect: Effect): void {
+  #execute(identity: ContainerIdentity, effect: Effect): void {
     if (effect.type === 'free') this.#deps.free(identity);
-    else if (effect.type === 'note') this.#deps.note(identity, effect.kind, effect.message);
+    else if (effect.type === 'timeline') this.#deps.timelineEvent(identity, effect.kind, effect.message);
     else this.#deps.perform(identity, effect);
   }
 
@@ -162,7 +167,7 @@ export class Roster {
   }
 
   #forgetOldestFailed(): void {
-    const failed = [...this.#entries.values()].filter((entry) => entry.container.life.phase === 'failed');
+    const failed = [...this.#entries.values()].filter((entry) => entry.container.lifecycle.phase === 'failed');
     for (const entry of failed.slice(0, Math.max(0, failed.length - FAILED_MAX))) this.#forget(entry);
   }
 

@@ -1,8 +1,8 @@
 import type { EngineContainer } from '../docker/engine.ts';
-import type { Sighting } from './core/messages.ts';
+import type { ObservedState } from './core/messages.ts';
 
 /** Extracts the fields that the state machine needs from an engine container. */
-export function sightingOf(container: EngineContainer): Sighting {
+export function observedStateOf(container: EngineContainer): ObservedState {
   return {
     engineId: container.engineId,
     state: upOrDown(container.state),
@@ -16,7 +16,7 @@ export function sightingOf(container: EngineContainer): Sighting {
   };
 }
 
-function upOrDown(state: EngineContainer['state']): Sighting['state'] {
+function upOrDown(state: EngineContainer['state']): ObservedState['state'] {
   switch (state) {
     case 'created':
       return 'created';

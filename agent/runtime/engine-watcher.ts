@@ -13,7 +13,7 @@ const RETRY_FIRST_MS = 100;
 const RETRY_CAP_MS = 5_000;
 
 /** The engine's state at the time of one resync. */
-export interface Inventory {
+export interface EngineSnapshot {
   readonly containers: readonly EngineContainer[];
   /** Set only in a full resync, because listing images is expensive. */
   readonly images: readonly string[] | undefined;
@@ -23,13 +23,13 @@ export interface Inventory {
 
 type Scope = 'containers' | 'everything';
 
-export interface ObserverDeps {
+export interface EngineWatcherDeps {
   readonly engine: Engine;
   readonly clock: Clock;
   readonly log: Log;
-  /** Called before each container list is requested. Its result is passed to `onInventory` with that list. */
+  /** Called before each container list is requested. Its result is passed to `onSnapshot` with that list. */
   readonly mark: () => number;
-  readonly onInventory: (inventory: Inventory, mark: number, isAfterLoss: boolean) => void;
+  readonly onSnapshot: (snapshot: EngineSnapshot, mark: number, isAfterLoss: boolean) => void;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onState: (isReady: boolean) => void;
 }
@@ -38,8 +38,8 @@ export interface ObserverDeps {
  * Watches the engine's events and reachability, and resyncs every 30 s and after each gap in the events. If the engine is
  * unreachable, the watcher reconnects indefinitely with jittered exponential backoff of up to 5 s.
  */
-export class Observer {
-  readonly #deps: ObserverDeps;
+export class EngineWatcher {
+  readonly #deps: EngineWatcherDeps;
   readonly #stopped = new AbortController();
   readonly #firstAttempt = Promise.withResolvers<void>();
   #isReady = false;
@@ -51,7 +51,7 @@ export class Observer {
   #askedAgain: Scope | undefined;
   #listedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(deps: ObserverDeps) {
+  constructor(deps: EngineWatcherDeps) {
     this.#deps = deps;
   }
 
@@ -123,22 +123,22 @@ export class Observer {
   }
 
   async #list(scope: Scope): Promise<void> {
-    const { mark, onInventory, onState, log, clock } = this.#deps;
+    const { mark, onSnapshot, onState, log, clock } = this.#deps;
     const { signal } = this.#stopped;
     const stream = this.#stream;
     const changes = mark();
     const isAfterLoss = this.#isAfterLoss;
     this.#listedAtMs = clock.monotonicMs();
     try {
-      const inventory = await this.#take(scope, isAfterLoss);
+      const snapshot = await this.#takeSnapshot(scope, isAfterLoss);
       if (signal.aborted) return;
       this.#isAfterLoss = false;
       this.#attempts = 0;
-      onInventory(inventory, changes, isAfterLoss);
+      onSnapshot(snapshot, changes, isAfterLoss);
       if (!this.#isReady) {
         this.#isReady = true;
         log.info(
-          { engineVersion: inventory.engineVersion, containers: inventory.containers.length },
+          { engineVersion: snapshot.engineVersion, containers: snapshot.containers.length },
           'the engine answers',
         );
         onState(true);
@@ -154,7 +154,7 @@ export class Observer {
     }
   }
 
-  async #take(scope: Scope, isAfterLoss: boolean): Promise<Inventory> {
+  async #takeSnapshot(scope: Scope, isAfterLoss: boolean): Promise<EngineSnapshot> {
     const { engine } = this.#deps;
     const { signal } = this.#stopped;
     const containers = await engine.list(signal);

@@ -1,79 +1,85 @@
 import { assertNever, type Context } from '../../lib/core/context.ts';
-import { afterStop, onCreated, onStarted } from './answers.ts';
+import { afterStop, onCreated, onStarted } from './call-results.ts';
 import { isCalling, type ManagedContainer, NO_CALL, type Running } from './container.ts';
-import { onExit, verdict } from './exits.ts';
+import { onExit, restartDecision } from './exits.ts';
 import { onHealth } from './health.ts';
-import type { Effect, Sighting } from './messages.ts';
+import type { Effect, ObservedState } from './messages.ts';
 import {
   graceMs,
-  toBurying,
   toCompleted,
+  toDiscarding,
   toFailed,
   toFetching,
   toRemoved,
-  toRemovedByHand,
+  toRemovedExternally,
   toRemoving,
-  toRunningByHand,
+  toRunningExternally,
   toStarting,
   toStopped,
   toStopping,
-} from './moves.ts';
+} from './transitions.ts';
 
 /**
  * Reconciles a container with its state in a container list. This recovers from missed events and resumes calls whose outcome is
  * unknown. A container with a call in flight is left unchanged.
  */
-export function onSighted(c: ManagedContainer, seen: Sighting, isAfterLoss: boolean, ctx: Context): Effect[] {
-  const { life } = c;
-  if (isCalling(life)) return [];
-  switch (life.phase) {
+export function onObserved(c: ManagedContainer, seen: ObservedState, isAfterLoss: boolean, ctx: Context): Effect[] {
+  const { lifecycle } = c;
+  if (isCalling(lifecycle)) return [];
+  switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
     case 'creating':
     case 'starting':
       return onUnknownOutcome(c, seen, ctx);
     case 'running':
-      if (seen.state !== 'up') return onDown(c, life, seen, isAfterLoss, ctx);
+      if (seen.state !== 'up') return onDown(c, lifecycle, seen, isAfterLoss, ctx);
       return c.checkedBy === 'agent' ? [] : onHealth(c, seen.health, ctx);
     case 'stopping':
-      if (seen.state === 'up') return toStopping(c, seen.engineId, life.next);
-      return afterStop(c, { next: life.next, engineId: seen.engineId }, ctx);
+      if (seen.state === 'up') return toStopping(c, seen.engineId, lifecycle.next);
+      return afterStop(c, { next: lifecycle.next, engineId: seen.engineId }, ctx);
     case 'stopped':
     case 'backoff':
     case 'completed':
-      return seen.state === 'up' ? toRunningByHand(c, seen.engineId, seen.startedAtMs, ctx) : [];
-    case 'burying':
-      return toBurying(c, seen.engineId, life.reason);
+      return seen.state === 'up' ? toRunningExternally(c, seen.engineId, seen.startedAtMs, ctx) : [];
+    case 'discarding':
+      return toDiscarding(c, seen.engineId, lifecycle.reason);
     case 'removing':
-      return toRemoving(c, seen.engineId, life.why);
+      return toRemoving(c, seen.engineId, lifecycle.why);
     // Left over from a create whose response was lost. Its resources are already released, so it must not run.
     case 'failed':
       return [{ type: 'remove', call: NO_CALL, engineId: seen.engineId, graceMs: graceMs(c) }];
     case 'removed':
       return [];
     default:
-      return assertNever(life);
+      return assertNever(lifecycle);
   }
 }
 
 /** Resumes from the observed state after the response to a create or start was lost. */
-function onUnknownOutcome(c: ManagedContainer, seen: Sighting, ctx: Context): Effect[] {
+function onUnknownOutcome(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] {
   if (seen.state === 'up') return onStarted(c, seen.engineId, seen.startedAtMs, ctx);
   return onCreated(c, seen.engineId, ctx);
 }
 
 /** Handles a running container that is found stopped. After an engine outage, this does not count as a failure. */
-function onDown(c: ManagedContainer, running: Running, seen: Sighting, isAfterLoss: boolean, ctx: Context): Effect[] {
-  if (isAfterLoss) return onFallen(c, seen, ctx);
+function onDown(
+  c: ManagedContainer,
+  running: Running,
+  seen: ObservedState,
+  isAfterLoss: boolean,
+  ctx: Context,
+): Effect[] {
+  if (isAfterLoss) return onStoppedInOutage(c, seen, ctx);
   c.isOomSeen ||= seen.isOomKilled;
   return onExit(c, { ...running, engineId: seen.engineId }, seen.exitCode, ctx);
 }
 
 /** Handles a container that stopped while the engine, host or agent was down. The restart policy applies, with no delay or penalty. */
-export function onFallen(c: ManagedContainer, seen: Sighting, ctx: Context): Effect[] {
+export function onStoppedInOutage(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] {
   c.lastExit = { code: seen.exitCode, isOomKilled: false };
   if (c.wanted === 'stopped') return toStopped(c, seen.engineId);
-  switch (verdict(c.identity.spec.restart ?? 'always', seen.exitCode)) {
+  switch (restartDecision(c.identity.spec.restart ?? 'always', seen.exitCode)) {
     case 'restart':
       c.restarts += 1;
       return toStarting(c, seen.engineId, ctx);
@@ -81,16 +87,16 @@ export function onFallen(c: ManagedContainer, seen: Sighting, ctx: Context): Eff
       return toCompleted(c, seen.engineId);
     case 'failed': {
       const detail = `exited with code ${seen.exitCode} while the engine was away, and its restart policy is never`;
-      return toBurying(c, seen.engineId, { code: 'container-exited', detail });
+      return toDiscarding(c, seen.engineId, { code: 'container-exited', detail });
     }
   }
 }
 
 /** Handles a container that does not exist on the engine. */
 export function onAbsent(c: ManagedContainer, ctx: Context): Effect[] {
-  const { life } = c;
-  if (isCalling(life)) return [];
-  switch (life.phase) {
+  const { lifecycle } = c;
+  if (isCalling(lifecycle)) return [];
+  switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
     case 'creating':
@@ -101,15 +107,15 @@ export function onAbsent(c: ManagedContainer, ctx: Context): Effect[] {
     case 'stopped':
     case 'backoff':
     case 'completed':
-      return toRemovedByHand(c);
-    case 'burying':
-      return toFailed(c, life.reason, ctx);
+      return toRemovedExternally(c);
+    case 'discarding':
+      return toFailed(c, lifecycle.reason, ctx);
     case 'removing':
-      return toRemoved(c, 'container.removed', `is removed (${life.why})`);
+      return toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
     case 'failed':
     case 'removed':
       return [];
     default:
-      return assertNever(life);
+      return assertNever(lifecycle);
   }
 }

@@ -1,6 +1,6 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import type { Store } from '../mesh/store.ts';
-import type { Wanted } from './core/container.ts';
+import type { DesiredState } from './core/container.ts';
 
 const PREFIX = 'wanted/';
 const STOPPED = new TextEncoder().encode('stopped');
@@ -9,7 +9,7 @@ const STOPPED = new TextEncoder().encode('stopped');
  * Persists which containers users have stopped, so that they stay stopped after an agent or host restart. Docker labels cannot
  * store this because they are immutable. Only stopped containers have an entry.
  */
-export class WantedStates {
+export class DesiredStateStore {
   readonly #store: Store;
   readonly #stopped = new Set<ContainerId>();
 
@@ -21,12 +21,12 @@ export class WantedStates {
     for await (const [key] of this.#store.entries(PREFIX)) this.#stopped.add(key.slice(PREFIX.length) as ContainerId);
   }
 
-  get(id: ContainerId): Wanted {
+  get(id: ContainerId): DesiredState {
     return this.#stopped.has(id) ? 'stopped' : 'running';
   }
 
   /** Resolves once the state is on disk. If the write fails, the state is unchanged and the call can be retried. */
-  async set(id: ContainerId, wanted: Wanted): Promise<void> {
+  async set(id: ContainerId, wanted: DesiredState): Promise<void> {
     if (wanted === this.get(id)) return;
     const key = PREFIX + id;
     if (wanted === 'stopped') {

@@ -1,0 +1,40 @@
+import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
+import type { PortKey } from '../placement/core/ports.ts';
+import type { Machine, MachineFacts } from './machine.ts';
+
+/** A machine whose properties are set by the test. */
+export class FakeMachine implements Machine {
+  readonly taken = new Set<PortKey>();
+  busyTasks = 1;
+  inventory: HostInventory = {};
+  readonly #facts: MachineFacts;
+
+  constructor(facts: Partial<MachineFacts> = {}) {
+    this.#facts = {
+      memoryBytes: 4 * 1024 ** 3,
+      cores: 4,
+      arch: 'amd64',
+      os: 'linux',
+      distro: 'debian',
+      kernel: '6.1.0',
+      isVirtual: true,
+      ...facts,
+    };
+  }
+
+  async facts(): Promise<MachineFacts> {
+    return this.#facts;
+  }
+
+  async readInventory(section: keyof HostInventory): Promise<HostInventory> {
+    return section in this.inventory ? { [section]: this.inventory[section] } : {};
+  }
+
+  async takenPorts(): Promise<ReadonlySet<PortKey>> {
+    return new Set(this.taken);
+  }
+
+  runnable(): number {
+    return this.busyTasks;
+  }
+}
