@@ -1,14 +1,15 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import type { Outside, Screen } from './outside.ts';
-import { type AgentCommand, run } from './run.ts';
+import { runAgentCommand } from './commands/agent.ts';
+import type { Io, OutputStream } from './io.ts';
+import { run } from './run.ts';
 
-/** A terminal that says no size is taken for one of 80 by 24. */
-function screen(stream: NodeJS.WriteStream): Screen {
+/** Wraps stdout or stderr. A terminal that reports no size is assumed to be 80 by 24. */
+function outputStream(stream: NodeJS.WriteStream): OutputStream {
   return {
     write: (text) => {
       stream.write(text);
     },
-    hasRoom: () =>
+    whenWritable: () =>
       stream.writableNeedDrain ? new Promise((resolve) => stream.once('drain', () => resolve())) : Promise.resolve(),
     isTty: stream.isTTY === true,
     columns: () => stream.columns || 80,
@@ -16,7 +17,7 @@ function screen(stream: NodeJS.WriteStream): Screen {
   };
 }
 
-/** The second Ctrl-C ends the process at once, whatever hangs. */
+/** Calls back on the first Ctrl-C. A second Ctrl-C ends the process immediately, even if the command hangs. */
 function onInterrupt(callback: () => void): () => void {
   const first = () => {
     process.once('SIGINT', () => process.exit(exitCodes.interrupted));
@@ -26,10 +27,10 @@ function onInterrupt(callback: () => void): () => void {
   return () => process.removeListener('SIGINT', first);
 }
 
-const outside: Outside = {
+const io: Io = {
   env: process.env,
-  out: screen(process.stdout),
-  err: screen(process.stderr),
+  out: outputStream(process.stdout),
+  err: outputStream(process.stderr),
   in: process.stdin,
   onInterrupt,
   onResize: (callback) => {
@@ -38,17 +39,13 @@ const outside: Outside = {
   },
 };
 
-/** Loaded only when asked for: the agent takes many times longer to load than the client. */
-const agent: AgentCommand = async (words) => (await import('../daemon/main.ts')).agentCommand(words);
-
-// `shoal ps | head -1` closes the pipe early; that is no failure.
+// `shoal ps | head -1` closes the pipe early, which is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(exitCodes.ok);
   throw error;
 });
 
-const [noun, ...rest] = process.argv.slice(2);
-process.exitCode =
-  noun === 'agent' && rest[0] !== undefined && !/^(-h|--help|help)$/.test(rest[0])
-    ? await agent(rest)
-    : await run(process.argv.slice(2), outside, agent);
+const [command, ...args] = process.argv.slice(2);
+// `shoal agent` bypasses commander, which would take its --token-file for the global flag.
+const isAgentCommand = command === 'agent' && args[0] !== undefined && !/^(-h|--help|help)$/.test(args[0]);
+process.exitCode = isAgentCommand ? await runAgentCommand(args, io) : await run(process.argv.slice(2), io);

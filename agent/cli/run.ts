@@ -1,56 +1,58 @@
 import { type Command, CommanderError } from 'commander';
 import { exitCodes } from '../../protocol/errors.ts';
-import { CliFailure } from './failure.ts';
-import type { Outside } from './outside.ts';
-import { withCommandApart } from './parse/command-words.ts';
-import type { Perform, Work } from './perform.ts';
-import { buildProgram, usageExitCode } from './program.ts';
+import { CliError } from './cli-error.ts';
+import type { Handle, Handler } from './command-module.ts';
+import { commandModules } from './commands/index.ts';
+import { withFlagNames } from './flags/field-errors.ts';
+import type { Io } from './io.ts';
+import { separateExecCommand } from './parse/exec-args.ts';
+import { buildProgram } from './program.ts';
 import { type GlobalOptions, Session } from './session.ts';
 
-/** Runs the agent of this host; `agent/daemon/main.ts` in a process, a fake in a test. Returns its exit code. */
-export type AgentCommand = (words: string[]) => Promise<number>;
-
-/** Runs one command line (without the program's name) and returns its exit code. Never throws for an expected failure. */
-export async function run(argv: readonly string[], outside: Outside, agent: AgentCommand): Promise<number> {
-  let exitCode: number = exitCodes.ok;
+/** Runs one command line, given without the program name, and returns its exit code. Errors are printed, not thrown. */
+export async function run(argv: readonly string[], io: Io): Promise<number> {
+  const listings = commandModules.flatMap((module) => module.listings ?? []);
   let session: Session | undefined;
-  const perform: Perform = <Options>(command: Command, work: Work<Options>) => {
+  const handle: Handle = <Flags>(command: Command, handler: Handler<Flags>) => {
     command.action(async () => {
-      session = new Session(outside, command.optsWithGlobals<GlobalOptions>());
+      session = new Session(io, command.optsWithGlobals<GlobalOptions>(), listings);
       session.begin();
-      await work(session, command.opts() as Options, words(command));
-      if (session.exitCode !== exitCodes.ok) exitCode = session.exitCode;
+      try {
+        await handler(session, command.opts() as Flags, argumentsOf(command));
+      } catch (error) {
+        throw error instanceof CliError ? withFlagNames(error, command) : error;
+      }
     });
   };
-  const runAgent = async (rest: readonly string[]) => {
-    exitCode = await agent([...rest]);
-  };
-  const program = buildProgram({ outside, perform, runAgent });
+  const program = buildProgram(io, handle);
   try {
-    await program.parseAsync(argv.length === 0 ? ['help'] : withCommandApart(program, aliased(argv)), { from: 'user' });
-    return exitCode;
-  } catch (error) {
-    if (error instanceof CommanderError) return usageExitCode(error);
-    const reporter = session ?? new Session(outside, program.opts<GlobalOptions>());
-    const failure = error instanceof CliFailure ? error : session?.isLate === true ? late(error) : unexpected(error);
-    reporter.report(failure);
-    return failure.exitCode;
+    await program.parseAsync(separateExecCommand(program, expandAliases(argv)), { from: 'user' });
+    return session?.exitCode ?? exitCodes.ok;
+  } catch (thrown) {
+    // Commander has already printed its help or its error.
+    if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? exitCodes.ok : exitCodes.usage;
+    const error = toCliError(thrown, session?.isTimedOut === true);
+    (session ?? new Session(io, program.opts<GlobalOptions>(), listings)).report(error);
+    return error.exitCode;
   } finally {
     session?.end();
   }
 }
 
-/** `--version` is what people try first. */
-const aliased = (argv: readonly string[]): string[] =>
-  argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V') ? ['version'] : [...argv];
+/** Treats `shoal` as `shoal help`, and `shoal --version` as `shoal version`. */
+function expandAliases(argv: readonly string[]): readonly string[] {
+  if (argv.length === 0) return ['help'];
+  return argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V') ? ['version'] : argv;
+}
 
-/** The words of a command, variadic ones laid flat. */
-const words = (command: Command): string[] => command.processedArgs.flat().filter((word) => word !== undefined);
+/** Returns a command's positional arguments, with variadic ones flattened. */
+const argumentsOf = (command: Command): string[] => command.processedArgs.flat().filter((arg) => arg !== undefined);
 
-const late = (cause: unknown): CliFailure =>
-  new CliFailure(exitCodes.timedOut, 'not done within --timeout; what the mesh was asked to do goes on', { cause });
-
-function unexpected(error: unknown): CliFailure {
-  const message = error instanceof Error ? error.message : String(error);
-  return new CliFailure(exitCodes.failed, `unexpected: ${message}`, { next: 'repeat it with --debug', cause: error });
+function toCliError(cause: unknown, isTimedOut: boolean): CliError {
+  if (cause instanceof CliError) return cause;
+  if (isTimedOut) {
+    return new CliError(exitCodes.timedOut, '--timeout expired; any change already submitted continues', { cause });
+  }
+  const message = `unexpected error: ${cause instanceof Error ? cause.message : String(cause)}`;
+  return new CliError(exitCodes.failed, message, { next: 'run the command again with --debug', cause });
 }

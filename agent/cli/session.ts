@@ -1,151 +1,156 @@
 import picocolors from 'picocolors';
 import { exitCodes } from '../../protocol/errors.ts';
+import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';
 import { resolveTarget } from './client/target.ts';
-import { type CliFailure, usage } from './failure.ts';
-import type { Outside } from './outside.ts';
+import { Transport } from './client/transport.ts';
+import type { Listing } from './command-module.ts';
+import type { Io } from './io.ts';
 import { printable, printableJson } from './view/format.ts';
 import { type Paint, paintWith } from './view/paint.ts';
 import { type Column, tableLines } from './view/table.ts';
 
-/** Options that every command understands. */
+/** The flags that every command accepts. */
 export interface GlobalOptions {
   readonly context?: string;
   readonly api?: string;
   readonly tokenFile?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
-  /** `--no-color` makes it false. */
+  /** `--no-color` sets this to false. */
   readonly color: boolean;
   readonly debug?: boolean;
   /** Milliseconds. */
   readonly timeout?: number;
 }
 
-/** How long one request may take. Milliseconds. */
 const REQUEST_TIMEOUT_MS = 30_000;
-/** The longest that a timer can wait. */
+/** The longest delay that `setTimeout` supports. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
-/** One run of one command: what was asked, where answers go, and the way to the mesh. */
+/** The state of one command run: its global options, its output and its API client. */
 export class Session {
-  readonly outside: Outside;
+  readonly io: Io;
   readonly options: GlobalOptions;
-  /** Colours are wanted, and somebody is there to see them. */
+  readonly listings: readonly Listing[];
+  /** Whether stdout is a terminal and colors are not disabled. */
   readonly hasColor: boolean;
   readonly paint: Paint;
   readonly #ending = new AbortController();
-  /** What the process ends with when the command has done its part. */
+  /** The exit code to use if the handler returns normally. */
   exitCode: number = exitCodes.ok;
-  /** --timeout has ended it. */
-  isLate = false;
+  /** Whether --timeout has expired. */
+  isTimedOut = false;
   #api: Promise<Api> | undefined;
   #deadline: NodeJS.Timeout | undefined;
 
-  constructor(outside: Outside, options: GlobalOptions) {
-    this.outside = outside;
+  constructor(io: Io, options: GlobalOptions, listings: readonly Listing[]) {
+    this.io = io;
+    this.listings = listings;
     this.options = options;
     this.hasColor = this.#wantsColor();
     this.paint = paintWith(picocolors.createColors(this.hasColor));
   }
 
-  /** Aborted when the command is over or interrupted. */
+  /** Aborted when the command ends, times out or is interrupted. */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
-  /** Starts the time that --timeout gives the whole command. */
+  /** Starts the --timeout timer. */
   begin(): void {
     const { timeout } = this.options;
     if (timeout === undefined) return;
-    if (timeout < 1) throw usage('--timeout must be longer than nothing');
+    if (timeout < 1) throw usageError('--timeout must be greater than 0');
     const expire = () => {
-      this.isLate = true;
+      this.isTimedOut = true;
       this.end();
     };
     this.#deadline = setTimeout(expire, Math.min(timeout, TIMER_MAX_MS));
   }
 
-  /** Ends everything under way. */
+  /** Aborts all requests and streams. */
   end(): void {
     clearTimeout(this.#deadline);
     this.#ending.abort();
   }
 
-  /** The way to the mesh; the configuration is read when it is first needed. */
+  /** Returns the API client. The configuration is read on the first call. */
   api(): Promise<Api> {
     this.#api ??= this.#connect();
     return this.#api;
   }
 
-  /** Data, one line. */
+  /** Prints one line of data to stdout. */
   print(line: string): void {
-    this.outside.out.write(`${line}\n`);
+    this.io.out.write(`${line}\n`);
   }
 
-  /** Talk, one line; silent with -q and --json. */
-  say(line: string): void {
-    if (this.options.quiet !== true && this.options.json !== true) this.outside.err.write(`${line}\n`);
+  /** Prints a status message to stderr, unless -q or --json is set. */
+  info(line: string): void {
+    if (this.options.quiet !== true && this.options.json !== true) this.io.err.write(`${line}\n`);
   }
 
-  /** Talk: the command to try next. */
+  /** Prints the command to try next, as a status message. */
   suggest(command: string): void {
-    this.say(this.paint('dim', `next: ${command}`));
+    this.info(this.paint('dim', `next: ${command}`));
   }
 
   json(value: unknown): void {
     this.print(printableJson(JSON.stringify(value, undefined, 2)));
   }
 
-  /** The end of a change: a sentence, or with --json what was answered. */
-  done(sentence: string, answer: unknown = {}): void {
-    if (this.options.json === true) this.json(answer);
-    else this.say(sentence);
+  /** Reports a completed change: as a status message, or with --json as the API's response. */
+  done(message: string, response: unknown = {}): void {
+    if (this.options.json === true) this.json(response);
+    else this.info(message);
   }
 
-  /** One line of a stream. */
+  /** Prints one item of a stream as a line of JSON. */
   jsonLine(value: unknown): void {
     this.print(printableJson(JSON.stringify(value)));
   }
 
   lines(lines: readonly string[]): void {
-    for (const line of lines) this.print(printableButColours(line));
+    for (const line of lines) this.print(printableWithColors(line));
   }
 
-  /** A list: JSON with --json, the keys alone with -q, else a table; `empty` says what an empty list means. */
+  /** Prints a list as a table, as JSON with --json, or as keys with -q. `empty` is the message for an empty table. */
   table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], key: (row: Row) => string, empty: string): void {
     if (this.options.json === true) this.json(rows);
     else if (this.options.quiet === true) for (const row of rows) this.print(key(row));
-    else if (rows.length === 0) this.say(empty);
+    else if (rows.length === 0) this.info(empty);
     else this.lines(tableLines(columns, rows, this.paint));
   }
 
-  /** The end of a failed command: what, why, what to do. */
-  report(failure: CliFailure): void {
+  /** Prints an error with its details and next step. */
+  report(failure: CliError): void {
     if (this.options.json === true && failure.problem !== undefined) this.jsonLine(failure.problem);
-    const { err } = this.outside;
+    const { err } = this.io;
     err.write(`${this.paint('bad', 'error')}: ${printable(failure.message).replaceAll('\n', '\n  ')}\n`);
-    for (const line of failure.lines) err.write(`  ${printableButColours(line)}\n`);
+    for (const line of failure.lines) err.write(`  ${printableWithColors(line)}\n`);
     if (failure.next !== '') err.write(`next: ${printable(failure.next)}\n`);
     if (this.options.debug === true) err.write(`${failure.stack ?? ''}\n${String(failure.cause ?? '')}\n`);
   }
 
   async #connect(): Promise<Api> {
     const { debug } = this.options;
-    return new Api(await resolveTarget(this.options, this.outside.env), {
+    const transport = new Transport(await resolveTarget(this.options, this.io.env), {
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
-      trace: (line) => debug === true && this.outside.err.write(`debug: ${printable(line)}\n`),
+      trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       signal: this.signal,
+      listings: this.listings,
     });
+    return new Api(transport);
   }
 
   #wantsColor(): boolean {
-    const { env, out } = this.outside;
+    const { env, out } = this.io;
     return this.options.color && out.isTty && !env.NO_COLOR && env.TERM !== 'dumb' && this.options.json !== true;
   }
 }
 
-/** Lines of ours carry colours; everything in them that came from the network was made printable before. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: SGR colour sequences start with ESC
+/** Matches escapes other than colors. Views add the colors, after they have sanitized any text from the network. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: SGR color sequences start with ESC
 const OTHER_ESCAPES = /\u001b(?!\[[0-9;]*m)/g;
-const printableButColours = (line: string): string => line.replace(OTHER_ESCAPES, '');
+const printableWithColors = (line: string): string => line.replace(OTHER_ESCAPES, '');

@@ -1,2 +1,2 @@
-/** Line diffs, imported by those who need them when they need them; see `yaml.ts`. */
+/** Re-exports `diff` for dynamic imports. See `yaml.ts` for the reason. */
 export { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';

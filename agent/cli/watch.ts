@@ -1,8 +1,8 @@
 import { exitCodes } from '../../protocol/errors.ts';
 import { type AppOperation, isAppOperation, type Operation } from '../../protocol/schemas/operation.ts';
-import { type Api, route } from './client/api.ts';
+import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
+import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';
-import { CliFailure, exitCodeOf, nextStep, problemSentence } from './failure.ts';
 import type { Session } from './session.ts';
 import { hostNames, refusalLines } from './view/decision.ts';
 import { printableLine } from './view/format.ts';
@@ -12,46 +12,46 @@ import { OperationLines } from './view/operation-lines.ts';
 
 export interface WatchOptions {
   /**
-   * Also until a rollout is where it was asked to wait, such as after its canaries; `anew`: it was let go on, which the first thing
-   * told may not know yet.
+   * Also stops watching when a rollout is held, for example after its canaries. Use `next` after `rollout continue`:
+   * the first update may still show the hold that was just released.
    */
-  readonly untilHeld?: 'now' | 'anew' | undefined;
-  /** People asked for its end: then that is no failure. */
-  readonly isCalledOff?: boolean | undefined;
+  readonly untilHeld?: 'now' | 'next' | undefined;
+  /** Treats a cancelled operation as success, because the user asked to abort it. */
+  readonly isCancelExpected?: boolean | undefined;
 }
 
-/** The clock in the live view moves this often. Milliseconds. */
+/** How often the elapsed time in the live view is redrawn. */
 const TICK_MS = 1_000;
 
 /**
  * Follows an operation until it ends, showing each change. Ctrl-C and --timeout leave the operation running.
  *
- * @throws CliFailure with the exit code of the operation's problem, 7 after --timeout, 130 after Ctrl-C
+ * @throws CliError with the exit code of the operation's problem, 7 after --timeout, 130 after Ctrl-C
  */
 export async function watchOperation(
   session: Session,
   id: string,
-  { untilHeld, isCalledOff }: WatchOptions = {},
+  { untilHeld, isCancelExpected }: WatchOptions = {},
 ): Promise<Operation> {
   const api = await session.api();
   const display = chooseDisplay(session);
   const again = `shoal op watch ${id}`;
   let isInterrupted = false;
-  const release = session.outside.onInterrupt(() => {
+  const release = session.io.onInterrupt(() => {
     isInterrupted = true;
     session.end();
   });
   try {
     const last = await follow(api, id, display.show, { signal: session.signal, untilHeld });
     display.end();
-    return concluded(session, last, isCalledOff);
+    return reportOutcome(session, last, isCancelExpected);
   } catch (error) {
     display.end();
     if (isInterrupted) {
-      throw new CliFailure(exitCodes.interrupted, `no longer watching; operation ${id} continues`, { next: again });
+      throw new CliError(exitCodes.interrupted, `stopped watching; operation ${id} is still running`, { next: again });
     }
-    if (session.isLate) {
-      throw new CliFailure(exitCodes.timedOut, `operation ${id} has not ended in time; it continues`, { next: again });
+    if (session.isTimedOut) {
+      throw new CliError(exitCodes.timedOut, `--timeout expired; operation ${id} is still running`, { next: again });
     }
     throw error;
   } finally {
@@ -59,7 +59,7 @@ export async function watchOperation(
   }
 }
 
-/** Reads the operation's events, from another member when one goes away, until it has ended. */
+/** Reads the operation's updates until it ends or is held. Switches to another member if the stream breaks. */
 async function follow(
   api: Api,
   id: string,
@@ -67,16 +67,17 @@ async function follow(
   { signal, untilHeld }: Pick<WatchOptions, 'untilHeld'> & { readonly signal: AbortSignal },
 ): Promise<Operation> {
   let mayBeHeld = untilHeld === 'now';
-  for await (const message of reconnecting(() => api.stream(route`/v1/operations/${id}/events`), signal)) {
+  const open = () => api.stream('watchOperation', { params: { operation: id } });
+  for await (const message of reconnecting(open, signal)) {
     if (message.event === 'end') break;
     if (message.event !== 'operation') continue;
-    const operation = JSON.parse(message.data) as Operation;
+    const operation = message.data;
     show(operation);
     if (operation.state !== 'running') return operation;
     if (mayBeHeld && isHeld(operation)) return operation;
-    mayBeHeld ||= untilHeld === 'anew' && !isHeld(operation);
+    mayBeHeld ||= untilHeld === 'next' && !isHeld(operation);
   }
-  throw new CliFailure(exitCodes.unreachable, `nobody tells how operation ${id} goes on; it may continue`, {
+  throw new CliError(exitCodes.unreachable, `lost the updates of operation ${id}; it may still be running`, {
     next: `shoal op watch ${id}`,
   });
 }
@@ -89,17 +90,17 @@ interface Display {
 }
 
 function chooseDisplay(session: Session): Display {
-  const { outside, options } = session;
+  const { io, options } = session;
   if (options.json === true) return { show: (operation) => session.jsonLine(operation), end: () => {} };
   if (options.quiet === true) return { show: () => {}, end: () => {} };
-  if (outside.out.isTty && outside.env.TERM !== 'dumb') return liveDisplay(session);
+  if (io.out.isTty && io.env.TERM !== 'dumb') return liveDisplay(session);
   const lines = new OperationLines();
   return { show: (operation) => session.lines(lines.next(operation)), end: () => {} };
 }
 
 function liveDisplay(session: Session): Display {
-  const area = new LiveArea(session.outside.out);
-  const { env } = session.outside;
+  const area = new LiveArea(session.io.out);
+  const { env } = session.io;
   const isUnicode = /utf-?8/i.test(env.LC_ALL || env.LC_CTYPE || env.LANG || '');
   let shown: Operation | undefined;
   const redraw = () => {
@@ -120,36 +121,36 @@ function liveDisplay(session: Session): Display {
   };
 }
 
-/** Says how it ended, if it did; a failure is thrown with what explains it. */
-function concluded(session: Session, operation: Operation, isCalledOff = false): Operation {
+/** Prints the outcome of a successful operation, and throws for a failed one. */
+function reportOutcome(session: Session, operation: Operation, isCancelExpected = false): Operation {
   if (operation.state === 'running') return operation;
   if (operation.state === 'succeeded') {
-    session.say(session.paint('good', `${operationTitle(operation)}: done`));
+    session.info(session.paint('good', `${operationTitle(operation)}: done`));
     return operation;
   }
-  if (isCalledOff && operation.problem?.code === 'cancelled') {
-    session.say(session.paint('good', `${operationTitle(operation)}: ${operation.problem.detail}`));
+  if (isCancelExpected && operation.problem?.code === 'cancelled') {
+    session.info(session.paint('good', `${operationTitle(operation)}: ${operation.problem.detail}`));
     return operation;
   }
-  throw operationFailure(session, operation);
+  throw operationError(session, operation);
 }
 
-/** The failure of an ended operation: its problem, what failed where, the last round's refusals, the next step. */
-export function operationFailure(session: Session, operation: Operation): CliFailure {
+/** Builds the error for a failed operation from its problem, its failed replicas and the last auction's refusals. */
+export function operationError(session: Session, operation: Operation): CliError {
   const problem = operation.problem ?? {
     code: operation.state === 'cancelled' ? 'cancelled' : 'internal',
     title: operation.state === 'cancelled' ? 'Cancelled' : 'The operation failed',
     detail: '',
   };
-  const what = `${operationTitle(operation)} ${operation.state}: ${problemSentence(problem)}`;
-  // What came too late has ended all the same: nothing goes on.
+  const what = `${operationTitle(operation)} ${operation.state}: ${formatProblem(problem)}`;
+  // Exit code 7 would mean that the operation is still running, but this one has ended.
   const exitCode = problem.code === 'timeout' ? exitCodes.failed : exitCodeOf(problem.code);
   if (!isAppOperation(operation)) {
-    // The problem names the hosts.
-    return new CliFailure(exitCode, what, { next: `shoal op show ${operation.id}` });
+    // The problem's detail already names the hosts.
+    return new CliError(exitCode, what, { next: `shoal op show ${operation.id}` });
   }
   const names = hostNames(operation);
-  // The same may have happened several times.
+  // A replica can fail in the same way several times.
   const failures = new Set(
     operation.failures.map(
       (failure) =>
@@ -159,25 +160,26 @@ export function operationFailure(session: Session, operation: Operation): CliFai
   const refusals = operation.decisions.at(-1)?.refusals ?? [];
   const explained = problem.code === 'unplaceable' && refusals.length > 0 ? refusalLines(refusals, session.paint) : [];
   const lines = [...failures, ...explained];
-  return new CliFailure(exitCode, what, { lines, next: adviceFor(problem.code, operation) });
+  return new CliError(exitCode, what, { lines, next: adviceFor(problem.code, operation) });
 }
 
 function adviceFor(code: string, operation: AppOperation): string {
   const name = `${operation.group}/${operation.app}`;
-  // A version that the operation made is gone with it.
+  // A version that this operation created was deleted when it failed.
   const version = operation.created?.version === true ? undefined : operation.version;
   switch (code) {
     case 'unplaceable':
       return operation.rollout === undefined
-        ? `shoal why ${operation.id}   (then fewer replicas, less --memory, or another host)`
-        : `shoal why ${operation.id}   (then room for one more, or old containers that stop first: --max-surge 0 --max-unavailable 1)`;
+        ? `shoal why ${operation.id}   (then reduce --replicas or --memory, or add a host)`
+        : `shoal why ${operation.id}   (then free up capacity for one more replica, or stop old containers first: --max-surge 0 --max-unavailable 1)`;
     case 'image-not-found':
     case 'container-exited':
     case 'container-unhealthy':
     case 'create-failed':
-      if (version === undefined) return `mend it and deploy again; told again by: shoal op show ${operation.id}`;
+      if (version === undefined)
+        return `fix the cause and deploy again; to see this error again: shoal op show ${operation.id}`;
       if (code === 'image-not-found')
-        return `mend what the pull failed at, or name another image: shoal deploy ${name} --from ${version} --image IMAGE`;
+        return `fix the pull error, or use another image: shoal deploy ${name} --from ${version} --image IMAGE`;
       return code === 'create-failed' ? `shoal version show ${name} ${version}` : `shoal logs ${name} --previous`;
     case 'cancelled':
     case 'superseded':

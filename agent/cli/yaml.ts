@@ -1,5 +1,5 @@
 /**
- * YAML, imported by those who need it when they need it. Not the package itself: the bundler gives a dynamic import of that no
- * named exports.
+ * Re-exports `yaml` for dynamic imports, which keep it out of the CLI's startup. Importing the package itself
+ * dynamically does not work: the bundler would give it no named exports.
  */
 export { parse, stringify } from 'yaml';

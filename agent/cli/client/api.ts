@@ -1,242 +1,157 @@
 import { randomUUID } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type ApiArgs,
+  type ApiEvent,
+  type ApiItem,
+  type ApiLine,
+  type ApiResponse,
+  buildRequest,
+  type CallRoute,
+  decodeEvent,
+  type LinesRoute,
+  type ListRoute,
+  type RouteName,
+  type StreamRoute,
+  type UntypedRequest,
+} from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { problemOf } from '../../../protocol/problem.ts';
-import { ApiFailure, CliFailure, hasCode } from '../failure.ts';
-import { exchange, NotConnected, readBody, readBytes } from './exchange.ts';
-import { readProblem } from './read-problem.ts';
-import { parseSse, type SseMessage } from './sse.ts';
-import type { Target } from './target.ts';
+import { CliError, hasCode } from '../cli-error.ts';
+import { readBody, readBytes } from './send-request.ts';
+import { parseSse } from './sse.ts';
+import { BODY_MAX_BYTES, type Transport } from './transport.ts';
 
-const BODY_MAX_BYTES = 64 * 1024 * 1024;
 const PAGES_MAX = 1_000;
-/** Rounds over all addresses before giving up. */
-const ROUNDS = 3;
-const BACKOFF_MS = 150;
-const TUNNEL = 'ssh -L 7420:127.0.0.1:7420 HOST';
 
-export interface ApiOptions {
-  /** How long one request may take on one member. Milliseconds. */
-  readonly requestTimeoutMs: number;
-  /** Told about every try; for --debug. */
-  readonly trace: (line: string) => void;
-  /** Ends everything under way. */
-  readonly signal: AbortSignal;
+interface RequestOptions {
+  /** The ETag from an earlier read. The change fails if the resource has been modified since. */
+  readonly ifMatch?: string | undefined;
+  /** The id of the last event received, to resume a stream. */
+  readonly lastEventId?: string | undefined;
+  /** Allows retrying a POST whose route takes no `Idempotency-Key`. Set it only if running it twice is harmless. */
+  readonly isSafeToRetry?: boolean;
 }
 
-export type Query = Readonly<Record<string, string | number | undefined>>;
-type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+type Args<N extends RouteName> = ApiArgs<N, RequestOptions>;
+type Request = UntypedRequest & RequestOptions;
 
-export interface Answer {
+/** A JSON response with the metadata that commands use. */
+export interface ApiResult<Body = unknown> {
   readonly status: number;
-  readonly body: unknown;
-  /** Path of the operation that goes on, from `Location` of a 202. */
+  readonly body: Body;
+  /** The operation that the request started, from the `Location` header of a 202 response. */
   readonly operationId: string | undefined;
-  /** Of what was read; given back as `ifMatch` it guards a change of that. */
   readonly etag: string | undefined;
 }
 
-/** The HTTP API of a mesh: any member may answer, so the next address is tried when one does not. */
+/**
+ * The typed client for the HTTP API. Routes are named by their OpenAPI `operationId`.
+ *
+ * Responses are not validated: an agent that we trust with our token is also trusted to follow its own API. Every
+ * method throws an `ApiError` for an error response, and a `CliError` with exit code 5 if no member responds.
+ */
 export class Api {
-  readonly target: Target;
-  readonly #options: ApiOptions;
-  /** Index of the address that answered last. */
-  #favourite = 0;
+  readonly transport: Transport;
 
-  constructor(target: Target, options: ApiOptions) {
-    this.target = target;
-    this.#options = options;
+  constructor(transport: Transport) {
+    this.transport = transport;
   }
 
-  /** Types are those of `protocol/schemas`: an agent that holds our token is trusted to keep to its own API. */
-  async get<T>(path: string, query: Query = {}): Promise<T> {
-    return (await this.send('GET', withQuery(path, query))).body as T;
+  /** Sends a request and returns the response body. */
+  async call<N extends CallRoute>(name: N, ...args: Args<N>): Promise<ApiResponse<N>> {
+    return (await this.send(name, ...args)).body;
   }
 
-  /** What is there before a change, if anything; the ETag, given back, keeps the change from undoing somebody else's. */
-  async find<T>(path: string): Promise<{ readonly item?: T; readonly etag?: string | undefined }> {
+  /** Sends a request and returns the response body with its status, ETag and operation id. */
+  send<N extends CallRoute>(name: N, ...[request]: Args<N>): Promise<ApiResult<ApiResponse<N>>> {
+    return this.#json(name, request);
+  }
+
+  /** Reads a resource and its ETag. Both are absent if the resource does not exist. */
+  async find<N extends CallRoute>(
+    name: N,
+    ...args: Args<N>
+  ): Promise<{ readonly item?: ApiResponse<N>; readonly etag?: string | undefined }> {
     try {
-      const { body, etag } = await this.send('GET', path);
-      return { item: body as T, etag };
+      const { body, etag } = await this.send(name, ...args);
+      return { item: body, etag };
     } catch (error) {
       if (hasCode(error, 'not-found')) return {};
       throw error;
     }
   }
 
-  /** What a route gives that does not speak JSON. */
-  async bytes(path: string): Promise<Buffer> {
-    return readBytes(await this.#ask('GET', path, undefined, { accept: '*/*' }), BODY_MAX_BYTES);
-  }
-
-  /** All pages of a list. */
-  async list<T>(path: string, query: Query = {}): Promise<T[]> {
-    const items: T[] = [];
+  /** Returns the items of all pages of a list. */
+  async list<N extends ListRoute>(name: N, ...args: Args<N>): Promise<ApiItem<N>[]> {
+    const request: Request = args[0] ?? {};
+    const items: ApiItem<N>[] = [];
     let cursor: string | undefined;
     for (let page = 0; page < PAGES_MAX; page++) {
-      const body = await this.get<{ items?: T[]; nextCursor?: string | null }>(path, { ...query, cursor });
-      if (!Array.isArray(body?.items)) throw stranger(`${path} did not answer with a list`);
+      const query = { ...request.query, cursor };
+      const { body } = await this.#json<{ items?: ApiItem<N>[]; nextCursor?: string }>(name, { ...request, query });
+      if (!Array.isArray(body?.items)) throw notShoal(`${buildRequest(name, request).path} did not return a list`);
       items.push(...body.items);
-      if (!body.nextCursor) return items;
+      if (!body.nextCursor) break;
       cursor = body.nextCursor;
     }
     return items;
   }
 
-  /**
-   * Sends a request, and again when the connection fails: a POST carries a key by which the mesh knows it again.
-   *
-   * @throws ApiFailure when the mesh says no, CliFailure with exit code 5 when no member answers
-   */
-  send(method: Method, path: string, body?: unknown, ifMatch?: string): Promise<Answer> {
-    return this.#send(method, path, body, {
-      ...(method === 'POST' ? { 'idempotency-key': randomUUID() } : {}),
-      ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
-    });
-  }
-
-  /** A POST to a route that takes no such key: it is not repeated once a member may have got it. @throws as `send` */
-  sendOnce(path: string, body: unknown): Promise<Answer> {
-    return this.#send('POST', path, body, {});
-  }
-
-  async #send(method: Method, path: string, body: unknown, headers: Record<string, string>): Promise<Answer> {
-    const text = body === undefined ? undefined : JSON.stringify(body);
-    const answer = await this.#ask(method, path, text, {
-      accept: 'application/json',
-      ...(text === undefined ? {} : { 'content-type': 'application/json' }),
-      ...headers,
-    });
-    const location = /\/v1\/operations\/([^/?#]+)/.exec(answer.headers.location ?? '');
-    return {
-      status: answer.statusCode ?? 0,
-      body: parseBody(await readBody(answer, BODY_MAX_BYTES)),
-      operationId: location?.[1],
-      etag: answer.headers.etag,
-    };
-  }
-
-  /** Messages of a server-sent event stream until it ends. `lastEventId` resumes it. */
-  async *stream(path: string, query: Query = {}, lastEventId = ''): AsyncGenerator<SseMessage> {
-    const answer = await this.#ask('GET', withQuery(path, query), undefined, {
-      accept: 'text/event-stream',
-      ...(lastEventId === '' ? {} : { 'last-event-id': lastEventId }),
-    });
+  /** Yields server-sent events until the stream ends. */
+  async *stream<N extends StreamRoute>(name: N, ...[request]: Args<N>): AsyncGenerator<ApiEvent<N>> {
+    const response = await this.#open(name, request, 'text/event-stream');
     try {
-      yield* parseSse(answer, BODY_MAX_BYTES);
+      for await (const message of parseSse(response, BODY_MAX_BYTES)) yield decodeEvent<N>(message);
     } finally {
-      answer.destroy();
+      response.destroy();
     }
   }
 
-  /** Lines of an answer of JSON lines, as they come. */
-  async *jsonLines<T>(path: string, query: Query = {}): AsyncGenerator<T> {
-    for await (const line of this.lines(withQuery(path, query), 'application/x-ndjson')) yield JSON.parse(line) as T;
+  /** Yields the documents of a JSON Lines response as they arrive. */
+  async *jsonLines<N extends LinesRoute>(name: N, ...args: Args<N>): AsyncGenerator<ApiLine<N>> {
+    for await (const line of this.lines(name, 'application/x-ndjson', ...args)) yield JSON.parse(line);
   }
 
-  /** Lines of an answer of a type, as they come; empty ones are left out. */
-  async *lines(path: string, type: string): AsyncGenerator<string> {
-    const answer = await this.#ask('GET', path, undefined, { accept: type });
+  /** Yields the non-empty lines of a text response as they arrive. */
+  async *lines<N extends RouteName>(name: N, mediaType: string, ...[request]: Args<N>): AsyncGenerator<string> {
+    const response = await this.#open(name, request, mediaType);
     try {
-      for await (const line of createInterface({ input: answer, crlfDelay: Number.POSITIVE_INFINITY })) {
+      for await (const line of createInterface({ input: response, crlfDelay: Number.POSITIVE_INFINITY })) {
         if (line !== '') yield line;
       }
     } finally {
-      answer.destroy();
+      response.destroy();
     }
   }
 
-  /** Where a WebSocket of the member that answered last is. */
-  socketUrl(path: string): URL {
-    const { urls } = this.target;
-    const member = urls[this.#favourite % urls.length] ?? urls[0];
-    if (member === undefined) throw new CliFailure(exitCodes.unreachable, 'no member is known');
-    const url = new URL(member.pathname.replace(/\/$/, '') + path, member);
-    url.protocol = member.protocol === 'https:' ? 'wss:' : 'ws:';
-    return url;
+  /** Returns the raw response body. */
+  async bytes<N extends RouteName>(name: N, ...[request]: Args<N>): Promise<Buffer> {
+    return readBytes(await this.#open(name, request, '*/*'), BODY_MAX_BYTES);
   }
 
-  /** Text of a route outside `/v1`, from each address by itself; for `shoal doctor`. */
-  async probe(url: URL, path: string): Promise<{ readonly status: number; readonly text: string }> {
-    const answer = await this.#try(url, 'GET', path, undefined, { accept: '*/*' });
-    return { status: answer.statusCode ?? 0, text: await readBody(answer, BODY_MAX_BYTES) };
+  async #json<Body>(name: RouteName, request: Request | undefined): Promise<ApiResult<Body>> {
+    const response = await this.#open(name, request, 'application/json');
+    return {
+      status: response.statusCode ?? 0,
+      body: parseBody(await readBody(response, BODY_MAX_BYTES)) as Body,
+      operationId: /\/v1\/operations\/([^/?#]+)/.exec(response.headers.location ?? '')?.[1],
+      etag: response.headers.etag,
+    };
   }
 
-  async #ask(method: Method, path: string, body: string | undefined, headers: Record<string, string>) {
-    const { urls } = this.target;
-    const isRepeatable = method !== 'POST' || headers['idempotency-key'] !== undefined;
-    const tried = new Map<string, string>();
-    let refused: ApiFailure | undefined;
-    for (let attempt = 0; attempt < urls.length * ROUNDS; attempt++) {
-      const index = this.#favourite % urls.length;
-      const url = urls[index];
-      if (url === undefined) break;
-      if (attempt > 0 && attempt % urls.length === 0) await this.#pause(attempt / urls.length);
-      try {
-        const answer = await this.#try(url, method, path, body, headers);
-        if ((answer.statusCode ?? 0) < 400) return answer;
-        const failure = new ApiFailure(await readProblem(answer, BODY_MAX_BYTES), path);
-        if (failure.problem.code !== 'not-ready') throw failure;
-        refused = failure;
-        tried.set(url.origin, failure.message);
-      } catch (error) {
-        if (error instanceof ApiFailure || this.#options.signal.aborted) throw error;
-        if (!isRepeatable && !(error instanceof NotConnected)) throw unanswered(url, error);
-        tried.set(url.origin, connectionReason(error));
-      }
-      this.#favourite = index + 1;
-    }
-    if (refused !== undefined && tried.size === 1) throw refused;
-    throw unreachable(tried, this.target);
+  #open(name: RouteName, request: Request | undefined, accept: string): Promise<IncomingMessage> {
+    const { method, path, body, hasIdempotencyKey } = buildRequest(name, request);
+    const { ifMatch, lastEventId, isSafeToRetry = method !== 'POST' || hasIdempotencyKey } = request ?? {};
+    const headers = {
+      accept,
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+      ...(hasIdempotencyKey ? { 'idempotency-key': randomUUID() } : {}),
+      ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
+      ...(lastEventId === undefined ? {} : { 'last-event-id': lastEventId }),
+    };
+    return this.transport.send({ method, path, body, headers }, isSafeToRetry);
   }
-
-  async #try(url: URL, method: Method, path: string, body: string | undefined, headers: Record<string, string>) {
-    const isStream = headers.accept !== 'application/json' && headers.accept !== '*/*';
-    const { requestTimeoutMs, signal, trace } = this.#options;
-    const deadline = new AbortController();
-    const timer = setTimeout(
-      () => deadline.abort(new Error(`no answer within ${requestTimeoutMs} ms`)),
-      requestTimeoutMs,
-    );
-    timer.unref();
-    const full = new URL(url.pathname.replace(/\/$/, '') + path, url);
-    const { token } = this.target;
-    const auth: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    try {
-      const answer = await exchange(full, {
-        method,
-        body,
-        headers: { ...headers, ...auth, 'user-agent': 'shoal-cli' },
-        signal: AbortSignal.any([signal, deadline.signal]),
-        connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
-      });
-      trace(`${method} ${full.href} -> ${answer.statusCode}`);
-      if (isStream) clearTimeout(timer);
-      else answer.once('close', () => clearTimeout(timer));
-      return answer;
-    } catch (error) {
-      clearTimeout(timer);
-      trace(`${method} ${full.href} -> ${connectionReason(error)}`);
-      throw deadline.signal.aborted ? deadline.signal.reason : error;
-    }
-  }
-
-  /** Full jitter, doubling. */
-  async #pause(round: number): Promise<void> {
-    await sleep(Math.random() * BACKOFF_MS * 2 ** round, undefined, { signal: this.#options.signal });
-  }
-}
-
-/** `/v1/groups/${a}/apps/${b}` with its parts escaped. */
-export function route(strings: TemplateStringsArray, ...parts: readonly string[]): string {
-  return String.raw({ raw: strings }, ...parts.map(encodeURIComponent));
-}
-
-function withQuery(path: string, query: Query): string {
-  const wanted = new URLSearchParams();
-  for (const [key, value] of Object.entries(query)) if (value !== undefined) wanted.set(key, String(value));
-  return wanted.size === 0 ? path : `${path}?${wanted}`;
 }
 
 function parseBody(text: string): unknown {
@@ -244,43 +159,12 @@ function parseBody(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw stranger('the answer is not JSON', error);
+    throw notShoal('the response is not JSON', error);
   }
 }
 
-const stranger = (message: string, cause?: unknown): CliFailure =>
-  new CliFailure(exitCodes.failed, message, {
-    next: 'name the address of a Shoal API: --api URL, SHOAL_API, or shoal context add',
+const notShoal = (message: string, cause?: unknown): CliError =>
+  new CliError(exitCodes.failed, message, {
+    next: 'check that the address is a Shoal API: --api URL, SHOAL_API or shoal context add',
     cause,
   });
-
-function connectionReason(error: unknown): string {
-  if (error instanceof NotConnected) return connectionReason(error.cause);
-  if (error instanceof AggregateError) return error.errors.map(connectionReason).join(', ');
-  if (!(error instanceof Error)) return 'failed';
-  const code = 'code' in error ? String(error.code) : '';
-  if (code === 'ECONNREFUSED') return 'connection refused';
-  if (code === 'ECONNRESET') return 'connection broke';
-  return error.message === '' ? code || 'failed' : error.message;
-}
-
-const unanswered = (url: URL, cause: unknown): CliFailure =>
-  new CliFailure(
-    exitCodes.unreachable,
-    `${url.origin} did not answer (${connectionReason(cause)}): it may have been done`,
-    {
-      next: 'see whether it was done before you repeat the command',
-      cause,
-    },
-  );
-
-function unreachable(tried: ReadonlyMap<string, string>, target: Target): CliFailure {
-  const lines = [...tried].map(([origin, reason]) => `${origin}: ${reason}`);
-  const next =
-    target.source === 'this host'
-      ? `start the agent (systemctl status shoal), or reach that of another host: ${TUNNEL}`
-      : `shoal context ls   (a host answers nobody else unless its SHOAL_API_LISTEN says so; a tunnel: ${TUNNEL})`;
-  const message = 'no member of the mesh answers';
-  const problem = problemOf('host-unreachable', `${message}: ${lines.join('; ')}`);
-  return new CliFailure(exitCodes.unreachable, message, { lines, next, problem });
-}

@@ -1,17 +1,17 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { CliFailure, usage } from '../failure.ts';
+import { CliError, usageError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
 import { parseName } from '../parse/values.ts';
 
-/** How to reach one mesh: addresses of some members, and the file that holds the token. */
+/** The connection settings for one mesh: API addresses of some members, and the token file. */
 export interface Context {
   readonly api: readonly string[];
   readonly tokenFile?: string;
 }
 
-/** The meshes a person works with, and which of them is meant when nothing is said. */
+/** The user's saved contexts and the name of the default one. */
 export interface Contexts {
   readonly current?: string;
   readonly contexts: Readonly<Record<string, Context>>;
@@ -19,14 +19,14 @@ export interface Contexts {
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** `$XDG_CONFIG_HOME/shoal`, or `~/.config/shoal`. */
+/** Returns `$XDG_CONFIG_HOME/shoal`, or `~/.config/shoal`. */
 function configDirectory(env: Env): string {
   return join(env.XDG_CONFIG_HOME || join(env.HOME || '/', '.config'), 'shoal');
 }
 
 export const contextsPath = (env: Env): string => join(configDirectory(env), 'config.yaml');
 
-/** Reads the contexts; none when there is no file. */
+/** Reads the saved contexts. Returns none if the file does not exist. */
 export async function readContexts(env: Env): Promise<Contexts> {
   const path = contextsPath(env);
   let text: string;
@@ -34,18 +34,18 @@ export async function readContexts(env: Env): Promise<Contexts> {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return { contexts: {} };
-    throw new CliFailure(exitCodes.failed, `cannot read ${path}: ${systemReason(error)}`, { cause: error });
+    throw new CliError(exitCodes.failed, `cannot read ${path}: ${systemReason(error)}`, { cause: error });
   }
   const { parse } = await import('../yaml.ts');
   try {
-    return checked(parse(text, { maxAliasCount: 0 }));
+    return validate(parse(text, { maxAliasCount: 0 }));
   } catch (error) {
     const reason = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unreadable';
-    throw usage(`${path}: ${reason}`, 'mend the file, or remove it and run shoal context add');
+    throw usageError(`${path}: ${reason}`, 'fix the file, or remove it and run shoal context add');
   }
 }
 
-function checked(document: unknown): Contexts {
+function validate(document: unknown): Contexts {
   if (document === null) return { contexts: {} };
   if (!isMapping(document)) throw new TypeError('expected a mapping with contexts');
   const contexts: Record<string, Context> = {};
@@ -66,21 +66,21 @@ export async function writeContexts(env: Env, contexts: Contexts): Promise<void>
   writePrivate(contextsPath(env), stringify(contexts));
 }
 
-/** Keeps a token that was typed or piped in; returns the path of its file. */
-export function keepToken(env: Env, context: string, token: string): string {
+/** Saves a token in a private file and returns the file's path. */
+export function saveToken(env: Env, context: string, token: string): string {
   const path = join(configDirectory(env), 'tokens', parseName(context, 'context'));
   writePrivate(path, `${token}\n`);
   return path;
 }
 
-/** Writes a whole file that only its owner may read, at once: a reader sees the old one or the new one. */
+/** Atomically writes a file that only its owner can read. */
 export function writePrivate(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  const draft = `${path}.${process.pid}`;
-  writeFileSync(draft, text, { mode: 0o600 });
-  chmodSync(draft, 0o600);
-  renameSync(draft, path);
+  const temporary = `${path}.${process.pid}`;
+  writeFileSync(temporary, text, { mode: 0o600 });
+  chmodSync(temporary, 0o600);
+  renameSync(temporary, path);
 }
 
-export const noSuchContext = (name: string) =>
-  new CliFailure(exitCodes.notFound, `there is no context '${name}'`, { next: 'shoal context ls' });
+export const contextNotFound = (name: string) =>
+  new CliError(exitCodes.notFound, `context '${name}' not found`, { next: 'shoal context ls' });

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Written by install.sh for the agent; only root may read it. */
+/** The agent's systemd EnvironmentFile. install.sh writes it, and only root can read it. */
 const SETTINGS_FILE = '/etc/shoal/env';
 
-/** Settings of this host's agent as far as they can be known: of the environment, else of its file (systemd.exec, EnvironmentFile). */
+/** Returns the local agent's settings: its settings file, if readable, overridden by the environment. */
 export function hostSettings(env: Env, file = SETTINGS_FILE): Env {
   return { ...readSettings(file), ...env };
 }
@@ -19,7 +19,7 @@ function readSettings(file: string): Env {
   }
 }
 
-/** Where the agent of this host answers: one that listens on all addresses does so on the loopback one too. */
-export function ownApi({ SHOAL_API_LISTEN: listen = '127.0.0.1:7420' }: Env): string {
+/** Returns the local agent's API address. An agent that listens on all interfaces is reached through loopback. */
+export function localApiUrl({ SHOAL_API_LISTEN: listen = '127.0.0.1:7420' }: Env): string {
   return `http://${listen.replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:')}`;
 }

@@ -1,29 +1,29 @@
 import type { IncomingMessage } from 'node:http';
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import { readBody } from './exchange.ts';
+import { readBody } from './send-request.ts';
 
-/** The problem document of an answer that says no. Whoever it came from: what does not fit is left out. */
-export async function readProblem(answer: IncomingMessage, maxBytes: number): Promise<Problem> {
-  const status = answer.statusCode ?? 0;
-  const found = parseObject(await readBody(answer, maxBytes));
-  const text = (name: keyof Problem, instead: string): string => {
+/** Reads the problem document of an error response. Invalid fields are dropped, since a proxy may have sent it. */
+export async function readProblem(response: IncomingMessage, maxBytes: number): Promise<Problem> {
+  const status = response.statusCode ?? 0;
+  const found = parseObject(await readBody(response, maxBytes));
+  const text = (name: keyof Problem, fallback: string): string => {
     const value = found[name];
-    return typeof value === 'string' ? value : instead;
+    return typeof value === 'string' ? value : fallback;
   };
   const instance = text('instance', '');
   return {
     type: text('type', 'about:blank'),
-    title: text('title', `HTTP ${status} ${answer.statusMessage ?? ''}`.trim()),
+    title: text('title', `HTTP ${status} ${response.statusMessage ?? ''}`.trim()),
     status,
     detail: text('detail', ''),
     code: text('code', ''),
     retryable: found.retryable === true,
     ...(instance === '' ? {} : { instance }),
-    ...(Array.isArray(found.errors) ? { errors: found.errors.filter(isFault) } : {}),
+    ...(Array.isArray(found.errors) ? { errors: found.errors.filter(isFieldError) } : {}),
   };
 }
 
-/** The members of a JSON object; none when it is something else, such as a proxy's page. */
+/** Parses a JSON object. Returns an empty object for anything else, such as a proxy's HTML page. */
 function parseObject(text: string): { readonly [name: string]: unknown } {
   try {
     const value: unknown = JSON.parse(text);
@@ -33,7 +33,7 @@ function parseObject(text: string): { readonly [name: string]: unknown } {
   }
 }
 
-const isFault = (value: unknown): value is { pointer: string; detail: string } =>
+const isFieldError = (value: unknown): value is { pointer: string; detail: string } =>
   typeof value === 'object' &&
   value !== null &&
   'pointer' in value &&

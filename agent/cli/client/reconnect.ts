@@ -1,32 +1,30 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiFailure } from '../failure.ts';
-import type { SseMessage } from './sse.ts';
+import { ApiError } from '../cli-error.ts';
 
-/** Between two tries to go on after a stream broke. Milliseconds. */
-const PAUSE_MS = 500;
-/** Tries in a row without a message before giving up. */
-const TRIES_MAX = 30;
+const RETRY_DELAY_MS = 500;
+/** Consecutive attempts without an event, after which the stream is given up. */
+const ATTEMPTS_MAX = 30;
 
 /**
- * The messages of an event stream that is opened again whenever it breaks, on another member if need be. Ends when nobody
- * has sent anything for many tries.
+ * Yields the events of a stream and reopens it whenever it breaks, on another member if necessary. Returns after
+ * `ATTEMPTS_MAX` attempts in a row that brought no event.
  *
- * @param open opens the stream where it is to go on
- * @throws ApiFailure when the mesh says no, or why `signal` was aborted
+ * @param open opens the stream at the position to resume from
+ * @throws ApiError if the API rejects the request, SyntaxError if an event is not JSON, or the reason of `signal`
  */
-export async function* reconnecting(
-  open: () => AsyncIterable<SseMessage>,
+export async function* reconnecting<Event>(
+  open: () => AsyncIterable<Event>,
   signal: AbortSignal,
-): AsyncGenerator<SseMessage> {
-  for (let silent = 0; silent < TRIES_MAX; silent++) {
-    if (silent > 0) await sleep(PAUSE_MS, undefined, { signal });
+): AsyncGenerator<Event> {
+  for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
+    if (attempts > 0) await sleep(RETRY_DELAY_MS, undefined, { signal });
     try {
-      for await (const message of open()) {
-        silent = 0;
-        yield message;
+      for await (const event of open()) {
+        attempts = 0;
+        yield event;
       }
     } catch (error) {
-      if (error instanceof ApiFailure) throw error;
+      if (error instanceof ApiError || error instanceof SyntaxError) throw error;
     }
     signal.throwIfAborted();
   }

@@ -1,41 +1,35 @@
+import { createParser } from 'eventsource-parser';
+
 /** One message of a `text/event-stream`. */
 export interface SseMessage {
   readonly event: string;
   readonly data: string;
+  /** The last id that the stream sent, or an empty string. */
   readonly id: string;
 }
 
 /**
- * Parses server-sent events (WHATWG HTML, section 9.2.6): `event`, `data` and `id` fields; comments are heartbeats.
+ * Parses server-sent events from the chunks of a response.
  *
- * @param maxChars a message longer than this ends the stream with an error
+ * @throws RangeError if an unfinished message grows beyond `maxChars`
  */
 export async function* parseSse(chunks: AsyncIterable<Buffer | string>, maxChars: number): AsyncGenerator<SseMessage> {
   const decoder = new TextDecoder();
-  let rest = '';
-  let event = '';
-  let id = '';
-  let data: string[] = [];
-  let size = 0;
+  const parsed: SseMessage[] = [];
+  let lastId = '';
+  const parser = createParser({
+    maxBufferSize: maxChars,
+    onEvent: ({ event = 'message', data, id = lastId }) => {
+      lastId = id;
+      parsed.push({ event, data, id });
+    },
+    onError: (cause) => {
+      if (cause.type !== 'max-buffer-size-exceeded') return;
+      throw new RangeError(`a server-sent event is longer than ${maxChars} characters`, { cause });
+    },
+  });
   for await (const chunk of chunks) {
-    rest += typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true });
-    const lines = rest.split(/\r\n|\n|\r(?!$)/);
-    rest = lines.pop() ?? '';
-    if (rest.length > maxChars) throw new RangeError('a line of the event stream is too long');
-    for (const line of lines) {
-      if (line === '') {
-        if (data.length > 0) yield { event: event || 'message', data: data.join('\n'), id };
-        [event, data, size] = ['', [], 0];
-        continue;
-      }
-      const colon = line.indexOf(':');
-      const field = colon === -1 ? line : line.slice(0, colon);
-      const value = colon === -1 ? '' : line.slice(colon + 1).replace(/^ /, '');
-      if (field === 'event') event = value;
-      else if (field === 'id') id = value;
-      else if (field === 'data') data.push(value);
-      size += value.length;
-      if (size > maxChars) throw new RangeError('a message of the event stream is too long');
-    }
+    parser.feed(typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true }));
+    yield* parsed.splice(0);
   }
 }

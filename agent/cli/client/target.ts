@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { CliFailure, usage } from '../failure.ts';
+import { CliError, usageError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
-import { type Context, type Contexts, noSuchContext, readContexts } from './contexts.ts';
-import { hostSettings, ownApi } from './host-settings.ts';
+import { type Context, type Contexts, contextNotFound, readContexts } from './contexts.ts';
+import { hostSettings, localApiUrl } from './host-settings.ts';
 
-/** Which members to ask, in this order, and the secret to show them. */
+/** The API addresses to try, in order, and the token to send. */
 export interface Target {
   readonly urls: readonly URL[];
   readonly token: string | undefined;
-  /** Where all of it came from, for `shoal context show` and error messages. */
+  /** Where the addresses came from, for `shoal doctor` and error messages. */
   readonly source: string;
 }
 
@@ -24,14 +24,15 @@ const ADDRESSES_MAX = 32;
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Flags win over the environment, the environment over the current context, that over the agent of this host. */
+/** Chooses the mesh to talk to. The precedence is: flags, environment, current context, the local agent. */
 export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Target> {
   const named = flags.context ?? (flags.api === undefined ? env.SHOAL_CONTEXT : undefined);
   const addresses = flags.api ?? (flags.context === undefined ? env.SHOAL_API || undefined : undefined);
   const tokenFile = flags.tokenFile ?? (flags.context === undefined ? env.SHOAL_TOKEN_FILE || undefined : undefined);
   const chosen =
     addresses !== undefined && tokenFile !== undefined ? undefined : chooseContext(await readContexts(env), named);
-  const urls = addresses === undefined ? (chosen?.context.api ?? [ownApi(hostSettings(env))]) : addresses.split(',');
+  const urls =
+    addresses === undefined ? (chosen?.context.api ?? [localApiUrl(hostSettings(env))]) : addresses.split(',');
   return {
     urls: parseApiUrls(urls),
     token: readToken(tokenFile ?? chosen?.context.tokenFile),
@@ -45,23 +46,24 @@ function chooseContext(known: Contexts, named: string | undefined): { name: stri
   if (name === undefined) return undefined;
   const context = known.contexts[name];
   if (context !== undefined) return { name, context };
-  throw noSuchContext(name);
+  throw contextNotFound(name);
 }
 
-/** Checks addresses of members. A path is kept, so an agent behind a proxy can be reached. */
+/** Parses API addresses. An address may have a path, for an agent behind a proxy. */
 export function parseApiUrls(texts: readonly string[]): URL[] {
-  if (texts.length > ADDRESSES_MAX) throw usage(`at most ${ADDRESSES_MAX} API addresses`);
+  if (texts.length > ADDRESSES_MAX) throw usageError(`too many API addresses: the limit is ${ADDRESSES_MAX}`);
   return texts.map((text) => {
     const url = URL.parse(/^[a-z]+:\/\//i.test(text.trim()) ? text.trim() : `http://${text.trim()}`);
     if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:') || url.hostname === '') {
-      throw usage(`'${text}' is not an API address: write it like http://127.0.0.1:7420`);
+      throw usageError(`invalid API address '${text}': expected a URL such as http://127.0.0.1:7420`);
     }
-    if (url.username !== '' || url.password !== '') throw usage('an API address carries no password: use --token-file');
+    if (url.username !== '' || url.password !== '')
+      throw usageError('an API address must not contain credentials; use --token-file');
     return url;
   });
 }
 
-/** A file that was named must be there; the default one is used when it is. */
+/** Reads the token. A file that the user named must exist, but the default file may be missing. */
 function readToken(file: string | undefined): string | undefined {
   const path = file ?? DEFAULT_TOKEN_FILE;
   try {
@@ -71,13 +73,13 @@ function readToken(file: string | undefined): string | undefined {
     const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
     if (file === undefined && code === 'ENOENT') return undefined;
     if (file !== undefined || code !== 'EACCES') {
-      throw new CliFailure(exitCodes.usage, `cannot read the token file ${path}: ${systemReason(cause)}`, { cause });
+      throw new CliError(exitCodes.usage, `cannot read the token file ${path}: ${systemReason(cause)}`, { cause });
     }
-    const next = 'repeat it with sudo, or name a token that you may read: --token-file FILE';
-    throw new CliFailure(exitCodes.denied, `only root may read ${path}`, { next, cause });
+    const next = 'run the command with sudo, or use your own token: --token-file FILE';
+    throw new CliError(exitCodes.denied, `only root can read ${path}`, { next, cause });
   }
-  throw usage(
-    `${path} does not hold a token`,
-    'name the file of an API token: --token-file FILE   (an admin makes one: shoal credential create NAME -o FILE)',
+  throw usageError(
+    `${path} does not contain a valid token`,
+    'pass an API token with --token-file FILE   (an admin can create one: shoal credential create NAME -o FILE)',
   );
 }

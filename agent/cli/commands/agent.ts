@@ -1,31 +1,114 @@
+import { inspect, parseArgs } from 'node:util';
 import type { Command } from 'commander';
-import type { Perform } from '../perform.ts';
+import { errors, exitCodes, ShoalError } from '../../../protocol/errors.ts';
+import { CliError, nextStep, usageError } from '../cli-error.ts';
+import type { CommandModule, Handle } from '../command-module.ts';
+import type { Io } from '../io.ts';
+import { readText } from '../local-file.ts';
 
-/** Verbs of the agent, listed here for help and completion; `agent/daemon/main.ts` reads their words itself. */
-const VERBS = [
-  ['init', 'start a new mesh with this host as its first member', '[--name NAME] [--advertise ADDRESS]'],
-  ['join', 'make this host a member of a mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],
-  ['run', 'run the agent of this host in the foreground', '[--advertise ADDRESS]'],
+const TOKEN_MAX_BYTES = 64 * 1024;
+
+/** The subcommands with their descriptions and flags, for help and completion. */
+const SUBCOMMANDS = [
+  ['init', 'Create a new mesh with this host as its first member', '[--name NAME] [--advertise ADDRESS]'],
+  ['join', 'Join this host to an existing mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],
+  ['run', 'Run the agent in the foreground', '[--advertise ADDRESS]'],
 ] as const;
 
-export function addAgent(
-  program: Command,
-  perform: Perform,
-  runAgent: (words: readonly string[]) => Promise<void>,
-): void {
+const HELP = `Usage: shoal agent COMMAND [--data-dir DIR] [--name NAME] [--advertise ADDRESS]
+
+Commands:
+  init                     Create a new mesh with this host as its first member
+  join --token-file FILE   Join this host to the mesh that issued the token ("-" reads it from stdin)
+  run                      Run the agent in the foreground
+
+"run" reads its settings from these environment variables: SHOAL_DOCKER_SOCKET, SHOAL_API_LISTEN, SHOAL_MESH_LISTEN,
+SHOAL_ADVERTISE, SHOAL_REGISTRY_LISTEN, SHOAL_REGISTRY_TLS_LISTEN (with SHOAL_REGISTRY_TLS_CERT and
+SHOAL_REGISTRY_TLS_KEY), SHOAL_MIRROR_LISTEN, SHOAL_PIECES_LISTEN, SHOAL_IMAGES_QUOTA, SHOAL_MEMORY, SHOAL_CPU,
+SHOAL_RESERVE_MEMORY, SHOAL_LABELS, SHOAL_ZONE, SHOAL_HOST_PORTS, SHOAL_LOG_LEVEL.`;
+
+const options = {
+  'data-dir': { type: 'string' },
+  name: { type: 'string' },
+  advertise: { type: 'string' },
+  'token-file': { type: 'string' },
+  help: { type: 'boolean', short: 'h' },
+} as const;
+
+export const agentCommands: CommandModule = { add: addAgent };
+
+function addAgent(program: Command, handle: Handle): void {
   const agent = program
     .command('agent')
-    .description(
-      'the agent of this host (install.sh does this for you); its data is in /var/lib/shoal unless told otherwise',
-    );
-  for (const [verb, description, flags] of VERBS) {
+    .description('Set up and run the agent on this host (install.sh does this for you; data is in /var/lib/shoal)');
+  for (const [name, description, flags] of SUBCOMMANDS) {
     const command = agent
-      .command(verb)
+      .command(name)
       .description(description)
-      .argument('[words...]')
+      .argument('[args...]')
       .usage(`${flags} [--data-dir DIR]`)
       .allowUnknownOption()
       .helpOption(false);
-    perform(command, (_session, _flags, words) => runAgent([verb, ...words]));
+    handle(command, async (session, _flags, args) => {
+      session.exitCode = await runAgentCommand([name, ...args], session.io);
+    });
   }
+}
+
+/**
+ * Runs `shoal agent ARGS` and returns the exit code. It parses its own arguments, because its `--token-file` holds a
+ * join token and is not the global flag.
+ */
+export async function runAgentCommand(args: readonly string[], io: Io): Promise<number> {
+  try {
+    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
+    const [subcommand, ...rest] = positionals;
+    if (values.help === true || subcommand === undefined || rest.length > 0) {
+      io.out.write(`${HELP}\n`);
+      return values.help === true ? exitCodes.ok : exitCodes.usage;
+    }
+    // The daemon takes many times longer to load than the CLI, so only this command imports it.
+    const daemon = await import('../../daemon/main.ts');
+    const config = daemon.readConfig(io.env, {
+      ...(values['data-dir'] === undefined ? {} : { dataDir: values['data-dir'] }),
+      ...(values.name === undefined ? {} : { name: values.name }),
+      ...(values.advertise === undefined ? {} : { advertise: values.advertise }),
+    });
+    if (subcommand === 'init') {
+      const { meshId, adminTokenFile } = await daemon.initAgent(config);
+      io.out.write(`created mesh ${meshId}; the admin token is in ${adminTokenFile}\n`);
+    } else if (subcommand === 'join') {
+      const meshId = await daemon.joinAgent(config, () => readJoinToken(io, values['token-file']));
+      io.out.write(`joined mesh ${meshId} as ${config.name}\n`);
+    } else if (subcommand === 'run') await daemon.runAgent(config);
+    else throw usageError(`unknown command "shoal agent ${subcommand}"\n${HELP}`);
+    return exitCodes.ok;
+  } catch (thrown) {
+    const error = toCliError(thrown);
+    io.err.write(`error: ${error.message}\n${error.next === '' ? '' : `next: ${error.next}\n`}`);
+    return error.exitCode;
+  }
+}
+
+async function readJoinToken(io: Io, path: string | undefined): Promise<string> {
+  if (path === undefined) throw usageError('--token-file is required (use "-" to read the token from stdin)');
+  try {
+    return await readText(io.in, path, TOKEN_MAX_BYTES);
+  } catch (cause) {
+    const message = cause instanceof Error ? cause.message : String(cause);
+    throw new CliError(errors['token-invalid'].exit, message, { next: nextStep('token-invalid'), cause });
+  }
+}
+
+function toCliError(error: unknown): CliError {
+  if (error instanceof CliError) return error;
+  if (error instanceof ShoalError) {
+    const next = error.code === 'token-invalid' ? nextStep(error.code) : '';
+    return new CliError(errors[error.code].exit, error.message, { next });
+  }
+  if (error instanceof TypeError && 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS')) {
+    return usageError(`${error.message}\n${HELP}`);
+  }
+  // A system error, such as an unreadable file, is clear without a stack trace. Anything else is a bug and needs one.
+  return new CliError(exitCodes.failed, error instanceof Error && 'syscall' in error ? error.message : inspect(error));
 }

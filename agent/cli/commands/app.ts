@@ -1,23 +1,24 @@
 import { type Command, Option } from 'commander';
 import { countReadyReplicas } from '../../../protocol/container-status.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
-import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { route } from '../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { option } from '../flags/option.ts';
+import {
+  type ClusterFlag,
+  formatPolicy,
+  policyOf,
+  type RolloutFlags,
+  withClusterFlag,
+  withRolloutFlags,
+} from '../flags/rollout.ts';
 import { parseApp, parseDuration, parseReplicas } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
 import { containerTable } from './container.ts';
-import { type DetachFlag, detachable, followAnswer } from './follow.ts';
-import { paced, policyOf, policyWords, type RolloutFlags } from './rollout-flags.ts';
-import { option } from './spec-flags.ts';
-
-interface ClusterFlag {
-  readonly cluster: string;
-}
 
 interface SettingFlags extends RolloutFlags {
   readonly description?: string;
@@ -26,66 +27,74 @@ interface SettingFlags extends RolloutFlags {
   readonly defaultRollout?: boolean;
 }
 
-const inCluster = (command: Command): Command => command.option('--cluster <name>', 'where', 'default');
+export const appCommands: CommandModule = {
+  add: addApp,
+  listings: [{ command: 'app ls', collections: ['apps'], completes: ['group/app', 'app-or-container'] }],
+};
 
-export function addApp(program: Command, perform: Perform): void {
-  const app = program.command('app').description('apps: what runs, where, how many');
-  perform(app.command('ls').description('list apps').option('--group <name>', 'only this group'), listApps);
-  perform(app.command('show').description('show an app and its containers').argument('<group/app>'), showApp);
+function addApp(program: Command, handle: Handle): void {
+  const app = program.command('app').description('Manage apps');
+  handle(app.command('ls').description('List apps').option('--group <name>', 'Filter by group'), listApps);
+  handle(app.command('show').description('Show an app and its containers').argument('<group/app>'), showApp);
   const set = app
     .command('set')
-    .description('make an app, or change its settings: those that are not named stay')
+    .description('Create an app or update its settings; omitted settings are unchanged')
     .argument('<group/app>');
-  perform(
-    paced(set)
-      .option('--default-rollout', 'forget what was set for its rollouts before')
-      .option('--description <text>', 'what it is')
+  handle(
+    withRolloutFlags(set)
+      .option('--default-rollout', 'Reset the rollout policy to the defaults')
+      .option('--description <text>', 'Description of the app')
       .addOption(
         new Option(
           '--on-host-loss <policy>',
-          'replace containers of a lost host: always, only on the side with a majority of the members, or never',
+          "When to replace a lost host's containers; 'majority' requires that most members are reachable",
         ).choices(['always', 'majority', 'never']),
       )
-      .addOption(option('--after <duration>', 'how long a host must be lost before that (default: 0s)', parseDuration)),
+      .addOption(
+        option(
+          '--after <duration>',
+          "Time to wait before replacing a lost host's containers (default: 0s)",
+          parseDuration,
+        ),
+      ),
     setApp,
   );
-  const scale = app.command('scale').description('change the number of replicas').argument('<group/app>');
-  perform(detachable(inCluster(scale.argument('<replicas>'))), scaleApp);
-  const undeploy = app.command('undeploy').description('stop and remove its containers; its versions stay');
-  perform(confirmable(detachable(inCluster(undeploy.argument('<group/app>')))), undeployApp);
-  const remove = app.command('rm').description('remove an app with its containers and versions; its volumes stay');
-  perform(confirmable(detachable(remove.argument('<group/app>'))), removeApp);
+  const scale = app.command('scale').description('Change the number of replicas').argument('<group/app>');
+  handle(withDetachFlag(withClusterFlag(scale.argument('<replicas>'))), scaleApp);
+  const undeploy = app.command('undeploy').description("Stop and remove an app's containers, but keep its versions");
+  handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<group/app>')))), undeployApp);
+  const remove = app.command('rm').description('Remove an app, its containers and its versions, but keep its volumes');
+  handle(withConfirmFlags(withDetachFlag(remove.argument('<group/app>'))), removeApp);
 }
 
-const appRoute = (name: ReturnType<typeof parseApp>) => route`/v1/groups/${name.group}/apps/${name.app}`;
-
-const workingOf = (app: App, cluster: string, containers: readonly Container[]): number =>
+const readyCount = (app: App, cluster: string, containers: readonly Container[]): number =>
   countReadyReplicas(containers.filter((c) => c.appUid === app.uid && c.cluster === cluster));
 
-/** What is wanted of an app, and how much of that works when it is less. */
-const runs = (app: App, containers: readonly Container[]): string =>
+/** Summarizes an app's deployments. The ready count is shown only if some replicas are not ready. */
+const deploymentsText = (app: App, containers: readonly Container[]): string =>
   app.deployments
     .map(({ cluster, version, replicas, rollout }) => {
-      const rolling = rollout === undefined ? '' : ` (from v${rollout.from.version}, ${rollout.open} open)`;
-      const working = workingOf(app, cluster, containers);
-      return `${replicas} of v${version} in ${cluster}${rolling}${working < replicas ? `, ${working} working` : ''}`;
+      const rolling =
+        rollout === undefined ? '' : ` (from v${rollout.from.version}, ${rollout.open} updated or updating)`;
+      const ready = readyCount(app, cluster, containers);
+      return `${replicas} of v${version} in ${cluster}${rolling}${ready < replicas ? `, ${ready} ready` : ''}`;
     })
     .join(', ');
 
-/** A table of apps with what works of them; also part of `shoal group show`. */
+/** Prints a table of apps and their deployments. `shoal group show` uses it too. */
 export async function appTable(session: Session, apps: readonly App[], group: string | undefined, empty: string) {
   const nowMs = Date.now();
   const json = session.options.json === true;
-  const containers = json ? [] : await (await session.api()).list<Container>('/v1/containers', { group });
+  const containers = json ? [] : await (await session.api()).list('listContainers', { query: { group } });
   session.table(
     [
       { title: 'APP', cell: (app) => `${app.group}/${app.name}` },
       {
-        title: 'RUNS',
-        cell: (app) => (app.state === 'deleting' ? 'being removed' : runs(app, containers) || 'nothing'),
+        title: 'DEPLOYMENTS',
+        cell: (app) => (app.state === 'deleting' ? 'being removed' : deploymentsText(app, containers) || 'none'),
       },
       { title: 'LATEST', cell: (app) => (app.latestVersion === 0 ? '' : `v${app.latestVersion}`) },
-      { title: 'CHANGED', cell: (app) => formatAge(app.updatedAt, nowMs), isNumber: true },
+      { title: 'UPDATED', cell: (app) => formatAge(app.updatedAt, nowMs), isNumber: true },
       { title: 'DESCRIPTION', cell: (app) => app.description },
     ],
     apps,
@@ -96,33 +105,35 @@ export async function appTable(session: Session, apps: readonly App[], group: st
 
 async function listApps(session: Session, flags: { readonly group?: string }): Promise<void> {
   const api = await session.api();
-  const apps = await api.list<App>('/v1/apps', { group: flags.group });
+  const apps = await api.list('listApps', { query: { group: flags.group } });
   await appTable(
     session,
     apps,
     flags.group,
-    'no apps yet; run one: shoal deploy GROUP/APP --image IMAGE --memory 128m --create-group',
+    'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE --memory 128m --create-group',
   );
 }
 
 async function showApp(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const name = parseApp(words(args)[0]);
+  const name = parseApp(positionals(args)[0]);
   const api = await session.api();
-  const app = await api.get<App>(appRoute(name));
-  const containers = await api.list<Container>('/v1/containers', name);
+  const app = await api.call('getApp', { params: name });
+  const containers = await api.list('listContainers', { query: name });
   if (session.options.json === true) return session.json({ ...app, containers });
   const loss = app.onHostLoss;
-  const isLacking = app.deployments.some(({ cluster, replicas }) => workingOf(app, cluster, containers) < replicas);
-  const [trouble] = isLacking ? await api.list<Event>('/v1/events', { ...name, kind: 'app.unplaced', limit: 1 }) : [];
+  const isDegraded = app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
+  const [warning] = isDegraded
+    ? await api.list('listEvents', { query: { ...name, kind: 'app.unplaced', limit: 1 } })
+    : [];
   const fields = [
     ['app', `${app.group}/${app.name}`],
     ['description', app.description],
     ['state', app.state],
-    ['runs', runs(app, containers) || 'nothing'],
-    ['trouble', trouble && `${formatAge(trouble.at, Date.now())} ago: ${trouble.message}`],
+    ['deployments', deploymentsText(app, containers) || 'none'],
+    ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
     ['latest version', app.latestVersion || undefined],
     ['on host loss', loss && onHostLoss(loss)],
-    ['rollouts', app.rollout && policyWords(app.rollout)],
+    ['rollout policy', app.rollout && formatPolicy(app.rollout)],
     ['created', app.createdAt],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
@@ -130,34 +141,34 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
 }
 
 const onHostLoss = ({ replace, afterMs }: HostLossPolicy): string =>
-  replace === 'never' ? 'its containers wait for it' : `replace ${replace} after ${afterMs / 1_000}s`;
+  replace === 'never' ? 'never replace' : `replace ${replace} after ${afterMs / 1_000}s`;
 
 async function setApp(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
-  const name = parseApp(words(args)[0]);
+  const name = parseApp(positionals(args)[0]);
   const api = await session.api();
-  const { item: before, etag } = await api.find<App>(appRoute(name));
+  const { item: before, etag } = await api.find('getApp', { params: name });
   const { replace = 'always', afterMs = 0 } = before?.onHostLoss ?? {};
   const { description, onHostLoss, after, defaultRollout } = flags;
   const policy = policyOf(flags);
   const kept = defaultRollout === true ? {} : before?.rollout;
   const change = {
-    ...(description === undefined ? {} : { description }),
+    description,
     ...((onHostLoss ?? after) === undefined
       ? {}
       : { onHostLoss: { replace: onHostLoss ?? replace, afterMs: after ?? afterMs } }),
     ...((policy ?? defaultRollout) === undefined ? {} : { rollout: { ...kept, ...policy } }),
   };
-  const { status, body } = await api.send('PUT', appRoute(name), change, etag);
-  session.done(`app ${name.group}/${name.app} ${status === 201 ? 'created' : 'set'}`, body);
+  const { status, body } = await api.send('putApp', { params: name, body: change, ifMatch: etag });
+  session.done(`app ${name.group}/${name.app} ${status === 201 ? 'created' : 'updated'}`, body);
 }
 
 async function scaleApp(session: Session, flags: ClusterFlag & DetachFlag, args: readonly string[]): Promise<void> {
-  const [text, replicas] = words(args);
+  const [text, replicas] = positionals(args);
   const name = parseApp(text);
   const api = await session.api();
-  const path = `${appRoute(name)}/deployments${route`/${flags.cluster}`}`;
-  const answer = await api.send('PATCH', path, { replicas: parseReplicas(replicas) });
-  await followAnswer(session, flags, answer, `${text} has ${replicas} already`);
+  const params = { ...name, cluster: flags.cluster };
+  const response = await api.send('scale', { params, body: { replicas: parseReplicas(replicas) } });
+  await followOperation(session, flags, response, `${text} is already scaled to ${replicas}`);
 }
 
 type RemovalFlags = ConfirmFlags & DetachFlag;
@@ -167,19 +178,19 @@ async function undeployApp(
   flags: ClusterFlag & RemovalFlags,
   args: readonly string[],
 ): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const name = parseApp(text);
   await confirm(session, flags, text, `This stops and removes all containers of ${text} in cluster ${flags.cluster}.`);
   const api = await session.api();
-  const answer = await api.send('DELETE', `${appRoute(name)}/deployments${route`/${flags.cluster}`}`);
-  await followAnswer(session, flags, answer, `${text} runs no more in ${flags.cluster}`);
+  const response = await api.send('undeploy', { params: { ...name, cluster: flags.cluster } });
+  await followOperation(session, flags, response, `${text} undeployed from ${flags.cluster}`);
 }
 
 async function removeApp(session: Session, flags: RemovalFlags, args: readonly string[]): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const name = parseApp(text);
-  await confirm(session, flags, text, `This removes ${text}: all its containers, versions and settings.`);
+  await confirm(session, flags, text, `This removes ${text} with all its containers, versions and settings.`);
   const api = await session.api();
-  const answer = await api.send('DELETE', appRoute(name));
-  await followAnswer(session, flags, answer, `${text} removed`);
+  const response = await api.send('deleteApp', { params: name });
+  await followOperation(session, flags, response, `${text} removed`);
 }

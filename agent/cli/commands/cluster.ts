@@ -1,19 +1,18 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
-import type { Host } from '../../../protocol/schemas/host.ts';
-import { route } from '../client/api.ts';
-import { usage } from '../failure.ts';
+import { forFlag, usageError } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { repeatable } from '../flags/option.ts';
 import { parseConstraint } from '../parse/container.ts';
 import { parseName } from '../parse/values.ts';
-import { collect, type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { count } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
 
-/** Every mesh has it, and it has no record. */
+/** The implicit cluster of every mesh. The API has no record for it. */
 const ALL_HOSTS: Cluster = { name: 'default', selector: [], createdAt: '' };
 
 interface ClusterFlags {
@@ -22,28 +21,32 @@ interface ClusterFlags {
   readonly description?: string;
 }
 
-export function addCluster(program: Command, perform: Perform): void {
-  const cluster = program.command('cluster').description("clusters: named sets of hosts; 'default' is all of them");
-  perform(cluster.command('ls').description('list clusters'), listClusters);
+export const clusterCommands: CommandModule = {
+  add: addCluster,
+  listings: [{ command: 'cluster ls', collections: ['clusters'], completes: ['cluster'] }],
+};
+
+function addCluster(program: Command, handle: Handle): void {
+  const cluster = program
+    .command('cluster')
+    .description("Manage clusters (named sets of hosts; 'default' is all hosts)");
+  handle(cluster.command('ls').description('List clusters'), listClusters);
   const create = cluster
     .command('create')
-    .description('make a cluster, or change it: what is not named stays')
+    .description('Create or update a cluster; omitted settings are unchanged')
     .argument('<cluster>');
-  perform(
+  handle(
     create
-      .addOption(
-        new Option(
-          '-s, --selector <rule>',
-          "rule that its hosts' labels fit, like zone==a (may be repeated)",
-        ).argParser(collect),
-      )
-      .option('--all-hosts', 'without rules again')
-      .option('--description <text>', 'what it is for'),
+      .addOption(repeatable('-s, --selector <rule>', 'Select hosts by label, such as zone==a'))
+      .option('--all-hosts', 'Remove the selector, so that the cluster includes all hosts')
+      .option('--description <text>', 'Description of the cluster'),
     createCluster,
   );
-  perform(cluster.command('show').description('show a cluster and its hosts').argument('<cluster>'), showCluster);
-  perform(
-    confirmable(cluster.command('rm').description('remove a cluster; hosts stay').argument('<cluster>')),
+  handle(cluster.command('show').description('Show a cluster and its hosts').argument('<cluster>'), showCluster);
+  handle(
+    withConfirmFlags(
+      cluster.command('rm').description('Remove a cluster; its hosts are not affected').argument('<cluster>'),
+    ),
     removeCluster,
   );
 }
@@ -61,33 +64,35 @@ async function listClusters(session: Session): Promise<void> {
       { title: 'HOSTS', cell: selectorText },
       { title: 'DESCRIPTION', cell: (cluster) => cluster.description },
     ],
-    await api.list<Cluster>('/v1/clusters'),
+    await api.list('listClusters'),
     (cluster) => cluster.name,
-    "only 'default', which is all hosts; make one: shoal cluster create NAME --selector zone==a",
+    "no clusters other than 'default' (all hosts); to create one: shoal cluster create NAME --selector zone==a",
   );
 }
 
 async function createCluster(session: Session, flags: ClusterFlags, args: readonly string[]): Promise<void> {
-  const name = parseName(words(args)[0], 'cluster');
+  const name = parseName(positionals(args)[0], 'cluster');
   const { selector, allHosts, description } = flags;
-  if (allHosts === true && selector !== undefined) throw usage('--all-hosts and --selector: one of them');
+  if (allHosts === true && selector !== undefined)
+    throw usageError('--all-hosts and --selector cannot be used together');
   const api = await session.api();
-  const path = route`/v1/clusters/${name}`;
-  const { item: before, etag } = await api.find<Cluster>(path);
+  const params = { cluster: name };
+  const { item: before, etag } = await api.find('getCluster', { params });
   const change = {
-    selector: allHosts === true ? [] : (selector?.map(parseConstraint) ?? before?.selector ?? []),
-    ...(description === undefined ? {} : { description }),
+    selector:
+      allHosts === true ? [] : (selector?.map(forFlag('--selector', parseConstraint)) ?? before?.selector ?? []),
+    description,
   };
-  const { status, body } = await api.send('PUT', path, change, etag);
-  session.done(`cluster ${name} ${status === 201 ? 'created' : 'set'}`, body);
+  const { status, body } = await api.send('putCluster', { params, body: change, ifMatch: etag });
+  session.done(`cluster ${name} ${status === 201 ? 'created' : 'updated'}`, body);
   session.suggest(`shoal cluster show ${name}`);
 }
 
 async function showCluster(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const [name] = words(args);
-  const cluster = name === 'default' ? ALL_HOSTS : await api.get<Cluster>(route`/v1/clusters/${name}`);
-  const hosts = (await api.list<Host>('/v1/hosts')).filter((host) =>
+  const [name] = positionals(args);
+  const cluster = name === 'default' ? ALL_HOSTS : await api.call('getCluster', { params: { cluster: name } });
+  const hosts = (await api.list('listHosts')).filter((host) =>
     cluster.selector.every((rule) => fitsConstraint(host.labels, rule)),
   );
   if (session.options.json === true) return session.json({ ...cluster, hosts: hosts.map((host) => host.name) });
@@ -107,9 +112,9 @@ async function showCluster(session: Session, _flags: object, args: readonly stri
 }
 
 async function removeCluster(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [name] = words(args);
+  const [name] = positionals(args);
   await confirm(session, flags, name, `This removes the cluster ${name}.`);
   const api = await session.api();
-  await api.send('DELETE', route`/v1/clusters/${name}`);
+  await api.call('deleteCluster', { params: { cluster: name } });
   session.done(`cluster ${name} removed`);
 }

@@ -2,16 +2,15 @@ import type { Command } from 'commander';
 import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { route } from '../client/api.ts';
-import { CliFailure } from '../failure.ts';
+import { CliError } from '../cli-error.ts';
+import { resolveContainerId } from '../client/resolve-container.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseApp } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes, formatCpu, printable } from '../view/format.ts';
 import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
-import { containerId } from './container-name.ts';
 import { addUsage } from './usage.ts';
 
 interface FilterFlags {
@@ -20,34 +19,45 @@ interface FilterFlags {
   readonly host?: string;
 }
 
-const filterable = (command: Command): Command =>
+const withFilterFlags = (command: Command): Command =>
   command
-    .option('--group <name>', 'only this group')
-    .option('--app <group/app>', 'only this app')
-    .option('--host <host>', 'only on this host');
+    .option('--group <name>', 'Filter by group')
+    .option('--app <group/app>', 'Filter by app')
+    .option('--host <host>', 'Filter by host');
 
-export function addContainer(program: Command, perform: Perform): void {
-  perform(filterable(program.command('ps').description('list containers, same as container ls')), listContainers);
+export const containerCommands: CommandModule = {
+  add: addContainer,
+  listings: [{ command: 'ps', collections: ['containers'], completes: ['container', 'app-or-container'] }],
+};
+
+function addContainer(program: Command, handle: Handle): void {
+  handle(
+    withFilterFlags(program.command('ps').description("List containers (same as 'container ls')")),
+    listContainers,
+  );
   const container = program
     .command('container')
-    .description('containers, by id, unique prefix, name or GROUP/APP/REPLICA');
-  perform(filterable(container.command('ls').description('list containers')), listContainers);
-  perform(container.command('show').description('show a container').argument('<container>'), showContainer);
-  addUsage(container, perform, 'container');
-  const power = (verb: string, description: string) =>
-    container.command(verb).description(description).argument('<container...>');
-  perform(power('start', 'start containers that were stopped'), powerOf('start'));
-  perform(power('stop', 'stop containers; they stay stopped until a start'), powerOf('stop'));
-  perform(power('restart', 'stop and start containers'), powerOf('restart'));
-  const kill = power('kill', 'send a signal; the restart policy decides what follows');
-  perform(kill.option('-s, --signal <signal>', 'which', 'SIGKILL'), powerOf('kill'));
-  perform(confirmable(power('rm', 'remove containers; the app gets new ones if it wants them')), removeContainers);
+    .description('Manage containers, identified by name, ID, unique ID prefix or GROUP/APP/REPLICA');
+  handle(withFilterFlags(container.command('ls').description('List containers')), listContainers);
+  handle(container.command('show').description('Show a container').argument('<container>'), showContainer);
+  addUsage(container, handle, 'container');
+  const subcommand = (name: string, description: string) =>
+    container.command(name).description(description).argument('<container...>');
+  handle(subcommand('start', 'Start stopped containers'), lifecycleHandler('start'));
+  handle(subcommand('stop', 'Stop containers until they are started again'), lifecycleHandler('stop'));
+  handle(subcommand('restart', 'Restart containers'), lifecycleHandler('restart'));
+  const kill = subcommand('kill', 'Send a signal to containers; the restart policy applies if they exit');
+  handle(kill.option('-s, --signal <signal>', 'Signal to send', 'SIGKILL'), lifecycleHandler('kill'));
+  handle(
+    withConfirmFlags(subcommand('rm', 'Remove containers; their apps create replacements as needed')),
+    removeContainers,
+  );
 }
 
 const ports = (container: Container): string =>
   container.ports.map((port) => `${port.host}:${port.container}/${port.protocol}`).join(' ');
 
-/** What a person wants to know first: the phase, its health, why it does not run. */
+/** Returns the health of a running container that has a health check, and otherwise its phase. */
 function stateOf(container: Container): string {
   if (staleReason(container) !== undefined) return 'unknown';
   return container.phase === 'running' && container.health !== 'none' ? container.health : container.phase;
@@ -55,14 +65,14 @@ function stateOf(container: Container): string {
 
 function noteOf(container: Container): string {
   const why = staleReason(container);
-  if (why !== undefined) return why === 'host-lost' ? 'its host is lost' : 'the Docker engine of its host is silent';
+  if (why !== undefined) return why === 'host-lost' ? 'host is unreachable' : 'Docker engine is not responding';
   if (container.phase === 'pulling' && container.pull !== undefined) {
     return amount(container.pull) + sources(container.pull);
   }
   return container.reason === undefined ? '' : `${container.reason.code}: ${container.reason.detail.slice(0, 80)}`;
 }
 
-/** A table of containers; also part of `shoal app show` and `shoal host show`. */
+/** Prints a table of containers. `shoal app show` and `shoal host show` use it too. */
 export function containerTable(session: Session, containers: readonly Container[], empty: string): void {
   const nowMs = Date.now();
   const columns: Column<Container>[] = [
@@ -88,18 +98,19 @@ async function listContainers(session: Session, flags: FilterFlags): Promise<voi
   const api = await session.api();
   const app = flags.app === undefined ? undefined : parseApp(flags.app);
   const filter = { group: app?.group ?? flags.group, app: app?.app, host: flags.host };
-  const containers = await api.list<Container>('/v1/containers', filter);
-  // A misspelt name must not look like an app that runs nothing.
+  const containers = await api.list('listContainers', { query: filter });
+  // Check that the host and app exist, so that a typo gives an error instead of an empty list.
   if (containers.length === 0 && session.options.json !== true) {
-    if (flags.host !== undefined) await api.get(route`/v1/hosts/${flags.host}`);
-    if (app !== undefined) await api.get(route`/v1/groups/${app.group}/apps/${app.app}`);
+    if (flags.host !== undefined) await api.call('getHost', { params: { host: flags.host } });
+    if (app !== undefined) await api.call('getApp', { params: app });
   }
   containerTable(session, containers, 'no containers');
 }
 
 async function showContainer(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const container = await api.get<Container>(route`/v1/containers/${await containerId(api, words(args)[0])}`);
+  const id = await resolveContainerId(api, positionals(args)[0]);
+  const container = await api.call('getContainer', { params: { container: id } });
   if (session.options.json === true) return session.json(container);
   const { reason } = container;
   const fields = [
@@ -113,7 +124,7 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['host', `${container.hostName} (${container.hostStatus})`],
     ['image', container.image],
     ['phase', container.phase],
-    ['wanted', container.wanted],
+    ['desired state', container.wanted],
     ['health', container.health],
     ['ready', container.ready ? 'yes' : 'no'],
     ['restarts', container.restarts],
@@ -129,48 +140,49 @@ async function showContainer(session: Session, _flags: object, args: readonly st
   session.lines(fieldLines(fields, session.paint));
 }
 
-function powerOf(action: 'start' | 'stop' | 'restart' | 'kill') {
+function lifecycleHandler(action: 'start' | 'stop' | 'restart' | 'kill') {
   return (session: Session, flags: { readonly signal?: string }, names: readonly string[]) =>
     forEach(session, names, action, async (name) => {
       const api = await session.api();
-      const body = flags.signal === undefined ? {} : { signal: flags.signal.toUpperCase() };
-      return (await api.send('POST', route`/v1/containers/${await containerId(api, name)}/${action}`, body)).body;
+      const params = { container: await resolveContainerId(api, name) };
+      if (action !== 'kill') return api.call(`${action}Container`, { params });
+      return api.call('killContainer', { params, body: { signal: flags.signal?.toUpperCase() } });
     });
 }
 
 async function removeContainers(session: Session, flags: ConfirmFlags, names: readonly string[]): Promise<void> {
-  const [first] = words(names);
-  const meant = names.length === 1 ? first : String(names.length);
-  await confirm(session, flags, meant, `This removes ${names.join(', ')}.`);
+  const [first] = positionals(names);
+  const confirmation = names.length === 1 ? first : String(names.length);
+  await confirm(session, flags, confirmation, `This removes ${names.join(', ')}.`);
   await forEach(session, names, 'rm', async (name) => {
     const api = await session.api();
-    return (await api.send('DELETE', route`/v1/containers/${await containerId(api, name)}`)).body;
+    return api.call('removeContainer', { params: { container: await resolveContainerId(api, name) } });
   });
 }
 
-/** Does it to each of them. Some done and some not is an end of its own (exit code 8). */
+/** Applies an action to each container and continues after failures. A partial failure has exit code 8. */
 async function forEach(
   session: Session,
   names: readonly string[],
   verb: string,
   act: (name: string) => Promise<unknown>,
 ): Promise<void> {
-  const failures: CliFailure[] = [];
+  const failures: CliError[] = [];
   for (const name of names) {
     try {
       const body = await act(name);
       if (session.options.json === true) session.jsonLine(body ?? { name });
       else session.print(name);
     } catch (error) {
-      if (!(error instanceof CliFailure) || names.length === 1) throw error;
+      if (!(error instanceof CliError) || names.length === 1) throw error;
       failures.push(error);
-      session.say(`${name}: ${printable(error.message)}`);
+      session.info(`${name}: ${printable(error.message)}`);
     }
   }
   const [first] = failures;
   if (first === undefined) return;
   const exitCode = failures.length === names.length ? first.exitCode : exitCodes.partial;
-  throw new CliFailure(exitCode, `${verb}: ${failures.length} of ${names.length} containers failed`, {
+  throw new CliError(exitCode, `${verb} failed for ${failures.length} of ${names.length} containers`, {
     next: first.next,
   });
 }

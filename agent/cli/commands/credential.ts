@@ -1,60 +1,59 @@
 import { type Command, Option } from 'commander';
-import type { CreatedCredential, Credential, Me } from '../../../protocol/schemas/credential.ts';
-import { route } from '../client/api.ts';
+import type { ApiBody } from '../../../protocol/api-client.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseName } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
+import { saveSecret } from '../save-secret.ts';
 import type { Session } from '../session.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
-import { keepSecret } from './keep-secret.ts';
 
 interface CreateFlags {
-  readonly role: string;
+  readonly role: ApiBody<'createCredential'>['role'];
   readonly description?: string;
   readonly out?: string;
 }
 
-export function addCredential(program: Command, perform: Perform): void {
-  const credential = program.command('credential').description('API tokens for people and programs');
+export const credentialCommands: CommandModule = {
+  add: addCredential,
+  listings: [{ command: 'credential ls', collections: ['credentials'] }],
+};
+
+function addCredential(program: Command, handle: Handle): void {
+  const credential = program.command('credential').description('Manage API tokens for users and programs');
   const create = credential
     .command('create')
-    .description('make an API token; it is shown once')
-    .argument('<name>', 'whom it is for');
-  perform(
+    .description('Create an API token; it is shown only once')
+    .argument('<name>', 'Name of the user or program');
+  handle(
     create
       .addOption(
-        new Option('--role <role>', 'what it allows: a guest looks and pulls images, an admin does everything')
+        new Option('--role <role>', 'Role: a guest can view and pull images, an admin has full access')
           .choices(['guest', 'admin'])
           .default('guest'),
       )
-      .option('--description <text>', 'what it is for')
-      .option('-o, --out <file>', 'write it to a file that only you can read'),
+      .option('--description <text>', 'Description of the token')
+      .option('-o, --out <file>', 'Write the token to a file that only you can read'),
     createCredential,
   );
-  perform(credential.command('ls').description('list whom API tokens were made for'), listCredentials);
-  perform(
-    confirmable(credential.command('revoke').description('make an API token useless').argument('<name>')),
+  handle(credential.command('ls').description('List credentials'), listCredentials);
+  handle(
+    withConfirmFlags(credential.command('revoke').description('Revoke an API token').argument('<name>')),
     revokeCredential,
   );
-  perform(program.command('whoami').description('whom your token stands for, and what it allows'), whoAmI);
+  handle(program.command('whoami').description('Show the name and role of your API token'), whoAmI);
 }
 
 async function createCredential(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
-  const id = parseName(words(args)[0], 'credential');
+  const id = parseName(positionals(args)[0], 'credential');
   const { role, description, out } = flags;
   const api = await session.api();
-  const { body } = await api.send('POST', '/v1/credentials', {
-    id,
-    role,
-    ...(description === undefined ? {} : { description }),
-  });
-  const made = body as CreatedCredential;
+  const created = await api.call('createCredential', { body: { id, role, description } });
   if (out !== undefined) {
-    keepSecret(session, out, made.token);
-    if (session.options.json === true) session.json({ ...made, token: undefined, file: out });
-    else session.say(`the token of ${id} (${role}) written to ${out}`);
-  } else if (session.options.json === true) session.json(made);
-  else session.print(made.token);
-  session.suggest('keep it in a file, then: shoal context add NAME --api URL --token-file FILE');
+    saveSecret(session, out, created.token);
+    if (session.options.json === true) session.json({ ...created, token: undefined, file: out });
+    else session.info(`token for ${id} (${role}) written to ${out}`);
+  } else if (session.options.json === true) session.json(created);
+  else session.print(created.token);
+  session.suggest('save the token in a file, then run: shoal context add NAME --api URL --token-file FILE');
 }
 
 async function listCredentials(session: Session): Promise<void> {
@@ -66,28 +65,23 @@ async function listCredentials(session: Session): Promise<void> {
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
       { title: 'DESCRIPTION', cell: ({ description }) => description },
     ],
-    await api.list<Credential>('/v1/credentials'),
+    await api.list('listCredentials'),
     ({ id }) => id,
     'no credentials',
   );
 }
 
 async function revokeCredential(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [name] = words(args);
-  await confirm(
-    session,
-    flags,
-    name,
-    `This makes the API token of ${name} useless, and ends the shells opened with it.`,
-  );
+  const [name] = positionals(args);
+  await confirm(session, flags, name, `This revokes the API token of ${name} and closes the shells opened with it.`);
   const api = await session.api();
-  await api.send('DELETE', route`/v1/credentials/${name}`);
-  session.done(`the token of ${name} revoked`);
+  await api.call('revokeCredential', { params: { credential: name } });
+  session.done(`credential ${name} revoked`);
 }
 
 async function whoAmI(session: Session): Promise<void> {
   const api = await session.api();
-  const me = await api.get<Me>('/v1/me');
+  const me = await api.call('getMe');
   if (session.options.json === true) session.json(me);
   else session.print(`${me.id} (${me.role})`);
 }

@@ -1,16 +1,18 @@
 import type { Command } from 'commander';
+import type { ApiBody } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import { type Api, route } from '../client/api.ts';
-import { CliFailure, usage } from '../failure.ts';
-import { parseApp, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { option } from '../flags/option.ts';
+import { policyOf, type RolloutFlags, withRolloutFlags } from '../flags/rollout.ts';
+import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
+import { type AppName, parseApp, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { planLines, planVerdict } from '../view/plan.ts';
-import { type DetachFlag, detachable, followAnswer } from './follow.ts';
-import { paced, policyOf, type RolloutFlags } from './rollout-flags.ts';
-import { option, readVersionSource, specifiable, type VersionSource } from './spec-flags.ts';
+import { planLines, planSummary } from '../view/plan.ts';
 
 interface DeployFlags extends VersionSource, RolloutFlags, DetachFlag {
   readonly replicas?: number;
@@ -18,83 +20,93 @@ interface DeployFlags extends VersionSource, RolloutFlags, DetachFlag {
   readonly version?: number;
   readonly createGroup?: boolean;
   readonly dryRun?: boolean;
-  /** `--no-supersede` makes it false. */
+  /** `--no-supersede` sets this to false. */
   readonly supersede: boolean;
 }
 
 const EXAMPLES = `
 Examples:
+  # Run three replicas of nginx
   shoal deploy shop/web --image nginx:1.27 --replicas 3 --memory 128m -p 80
-  shoal deploy shop/web --from latest --image nginx:1.28     change one thing of the latest version
-  shoal deploy shop/web --from latest --memory 1g --dry-run  where it would go, and who refuses why; nothing is done
-  shoal version show shop/web > web.yaml                     to take a port, a volume or a rule away: edit that, then
+
+  # Change only the image
+  shoal deploy shop/web --from latest --image nginx:1.28
+
+  # Preview the placement without changing anything
+  shoal deploy shop/web --from latest --memory 1g --dry-run
+
+  # Remove a port, volume or constraint: export the spec, edit it, and deploy it
+  shoal version show shop/web > web.yaml
   shoal deploy shop/web -f web.yaml
+
+  # Override the image's command
   shoal deploy shop/job --image busybox --memory 16m -- sh -c 'while sleep 60; do date; done'
 `;
 
-export function addDeploy(program: Command, perform: Perform): void {
+export const deployCommands: CommandModule = { add: addDeploy };
+
+function addDeploy(program: Command, handle: Handle): void {
   const deploy = program
     .command('deploy')
-    .description('run a version of an app: make it from flags or a file, place its replicas, and watch them start')
-    .argument('<group/app>', 'the app, made if need be')
-    .argument('[command...]', "after --: the command to run instead of the image's");
-  paced(specifiable(deploy))
-    .addOption(option('-n, --replicas <number>', 'containers wanted; unless given as many as now, or 1', parseReplicas))
-    .option('--cluster <name>', "hosts to use (default: 'default', all hosts)")
-    .addOption(option('--version <number>', 'an earlier version, as it is', parseVersion))
-    .option(
-      '--no-supersede',
-      'do nothing while another operation of the app is under way there, instead of taking its place',
+    .description('Deploy an app from flags or a file, and wait for its replicas to start')
+    .argument('<group/app>', 'App to deploy; it is created if it does not exist')
+    .argument('[command...]', "Command to run instead of the image's (after --)");
+  withRolloutFlags(withSpecFlags(deploy))
+    .addOption(
+      option(
+        '-n, --replicas <number>',
+        'Number of replicas (default: the current count, or 1 for a new app)',
+        parseReplicas,
+      ),
     )
-    .option('--create-group', 'make the group if it does not exist')
-    .option('--dry-run', 'only say what would be placed where, and what is refused and why')
+    .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
+    .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
+    .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
+    .option('--create-group', 'Create the group if it does not exist')
+    .option('--dry-run', 'Show the planned placement and any refusals without deploying')
     .addHelpText('after', EXAMPLES);
-  perform(detachable(deploy), runDeploy);
+  handle(withDetachFlag(deploy), runDeploy);
 }
 
 async function runDeploy(session: Session, flags: DeployFlags, args: readonly string[]): Promise<void> {
-  const name = parseApp(words(args)[0]);
+  const name = parseApp(positionals(args)[0]);
   const api = await session.api();
   const source = await readVersionSource(session, api, name, flags, args.slice(1));
   if (source.spec !== undefined && flags.version !== undefined) {
-    throw usage('--version runs an earlier version as it is', `to change it: --from ${flags.version}`);
+    throw usageError('--version cannot be used with flags that change the spec', `use --from ${flags.version} instead`);
   }
   const cluster = parseName(flags.cluster ?? source.cluster ?? 'default', 'cluster');
   const { app, isGroupNew } = await findApp(session, api, name, flags, source.spec !== undefined);
   const running = app?.deployments.find((deployment) => deployment.cluster === cluster);
-  const policy = policyOf(flags);
-  const body = {
+  const body: ApiBody<'deploy'> = {
     cluster,
     replicas: flags.replicas ?? source.replicas ?? running?.replicas ?? 1,
-    ...(source.spec === undefined ? {} : { spec: source.spec }),
-    ...(flags.version === undefined ? {} : { version: flags.version }),
-    ...(policy === undefined ? {} : { rollout: policy }),
-    ...(flags.supersede ? {} : { ifRunning: 'refuse' }),
+    spec: source.spec,
+    version: flags.version,
+    rollout: policyOf(flags),
+    ifRunning: flags.supersede ? undefined : 'refuse',
   };
-  const path = route`/v1/groups/${name.group}/apps/${name.app}/deployments`;
   if (flags.dryRun === true) {
-    const query = flags.createGroup === true ? '?withGroup=true' : '';
-    const plan = (await api.send('POST', `${path}/plan${query}`, body)).body as DeploymentPlan;
+    const query = { withGroup: flags.createGroup };
+    const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
     return showPlan(session, `${name.group}/${name.app}`, plan);
   }
-  const answer = await api.send('POST', path, body).catch(async (error: unknown) => {
-    // Refused as a whole. Somebody else's app may be in it by now: then it stays.
-    if (isGroupNew) await api.send('DELETE', route`/v1/groups/${name.group}`).catch(() => undefined);
+  const response = await api.send('deploy', { params: name, body }).catch(async (error: unknown) => {
+    // Remove the group that was created for this deploy. That fails harmlessly if another app is in it by now.
+    if (isGroupNew) await api.call('deleteGroup', { params: { group: name.group } }).catch(() => undefined);
     throw error;
   });
-  await followAnswer(session, flags, answer, `${name.group}/${name.app}: nothing to change`);
+  await followOperation(session, flags, response, `${name.group}/${name.app}: nothing to change`);
 }
 
 function showPlan(session: Session, app: string, plan: DeploymentPlan): void {
   if (!plan.fits) session.exitCode = exitCodes.failed;
   if (session.options.json === true) session.json(plan);
   else session.lines(planLines(app, plan, session.paint));
-  session.say(planVerdict(plan));
+  session.info(planSummary(plan));
 }
 
-type AppName = ReturnType<typeof parseApp>;
-
-/** The app, if it exists; a deploy with a spec makes it, given that its group is there. */
+/** Looks up the app. For a new app, checks that its group exists, and creates the group with --create-group. */
 async function findApp(
   session: Session,
   api: Api,
@@ -102,19 +114,19 @@ async function findApp(
   flags: DeployFlags,
   hasSpec: boolean,
 ): Promise<{ readonly app?: App; readonly isGroupNew: boolean }> {
-  const { item } = await api.find<App>(route`/v1/groups/${group}/apps/${app}`);
+  const { item } = await api.find('getApp', { params: { group, app } });
   if (item !== undefined) return { app: item, isGroupNew: false };
   if (!hasSpec)
-    throw notThere(`there is no app ${group}/${app}`, `shoal deploy ${group}/${app} --image IMAGE --memory 256m`);
-  if ((await api.find(route`/v1/groups/${group}`)).item === undefined) {
+    throw notFound(`app ${group}/${app} not found`, `shoal deploy ${group}/${app} --image IMAGE --memory 256m`);
+  if ((await api.find('getGroup', { params: { group } })).item === undefined) {
     if (flags.createGroup !== true)
-      throw notThere(`there is no group ${group}`, `shoal group create ${group}   (or add --create-group)`);
+      throw notFound(`group ${group} not found`, `shoal group create ${group}   (or add --create-group)`);
     if (flags.dryRun === true) return { isGroupNew: false };
-    await api.send('PUT', route`/v1/groups/${group}`, {});
-    session.say(`group ${group} created`);
+    await api.call('putGroup', { params: { group } });
+    session.info(`group ${group} created`);
     return { isGroupNew: true };
   }
   return { isGroupNew: false };
 }
 
-const notThere = (message: string, next: string) => new CliFailure(exitCodes.notFound, message, { next });
+const notFound = (message: string, next: string) => new CliError(exitCodes.notFound, message, { next });

@@ -1,121 +1,128 @@
 import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
+import { apiPath } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Host } from '../../../protocol/schemas/host.ts';
-import { type HostImageUsage, PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
-import type { Mesh } from '../../../protocol/schemas/member.ts';
+import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
+import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
+import { CliError, nextStep } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
-import { configureEngine, readIfThere } from '../engine/configure.ts';
-import { askEngine } from '../engine/engine-socket.ts';
+import type { CommandModule, Handle } from '../command-module.ts';
+import { configureEngine, readIfExists } from '../engine/configure.ts';
+import { readEngineInfo } from '../engine/engine-info.ts';
 import { type MeshRegistry, pullPathOf } from '../engine/pull-path.ts';
-import { CliFailure, nextStep } from '../failure.ts';
-import type { Perform } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, printableLine } from '../view/format.ts';
 
-/** Of what a host may keep for the mesh. */
+/** A host's image store is reported when its pinned images reach this share of their limit. */
 const ALMOST_FULL = 0.9;
 
-/** One thing looked at. */
-interface Finding {
+/** The result of one check. */
+interface Check {
   readonly ok: boolean;
   readonly what: string;
   readonly next?: string;
 }
 
-export function addDoctor(program: Command, perform: Perform): void {
-  const doctor = program.command('doctor').description('look for what is wrong between this client and the mesh');
+export const doctorCommands: CommandModule = { add: addDoctor };
+
+function addDoctor(program: Command, handle: Handle): void {
+  const doctor = program
+    .command('doctor')
+    .description('Diagnose the connection to the mesh, its hosts and the local Docker engine');
   doctor.option(
     '--configure-engine',
-    "let plain docker pulls of this machine's engine come through the mesh (as root)",
+    "Configure the local Docker engine so that 'docker pull' goes through the mesh (requires root)",
   );
-  perform(doctor, runDoctor);
+  handle(doctor, runDoctor);
 }
 
 async function runDoctor(session: Session, flags: { readonly configureEngine?: boolean }): Promise<void> {
   const api = await session.api();
-  const findings = [
-    ...localFindings(api),
-    ...(await engineFindings(session, flags.configureEngine === true)),
-    ...(await memberFindings(api)),
-    ...(await meshFindings(api)),
+  const checks = [
+    ...localChecks(api),
+    ...(await engineChecks(session, flags.configureEngine === true)),
+    ...(await memberChecks(api)),
+    ...(await meshChecks(api)),
   ];
-  if (session.options.json === true) session.json(findings);
+  if (session.options.json === true) session.json(checks);
   else {
-    for (const { ok, what, next } of findings) {
-      session.print(`${ok ? session.paint('good', 'ok  ') : session.paint('bad', 'BAD ')} ${printableLine(what)}`);
+    for (const { ok, what, next } of checks) {
+      session.print(`${ok ? session.paint('good', 'ok  ') : session.paint('bad', 'FAIL')} ${printableLine(what)}`);
       if (!ok && next !== undefined) session.print(`     next: ${next}`);
     }
   }
-  const bad = findings.filter((finding) => !finding.ok).length;
-  if (bad > 0) throw new CliFailure(exitCodes.failed, `${bad} of ${findings.length} checks found something`);
+  const failed = checks.filter((check) => !check.ok).length;
+  if (failed > 0) throw new CliError(exitCodes.failed, `${failed} of ${checks.length} checks failed`);
 }
 
-function localFindings(api: Api): Finding[] {
+function localChecks({ transport: { target } }: Api): Check[] {
   return [
-    { ok: true, what: `mesh: ${api.target.urls.map((url) => url.origin).join(', ')} (${api.target.source})` },
+    { ok: true, what: `mesh: ${target.urls.map((url) => url.origin).join(', ')} (${target.source})` },
     {
-      ok: api.target.token !== undefined,
-      what: api.target.token === undefined ? 'no token' : 'token found',
+      ok: target.token !== undefined,
+      what: target.token === undefined ? 'no token' : 'token found',
       next: 'shoal context add NAME --api URL --token-file FILE',
     },
   ];
 }
 
-/** The engine beside this client, if there is one, and how what it pulls gets to the mesh. */
-async function engineFindings({ outside }: Session, isToConfigure: boolean): Promise<Finding[]> {
-  const env = hostSettings(outside.env);
+/** Checks whether the local Docker engine, if there is one, pulls through the mesh. */
+async function engineChecks({ io }: Session, shouldConfigure: boolean): Promise<Check[]> {
+  const env = hostSettings(io.env);
   const socket = env.DOCKER_HOST?.replace(/^unix:\/\//, '') ?? env.SHOAL_DOCKER_SOCKET ?? '/var/run/docker.sock';
   if (!existsSync(socket) || !statSync(socket).isSocket()) {
-    if (isToConfigure) throw new CliFailure(exitCodes.notFound, `this machine has no Docker engine at ${socket}`);
-    return [{ ok: true, what: 'this machine has no Docker engine (a client needs none)' }];
+    if (shouldConfigure) throw new CliError(exitCodes.notFound, `no Docker engine found at ${socket}`);
+    return [{ ok: true, what: 'no local Docker engine (the CLI does not need one)' }];
   }
   const mesh: MeshRegistry = {
     registry: `http://${env.SHOAL_REGISTRY_LISTEN ?? '127.0.0.1:5000'}`,
     mirror: `http://${env.SHOAL_MIRROR_LISTEN ?? '127.0.0.1:5001'}`,
   };
   try {
-    const engine = await askEngine(socket);
-    const path = pullPathOf(engine, mesh, readIfThere);
-    const who = `this machine has Docker ${engine.version} with ${engine.hasContainerdStore ? "containerd's image store" : 'a graph driver'}`;
-    const whose = path.kind === 'hosts-toml' ? 'images of every registry' : 'images of Docker Hub';
-    const way = `${who}: ${whose} come through the mesh by ${path.file}`;
-    if (path.isConfigured) return [{ ok: true, what: way }];
+    const engine = await readEngineInfo(socket);
+    const path = pullPathOf(engine, mesh, readIfExists);
+    const name = `local Docker ${engine.version} with ${engine.hasContainerdStore ? 'the containerd image store' : 'a graph driver'}`;
+    const registries = path.kind === 'hosts-toml' ? 'all registries' : 'Docker Hub';
+    const configured = `${name}: pulls from ${registries} go through the mesh (${path.file})`;
+    if (path.isConfigured) return [{ ok: true, what: configured }];
     const listener = path.kind === 'hosts-toml' ? 'SHOAL_REGISTRY_LISTEN' : 'SHOAL_MIRROR_LISTEN';
     if (env[listener] === 'off') {
-      const next = `give it an address in /etc/shoal/env, then: systemctl restart shoal`;
-      return [{ ok: !isToConfigure, what: `${who}; it can't pull through the mesh: ${listener} is off`, next }];
+      const next = `set ${listener} in /etc/shoal/env, then run: systemctl restart shoal`;
+      return [{ ok: !shouldConfigure, what: `${name} cannot pull through the mesh: ${listener} is off`, next }];
     }
-    if (!isToConfigure) {
-      const next = 'to have plain docker pulls use the mesh too: shoal doctor --configure-engine';
+    if (!shouldConfigure) {
+      const next = 'To change that, run: shoal doctor --configure-engine';
       return [
-        { ok: true, what: `${who}; deploys come through the mesh, plain docker pulls of other names do not. ${next}` },
+        {
+          ok: true,
+          what: `${name}: deploys pull through the mesh, but 'docker pull' from other registries does not. ${next}`,
+        },
       ];
     }
     const next = configureEngine(path, mesh);
-    return [{ ok: next === '', what: `${way}; written now`, next }];
+    return [{ ok: next === '', what: `${configured}; configuration written`, next }];
   } catch (error) {
-    if (error instanceof CliFailure) throw error;
+    if (error instanceof CliError) throw error;
     const why = error instanceof Error ? error.message : String(error);
     return [
-      { ok: false, what: `the Docker engine at ${socket} does not answer: ${why}`, next: 'systemctl status docker' },
+      { ok: false, what: `the Docker engine at ${socket} is not responding: ${why}`, next: 'systemctl status docker' },
     ];
   }
 }
 
-async function memberFindings(api: Api): Promise<Finding[]> {
+async function memberChecks(api: Api): Promise<Check[]> {
   return Promise.all(
-    api.target.urls.map(async (url): Promise<Finding> => {
-      const next = 'look at the agent there: systemctl status shoal';
+    api.transport.target.urls.map(async (url): Promise<Check> => {
+      const next = 'check the agent on that host: systemctl status shoal';
       try {
-        const { status, text } = await api.probe(url, '/readyz');
+        const { status, text } = await api.transport.probe(url, apiPath('isReady'));
         if (status === 200) return { ok: true, what: `${url.origin} is ready`, next };
         return { ok: false, what: `${url.origin} is not ready: ${detailIn(text)}`, next };
       } catch (error) {
         return {
           ok: false,
-          what: `${url.origin} does not answer: ${error instanceof Error ? error.message : ''}`,
+          what: `${url.origin} is not responding: ${error instanceof Error ? error.message : ''}`,
           next,
         };
       }
@@ -123,39 +130,43 @@ async function memberFindings(api: Api): Promise<Finding[]> {
   );
 }
 
-/** A host without room for images can't start containers of those that it lacks. */
-function fullStore({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: HostImageUsage): Finding[] {
+/** Checks a host's space for images. Without space, it cannot start containers whose images it does not have yet. */
+function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: HostImageUsage): Check[] {
   if (diskFreeBytes === 0) {
     return [
       {
         ok: false,
-        what: `host ${hostName} has no room for images: its disk has less than 1 GiB free`,
-        next: 'free some space on that disk',
+        what: `host ${hostName} has no space for images: less than 1 GiB of disk is free`,
+        next: 'free disk space on that host',
       },
     ];
   }
-  const mostBytes = quotaBytes * PINNED_SHARE_MAX;
-  if (pinnedBytes < mostBytes * ALMOST_FULL) return [];
-  const detail = `host ${hostName} can hardly keep more images for the mesh: it has ${formatBytes(pinnedBytes)} of ${formatBytes(mostBytes)}`;
+  const limitBytes = quotaBytes * PINNED_SHARE_MAX;
+  if (pinnedBytes < limitBytes * ALMOST_FULL) return [];
+  const detail = `the image store of host ${hostName} is almost full: ${formatBytes(pinnedBytes)} of ${formatBytes(limitBytes)} pinned`;
   return [
-    { ok: false, what: detail, next: 'shoal image ls   (then remove images, or raise SHOAL_IMAGES_QUOTA there)' },
+    {
+      ok: false,
+      what: detail,
+      next: 'shoal image ls   (then remove images, or raise SHOAL_IMAGES_QUOTA on that host)',
+    },
   ];
 }
 
-/** What a problem of the API says; other text as it is, in short. */
+/** Returns the detail of a problem document, or the start of any other response. */
 function detailIn(text: string): string {
   try {
     const { detail } = JSON.parse(text);
     if (typeof detail === 'string') return detail;
   } catch {
-    // Something else answers there.
+    // The response is not from a Shoal agent.
   }
   return text.slice(0, 200);
 }
 
-async function meshFindings(api: Api): Promise<Finding[]> {
+async function meshChecks(api: Api): Promise<Check[]> {
   try {
-    const [mesh, hosts] = await Promise.all([api.get<Mesh>('/v1'), api.list<Host>('/v1/hosts')]);
+    const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
     if (mesh.evicted) return [{ ok: false, what: `${mesh.hostName} was evicted`, next: nextStep('evicted') }];
     return [
       ...hosts.map((host) => ({
@@ -163,14 +174,14 @@ async function meshFindings(api: Api): Promise<Finding[]> {
         what: `host ${host.name}: ${host.status}, engine ${host.engine.state}`,
         next: `shoal host show ${host.name}`,
       })),
-      ...(await api.list<HostImageUsage>('/v1/image-usage')).flatMap(fullStore),
+      ...(await api.list('listImageUsage')).flatMap(storageChecks),
     ];
   } catch (error) {
-    if (!(error instanceof CliFailure)) throw error;
+    if (!(error instanceof CliError)) throw error;
     return [
       {
         ok: false,
-        what: `the mesh does not answer: ${error.message}`,
+        what: `cannot query the mesh: ${error.message}`,
         ...(error.next === '' ? {} : { next: error.next }),
       },
     ];

@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
+import type { ApiQuery } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
-import { type Api, type Query, route } from '../client/api.ts';
+import { CliError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
 import { reconnecting } from '../client/reconnect.ts';
-import { CliFailure } from '../failure.ts';
-import { parseApp, parseDuration, wholeNumber } from '../parse/values.ts';
-import type { Perform } from '../perform.ts';
+import type { CommandModule, Handle } from '../command-module.ts';
+import { option } from '../flags/option.ts';
+import { inSeconds, parseApp, parseDuration, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { untilInterrupt } from '../until-interrupt.ts';
 import { printableLine } from '../view/format.ts';
-import { getHost } from './host.ts';
-import { option } from './spec-flags.ts';
-import { untilInterrupt } from './until-interrupt.ts';
 
 interface EventFlags {
   readonly follow?: boolean;
@@ -27,28 +27,36 @@ interface EventFlags {
   readonly limit: number;
 }
 
-/** Of the longest kind, `container.removed-externally`. */
+type Filter = ApiQuery<'watchEvents'>;
+
+/** The length of the longest event kind, `container.removed-externally`. */
 const KIND_WIDTH = 28;
 
-export function addEvent(program: Command, perform: Perform): void {
-  const event = program.command('event').description('events: what happened in the mesh');
-  perform(
+export const eventCommands: CommandModule = { add: addEvent };
+
+function addEvent(program: Command, handle: Handle): void {
+  const event = program.command('event').description("View the mesh's events");
+  handle(
     event
       .command('ls')
-      .description('list events, newest last')
-      .option('-f, --follow', 'go on with those that come')
-      .option('--group <name>', 'only of this group')
-      .option('--app <group/app>', 'only of this app')
-      .option('--host <host>', 'only about this host; one that has left by its id')
-      .option('--kind <kind>', "only of this kind, or of those that begin so: 'host.*'")
-      .option('--container <container>', 'only about this container; one that is gone by its id')
-      .option('--operation <operation>', 'only of this operation')
-      .option('--actor <name>', 'only what this one did')
-      .addOption(option('--since <duration>', 'not older than this, like 1h', parseDuration))
-      .addOption(option('--until <duration>', 'older than this, like 10m', parseDuration))
-      .option('--grep <text>', 'only those whose message has this in it')
+      .description('List events, oldest first')
+      .option('-f, --follow', 'Stream new events')
+      .option('--group <name>', 'Filter by group')
+      .option('--app <group/app>', 'Filter by app')
+      .option('--host <host>', 'Filter by host; use the ID for a removed host')
+      .option('--kind <kind>', "Filter by kind, or by a prefix such as 'host.*'")
+      .option('--container <container>', 'Filter by container; use the ID for a removed container')
+      .option('--operation <operation>', 'Filter by operation')
+      .option('--actor <name>', 'Filter by the user who caused the event')
+      .addOption(option('--since <duration>', 'Show events newer than a duration, such as 1h', parseDuration))
+      .addOption(option('--until <duration>', 'Show events older than a duration, such as 10m', parseDuration))
+      .option('--grep <text>', 'Show events whose message contains this text')
       .addOption(
-        option('-n, --limit <number>', 'at most so many', wholeNumber('number of events', 1, 500)).default(50),
+        option(
+          '-n, --limit <number>',
+          'Number of recent events to show',
+          wholeNumber('number of events', 1, 500),
+        ).default(50),
       ),
     listEvents,
   );
@@ -57,7 +65,7 @@ export function addEvent(program: Command, perform: Perform): void {
 const HOST_ID = /^12D3KooW\w{44}$/;
 const CONTAINER_ID = /^ct_\w{26}$/;
 
-/** The id of what was named. An id is taken as it is: events outlive what they are about. */
+/** Resolves a name to an id. An id is not looked up, because events outlive their host or container. */
 async function idOf(
   text: string | undefined,
   id: RegExp,
@@ -69,21 +77,23 @@ async function idOf(
 async function listEvents(session: Session, flags: EventFlags): Promise<void> {
   const api = await session.api();
   const app = flags.app === undefined ? undefined : parseApp(flags.app);
-  const host = await idOf(flags.host, HOST_ID, (name) => getHost(api, name));
-  const container = await idOf(flags.container, CONTAINER_ID, (name) => api.get(route`/v1/containers/${name}`));
-  // Reckoned by the member's clock: this one may be wrong.
-  const ago = (ms: number | undefined) => (ms === undefined ? undefined : `${Math.ceil(ms / 1_000)}s`);
-  const filter: Query = {
+  const host = await idOf(flags.host, HOST_ID, (host) => api.call('getHost', { params: { host } }));
+  const container = await idOf(flags.container, CONTAINER_ID, (container) =>
+    api.call('getContainer', { params: { container } }),
+  );
+  // Send durations rather than timestamps, because the local clock may be wrong.
+  const ago = (ms: number | undefined) => (ms === undefined ? undefined : inSeconds(ms));
+  const filter: Filter = {
     ...{ group: app?.group ?? flags.group, app: app?.app, host, container },
     ...{ kind: flags.kind, operation: flags.operation, actor: flags.actor, text: flags.grep },
     ...{ since: ago(flags.since), until: ago(flags.until) },
   };
   const isFollowing = flags.follow === true;
-  const { items } = await api.get<{ items: Event[] }>('/v1/events', { ...filter, limit: flags.limit });
+  const { items } = await api.call('listEvents', { query: { ...filter, limit: flags.limit } });
   const recent = items.slice(-flags.limit);
   if (!isFollowing && session.options.json === true) return session.json(recent);
   for (const event of recent) show(session, event);
-  if (!isFollowing && recent.length === 0) session.say('no events');
+  if (!isFollowing && recent.length === 0) session.info('no events');
   if (isFollowing) await follow(session, api, filter, recent.at(-1)?.id);
 }
 
@@ -99,17 +109,18 @@ function eventLine(event: Event): string {
   return `${event.at}  ${event.kind.padEnd(KIND_WIDTH)}  ${event.message}${who}`;
 }
 
-/** Goes on until Ctrl-C; a member that goes away is replaced by another, from the last event seen. */
-function follow(session: Session, api: Api, filter: Query, after: string | undefined): Promise<void> {
+/** Streams events until Ctrl-C. If the stream breaks, it resumes after the last event, on any member. */
+function follow(session: Session, api: Api, filter: Filter, after: string | undefined): Promise<void> {
   let last = after;
-  const open = () => api.stream('/v1/events/stream', { ...filter, after: last }, last);
+  const open = () => api.stream('watchEvents', { query: { ...filter, after: last }, lastEventId: last });
   return untilInterrupt(session, async () => {
     for await (const message of reconnecting(open, session.signal)) {
       if (message.event !== 'event') continue;
-      const event = JSON.parse(message.data) as Event;
-      last = event.id;
-      show(session, event);
+      last = message.data.id;
+      show(session, message.data);
     }
-    throw new CliFailure(exitCodes.unreachable, 'no member sends events any more', { next: 'shoal status' });
+    throw new CliError(exitCodes.unreachable, 'lost the event stream and could not reconnect', {
+      next: 'shoal status',
+    });
   });
 }

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import { type Api, route } from '../client/api.ts';
-import { usage, withNext } from '../failure.ts';
+import type { Host } from '../../../protocol/schemas/host.ts';
+import { usageError, withNext } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { parsePair } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../view/format.ts';
 import { inventoryLines } from '../view/host-inventory.ts';
@@ -12,19 +12,27 @@ import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
 import { addUsage } from './usage.ts';
 
-export function addHost(program: Command, perform: Perform): void {
-  const host = program.command('host').description('hosts: the machines, their capacity and labels');
-  perform(host.command('ls').description('list hosts'), listHosts);
-  perform(host.command('show').description('show a host and its containers').argument('<host>'), showHost);
-  addUsage(host, perform, 'host');
-  const label = host.command('label').description('set labels of a host: KEY=VALUE, or KEY- to remove one');
-  perform(label.argument('<host>').argument('<label...>'), labelHost);
-  perform(host.command('cordon').description('give a host no new containers').argument('<host>'), cordon(true));
-  perform(host.command('uncordon').description('give a host new containers again').argument('<host>'), cordon(false));
-  addDrain(program, host, perform);
+export const hostCommands: CommandModule = {
+  add: addHost,
+  listings: [{ command: 'host ls', collections: ['hosts'], completes: ['host'] }],
+};
+
+function addHost(program: Command, handle: Handle): void {
+  const host = program.command('host').description('Manage hosts');
+  handle(host.command('ls').description('List hosts'), listHosts);
+  handle(host.command('show').description('Show a host and its containers').argument('<host>'), showHost);
+  addUsage(host, handle, 'host');
+  const label = host.command('label').description("Set a host's labels with KEY=VALUE, or remove one with KEY-");
+  handle(label.argument('<host>').argument('<label...>'), labelHost);
+  handle(host.command('cordon').description('Stop placing new containers on a host').argument('<host>'), cordon(true));
+  handle(
+    host.command('uncordon').description('Resume placing new containers on a host').argument('<host>'),
+    cordon(false),
+  );
+  addDrain(program, host, handle);
 }
 
-const promised = ({ capacity }: Host): string =>
+const reservedMemory = ({ capacity }: Host): string =>
   `${formatBytes(capacity.promisedBytes)}/${formatBytes(capacity.allocatableBytes)}`;
 
 function stateOf(host: Host): string {
@@ -36,7 +44,7 @@ function stateOf(host: Host): string {
 
 async function listHosts(session: Session): Promise<void> {
   const api = await session.api();
-  const hosts = await api.list<Host>('/v1/hosts');
+  const hosts = await api.list('listHosts');
   const nowMs = Date.now();
   session.table(
     [
@@ -51,7 +59,7 @@ async function listHosts(session: Session): Promise<void> {
         isState: true,
       },
       { title: 'CONTAINERS', cell: (host) => host.containers, isNumber: true },
-      { title: 'MEMORY', cell: promised, isNumber: true },
+      { title: 'MEMORY', cell: reservedMemory, isNumber: true },
       { title: 'CPU', cell: (host) => formatCpu(host.capacity.cpuMilli), isNumber: true },
       { title: 'AGENT', cell: (host) => host.agentVersion },
     ],
@@ -61,20 +69,20 @@ async function listHosts(session: Session): Promise<void> {
   );
 }
 
-/** A host by id or name. */
-export const getHost = (api: Api, idOrName: string): Promise<Host> => api.get<Host>(route`/v1/hosts/${idOrName}`);
+/** Fetches a host by id or name. */
+const getHost = (api: Api, host: string): Promise<Host> => api.call('getHost', { params: { host } });
 
 async function showHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const host = await getHost(api, words(args)[0]);
-  const containers = await api.list<Container>('/v1/containers', { host: host.id });
+  const host = await getHost(api, positionals(args)[0]);
+  const containers = await api.list('listContainers', { query: { host: host.id } });
   if (session.options.json === true) return session.json({ ...host, placed: containers });
   const { capacity } = host;
   const fields = [
     ['host', host.name],
     ['id', host.id],
     ['state', stateOf(host)],
-    ['seen so since', host.since],
+    ['state since', host.since],
     ['zone', host.zone],
     [
       'labels',
@@ -86,22 +94,22 @@ async function showHost(session: Session, _flags: object, args: readonly string[
     ['agent', host.agentVersion],
     ['engine', `${host.engine.state} ${host.engine.version}`],
     ['api', host.api ?? '-'],
-    ['memory', `${promised(host)} promised, ${formatBytes(capacity.heldBytes)} held by auctions`],
+    ['memory', `${reservedMemory(host)} reserved, ${formatBytes(capacity.heldBytes)} held by auctions`],
     [
-      'not for Shoal',
-      `${formatBytes(capacity.reserveBytes)} reserve, ${formatBytes(capacity.unmanagedBytes)} other containers`,
+      'excluded memory',
+      `${formatBytes(capacity.reserveBytes)} for the system, ${formatBytes(capacity.unmanagedBytes)} for unmanaged containers`,
     ],
-    ['cpu', `${formatCpu(capacity.promisedCpuMilli)} of ${formatCpu(capacity.cpuMilli)} cores promised`],
+    ['cpu', `${formatCpu(capacity.promisedCpuMilli)} of ${formatCpu(capacity.cpuMilli)} cores reserved`],
     [
-      'others',
-      host.unmanaged.length === 0 ? undefined : `${count(host.unmanaged.length, 'container')} not made by Shoal`,
+      'unmanaged',
+      host.unmanaged.length === 0 ? undefined : `${count(host.unmanaged.length, 'container')} not created by Shoal`,
     ],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
   if (host.inventory !== undefined) session.lines([...inventoryLines(host.inventory, session.paint), '']);
   containerTable(session, containers, 'no containers');
   const { images = [] } = host;
-  if (images.length > 0) session.lines(['', session.paint('dim', 'IMAGES ON ITS ENGINE'), ...images]);
+  if (images.length > 0) session.lines(['', session.paint('dim', 'DOCKER IMAGES'), ...images]);
 }
 
 async function labelHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -109,28 +117,32 @@ async function labelHost(session: Session, _flags: object, args: readonly string
   const api = await session.api();
   const host = await getHost(api, name ?? '');
   const labels = Object.fromEntries(changes.map((change) => labelChange(host, change)));
-  const { body } = await api.send('PATCH', route`/v1/hosts/${host.id}`, { labels });
-  session.done(`labels of ${host.name} set`, body);
+  const body = await api.call('changeHost', { params: { host: host.id }, body: { labels } });
+  session.done(`labels of ${host.name} updated`, body);
 }
 
-/** The API merges labels; `null` takes one away. */
+/** Parses `KEY=VALUE` or `KEY-`. The API merges labels and removes those set to `null`. */
 function labelChange(host: Host, change: string): readonly [string, string | null] {
   if (change.includes('=') || !change.endsWith('-')) return parsePair(change, 'label');
   const key = change.slice(0, -1);
-  if (!Object.hasOwn(host.labels, key)) throw usage(`${host.name} has no label ${key}`, `shoal host show ${host.name}`);
+  if (!Object.hasOwn(host.labels, key))
+    throw usageError(`${host.name} has no label ${key}`, `shoal host show ${host.name}`);
   return [key, null];
 }
 
 function cordon(cordoned: boolean) {
   return async (session: Session, _flags: object, args: readonly string[]): Promise<void> => {
     const api = await session.api();
-    const host = await getHost(api, words(args)[0]);
-    const { body } = await api.send('PATCH', route`/v1/hosts/${host.id}`, { cordoned }).catch((error: unknown) => {
-      throw host.drainedBy === undefined
-        ? error
-        : withNext(error, 'conflict', `shoal host drain ${host.name} --cancel`);
-    });
-    session.done(cordoned ? `${host.name} gets no new containers` : `${host.name} gets new containers again`, body);
-    if (cordoned && host.containers > 0) session.suggest(`shoal ps --host ${host.name}   (they stay where they are)`);
+    const host = await getHost(api, positionals(args)[0]);
+    const body = await api
+      .call('changeHost', { params: { host: host.id }, body: { cordoned } })
+      .catch((error: unknown) => {
+        throw host.drainedBy === undefined
+          ? error
+          : withNext(error, 'conflict', `shoal host drain ${host.name} --cancel`);
+      });
+    session.done(`host ${host.name} ${cordoned ? 'cordoned' : 'uncordoned'}`, body);
+    if (cordoned && host.containers > 0)
+      session.suggest(`shoal ps --host ${host.name}   (existing containers keep running)`);
   };
 }

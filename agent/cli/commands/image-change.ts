@@ -1,16 +1,14 @@
 import type { Command } from 'commander';
-import type { ImageSettings } from '../../../protocol/schemas/image.ts';
-import { route } from '../client/api.ts';
-import { usage } from '../failure.ts';
-import { ownName, parseImage, parseRepository, parseTagGlobs } from '../parse/image.ts';
-import { type Bound, boundOrNull, parseRate, wholeNumber } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
+import { usageError } from '../cli-error.ts';
+import { expandReference } from '../client/resolve-image.ts';
+import { type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { option } from '../flags/option.ts';
+import { parseImage, parseRepository, parseTagGlobs, stripLocalRegistry } from '../parse/image.ts';
+import { type Limit, limitOrNull, parseRate, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
-import { wholeReference } from './image-name.ts';
-import { option } from './spec-flags.ts';
 
 interface RemoveFlags extends ConfirmFlags {
   readonly all?: boolean;
@@ -25,116 +23,119 @@ interface SettingFlags {
 }
 
 interface LimitFlags {
-  readonly upload?: Bound;
-  readonly download?: Bound;
-  readonly origin?: Bound;
+  readonly upload?: Limit;
+  readonly download?: Limit;
+  readonly origin?: Limit;
   readonly none?: boolean;
 }
 
-/** What changes repositories and bounds: `rm`, `set`, `limits`. */
-export function addImageChanges(image: Command, perform: Perform): void {
-  const remove = image.command('rm').description('take a tag away, or delete an image with its tags, or a repository');
-  perform(
-    confirmable(
+/** Adds `image rm`, `image set` and `image limits`. */
+export function addImageChanges(image: Command, handle: Handle): void {
+  const remove = image.command('rm').description('Remove a tag, an image with all its tags, or a repository');
+  handle(
+    withConfirmFlags(
       remove
-        .argument('<image>', 'NAME:TAG or NAME@DIGEST; NAME with --all')
-        .option('--all', 'the whole repository')
-        .option('--force', 'also what an app version or another image needs'),
+        .argument('<image>', 'NAME:TAG, NAME@DIGEST, or NAME with --all')
+        .option('--all', 'Remove the whole repository')
+        .option('--force', 'Remove images even if an app version or another image references them'),
     ),
     removeImage,
   );
-  const set = image.command('set').description('describe a repository, and say which of its tags stay');
-  perform(
+  const set = image.command('set').description("Set a repository's description and tag retention rules");
+  handle(
     set
       .argument('<repository>')
       .addOption(
-        option('--keep-last <number>', 'only the newest so many tags', wholeNumber('number of tags', 1, 10_000)),
+        option(
+          '--keep-last <number>',
+          'Keep only this many of the newest tags',
+          wholeNumber('number of tags', 1, 10_000),
+        ),
       )
-      .addOption(option('--keep-tags <globs>', "tags that stay in any case, like 'v*,release-*'", parseTagGlobs))
-      .option('--keep-all', 'all tags')
-      .option('--description <text>', 'what it is')
-      .addHelpText('after', '\nThe rules that are given replace the earlier ones.'),
+      .addOption(option('--keep-tags <globs>', "Always keep matching tags, such as 'v*,release-*'", parseTagGlobs))
+      .option('--keep-all', 'Remove the retention rules and keep all tags')
+      .option('--description <text>', 'Description of the repository')
+      .addHelpText('after', '\nNew retention rules replace all existing ones.'),
     setRepository,
   );
-  const bounds = image.command('limits').description('show or set how fast each host may move layers');
-  perform(
-    bounds
-      .addOption(option('--upload <rate>', "to other hosts, like 50m for 50 MiB/s; or 'none'", parseRate))
-      .addOption(option('--download <rate>', "from other hosts; or 'none'", parseRate))
-      .addOption(option('--origin <rate>', "from other registries; or 'none'", parseRate))
-      .option('--none', 'no bounds at all'),
+  const limits = image.command('limits').description('Show or set the per-host bandwidth limits for image transfers');
+  handle(
+    limits
+      .addOption(
+        option('--upload <rate>', "Limit uploads to other hosts, such as 50m for 50 MiB/s, or 'none'", parseRate),
+      )
+      .addOption(option('--download <rate>', "Limit downloads from other hosts, or 'none'", parseRate))
+      .addOption(option('--origin <rate>', "Limit downloads from upstream registries, or 'none'", parseRate))
+      .option('--none', 'Remove all limits'),
     setLimits,
   );
 }
 
 async function removeImage(session: Session, flags: RemoveFlags, args: readonly string[]): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const { repository, reference } = parseImage(text);
   if ((reference === undefined) !== (flags.all === true)) {
-    throw usage(
-      `'${text}' must be NAME:TAG or NAME@DIGEST`,
-      `the whole repository: shoal image rm ${repository} --all`,
+    throw usageError(
+      flags.all === true ? '--all cannot be used with a tag or digest' : `'${text}' must be NAME:TAG or NAME@DIGEST`,
+      `to remove the whole repository: shoal image rm ${repository} --all`,
     );
   }
   const isTag = reference !== undefined && !reference.includes(':');
-  if (isTag && flags.force === true) throw usage('--force is of no use for a tag: nothing needs one');
+  if (isTag && flags.force === true) throw usageError('--force does not apply to a tag, which can always be removed');
   const what =
     reference === undefined
-      ? 'all its images'
+      ? `the repository ${text} and all its images`
       : isTag
-        ? 'the tag; an image that nothing else needs goes two hours later'
-        : 'the image';
-  await confirm(session, flags, text, `This removes ${text}: ${what}.`);
+        ? `the tag ${text}. Unreferenced images are garbage-collected after 2 hours`
+        : `the image ${text}`;
+  await confirm(session, flags, text, `This removes ${what}.`);
   const api = await session.api();
-  const query = flags.force === true ? '?force=true' : '';
-  const name = ownName(repository);
-  const image = reference === undefined ? '' : route`/images/${await wholeReference(api, name, reference)}`;
-  await api.send('DELETE', `${route`/v1/repositories/${name}`}${image}${query}`);
+  const query = { force: flags.force };
+  const name = stripLocalRegistry(repository);
+  if (reference === undefined) await api.call('deleteRepository', { params: { repository: name }, query });
+  else {
+    const params = { repository: name, reference: await expandReference(api, name, reference) };
+    await api.call('deleteImage', { params, query });
+  }
   session.done(`${text} removed`);
 }
 
 async function setRepository(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
-  const name = ownName(parseRepository(words(args)[0]));
+  const name = stripLocalRegistry(parseRepository(positionals(args)[0]));
   const { keepLast, keepTags, keepAll, description } = flags;
   const hasRules = keepLast !== undefined || keepTags !== undefined;
-  if (hasRules && keepAll === true) throw usage('--keep-all keeps what --keep-last and --keep-tags would not');
+  if (hasRules && keepAll === true) throw usageError('--keep-all cannot be used with --keep-last or --keep-tags');
   if (!hasRules && keepAll !== true && description === undefined) {
-    throw usage('say what to set: --keep-last, --keep-tags, --keep-all or --description');
+    throw usageError('specify at least one of --keep-last, --keep-tags, --keep-all and --description');
   }
-  const rules = {
-    ...(keepLast === undefined ? {} : { keepLast }),
-    ...(keepTags === undefined ? {} : { keepTags }),
-  };
+  const retention = hasRules ? { keepLast, keepTags } : keepAll === true ? null : undefined;
   const api = await session.api();
-  const { body } = await api.send('PATCH', route`/v1/repositories/${name}`, {
-    ...(hasRules ? { retention: rules } : keepAll === true ? { retention: null } : {}),
-    ...(description === undefined ? {} : { description }),
-  });
-  session.done(`repository ${name} set`, body);
+  const body = await api.call('changeRepository', { params: { repository: name }, body: { retention, description } });
+  session.done(`repository ${name} updated`, body);
 }
 
 async function setLimits(session: Session, flags: LimitFlags): Promise<void> {
   const { none, ...rates } = flags;
   const isChange = Object.keys(rates).length > 0;
-  if (none === true && isChange) throw usage('--none lifts all bounds: give it alone');
+  if (none === true && isChange) throw usageError('--none cannot be used with --upload, --download or --origin');
   const wanted = none === true ? ({ upload: 'none', download: 'none', origin: 'none' } as const) : rates;
   const api = await session.api();
   const settings =
     none === true || isChange
-      ? ((await api.send('PATCH', '/v1/image-settings', asRates(wanted))).body as ImageSettings)
-      : await api.get<ImageSettings>('/v1/image-settings');
+      ? await api.call('changeImageSettings', { body: asRates(wanted) })
+      : await api.call('getImageSettings');
   if (session.options.json === true) return session.json(settings);
-  const shown = (rate: number | undefined) => (rate === undefined ? 'no bound' : `${formatBytes(rate)}/s`);
+  const shown = (rate: number | undefined) => (rate === undefined ? 'unlimited' : `${formatBytes(rate)}/s`);
   const fields = [
     ['to other hosts', shown(settings.uploadBytesPerS)],
     ['from other hosts', shown(settings.downloadBytesPerS)],
-    ['from other registries', shown(settings.originBytesPerS)],
+    ['from upstream registries', shown(settings.originBytesPerS)],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
 }
 
 const asRates = ({ upload, download, origin }: Omit<LimitFlags, 'none'>) => ({
-  ...(upload === undefined ? {} : { uploadBytesPerS: boundOrNull(upload) }),
-  ...(download === undefined ? {} : { downloadBytesPerS: boundOrNull(download) }),
-  ...(origin === undefined ? {} : { originBytesPerS: boundOrNull(origin) }),
+  uploadBytesPerS: limitOrNull(upload),
+  downloadBytesPerS: limitOrNull(download),
+  originBytesPerS: limitOrNull(origin),
 });

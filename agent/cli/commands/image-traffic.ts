@@ -1,65 +1,63 @@
 import type { Command } from 'commander';
+import type { ApiEvent } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { HostImageUsage, Transfer } from '../../../protocol/schemas/image.ts';
+import { CliError } from '../cli-error.ts';
 import { reconnecting } from '../client/reconnect.ts';
-import { CliFailure } from '../failure.ts';
-import type { Perform } from '../perform.ts';
+import type { Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
+import { untilInterrupt } from '../until-interrupt.ts';
 import { count, formatBytes } from '../view/format.ts';
 import { TRANSFER_COLUMNS, USAGE_COLUMNS } from '../view/images.ts';
 import { LiveArea } from '../view/live-area.ts';
 import { tableLines } from '../view/table.ts';
-import { untilInterrupt } from './until-interrupt.ts';
 
-/** What blobs take, and which are on their way: `df`, `transfers`. */
-export function addImageTraffic(image: Command, perform: Perform): void {
-  perform(image.command('df').description('show what images take on each host'), showUsage);
-  const transfers = image.command('transfers').description('show which blobs are on their way to which host');
-  perform(transfers.option('-f, --follow', 'go on showing them'), showTransfers);
+/** Adds `image df` and `image transfers`. */
+export function addImageTraffic(image: Command, handle: Handle): void {
+  handle(image.command('df').description('Show the disk usage of images on each host'), showUsage);
+  const transfers = image.command('transfers').description('Show blob transfers in progress');
+  handle(transfers.option('-f, --follow', 'Keep updating the list'), showTransfers);
 }
 
 async function showUsage(session: Session): Promise<void> {
   const api = await session.api();
-  const usage = await api.list<HostImageUsage>('/v1/image-usage');
+  const usage = await api.list('listImageUsage');
   usage.sort((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true }));
-  session.table(USAGE_COLUMNS, usage, ({ hostId }) => hostId, 'no host says what it stores');
+  session.table(USAGE_COLUMNS, usage, ({ hostId }) => hostId, 'no host reported its image usage');
 }
 
 async function showTransfers(session: Session, flags: { readonly follow?: boolean }): Promise<void> {
   const api = await session.api();
   if (flags.follow !== true) {
-    const transfers = await api.list<Transfer>('/v1/transfers');
-    session.table(TRANSFER_COLUMNS, transfers, ({ digest }) => digest, 'nothing is on its way');
+    const transfers = await api.list('listTransfers');
+    session.table(TRANSFER_COLUMNS, transfers, ({ digest }) => digest, 'no transfers in progress');
     return;
   }
   const show = chooseDisplay(session);
-  const open = () => api.stream('/v1/transfers/events');
+  const open = () => api.stream('watchTransfers');
   await untilInterrupt(session, async () => {
     for await (const message of reconnecting(open, session.signal)) {
-      if (message.event === 'transfers') show(JSON.parse(message.data) as Moment);
+      if (message.event === 'transfers') show(message.data);
     }
-    throw new CliFailure(exitCodes.unreachable, 'no member tells of transfers any more', { next: 'shoal status' });
+    throw new CliError(exitCodes.unreachable, 'lost the transfer stream and could not reconnect', {
+      next: 'shoal status',
+    });
   });
 }
 
-/** One message of the stream: the first transfers, and how many there are. */
-interface Moment {
-  readonly items: readonly Transfer[];
-  readonly total: number;
+/** The first few transfers, and the total number. */
+type TransferSnapshot = ApiEvent<'watchTransfers'>['data'];
+
+function chooseDisplay(session: Session): (snapshot: TransferSnapshot) => void {
+  const { io, options } = session;
+  if (options.json === true) return (snapshot) => session.jsonLine(snapshot);
+  if (!io.out.isTty || io.env.TERM === 'dumb') return (snapshot) => session.lines([...frame(snapshot, session), '']);
+  const area = new LiveArea(io.out);
+  return (snapshot) => area.draw(frame(snapshot, session, area.height));
 }
 
-function chooseDisplay(session: Session): (moment: Moment) => void {
-  const { outside, options } = session;
-  if (options.json === true) return (moment) => session.jsonLine(moment);
-  if (!outside.out.isTty || outside.env.TERM === 'dumb')
-    return (moment) => session.lines([...frame(moment, session), '']);
-  const area = new LiveArea(outside.out);
-  return (moment) => area.draw(frame(moment, session, area.height));
-}
-
-/** The table, what does not fit counted, and the sum. */
-function frame({ items, total }: Moment, { paint }: Session, height = Number.POSITIVE_INFINITY): string[] {
-  if (total === 0) return ['nothing is on its way'];
+/** Renders the transfers that fit in `height`, followed by the total count and rate. */
+function frame({ items, total }: TransferSnapshot, { paint }: Session, height = Number.POSITIVE_INFINITY): string[] {
+  if (total === 0) return ['no transfers in progress'];
   const shown = items.slice(0, Math.max(1, height - 3));
   const hidden = total - shown.length;
   const rate = items.reduce((sum, { bytesPerS }) => sum + bytesPerS, 0);

@@ -1,20 +1,26 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Member } from '../../../protocol/schemas/host.ts';
-import { route } from '../client/api.ts';
-import { CliFailure, nextStep } from '../failure.ts';
-import { type Perform, words } from '../perform.ts';
+import { CliError, nextStep } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
 
-export function addMember(program: Command, perform: Perform): void {
-  const member = program.command('member').description('members: the agents admitted to the mesh');
-  perform(member.command('ls').description('list members'), listMembers);
+export const memberCommands: CommandModule = {
+  add: addMember,
+  listings: [{ command: 'member ls', collections: ['members'] }],
+};
+
+function addMember(program: Command, handle: Handle): void {
+  const member = program.command('member').description('Manage the members of the mesh');
+  handle(member.command('ls').description('List members'), listMembers);
   const evict = member
     .command('evict')
-    .description('shut a member out for ever; its containers are replaced elsewhere');
-  perform(confirmable(evict.argument('<host>').option('--reason <text>', 'for the record', '')), evictMember);
+    .description('Permanently evict a member; its containers are replaced on other hosts');
+  handle(
+    withConfirmFlags(evict.argument('<host>').option('--reason <text>', 'Reason to record with the eviction', '')),
+    evictMember,
+  );
 }
 
 async function listMembers(session: Session): Promise<void> {
@@ -24,11 +30,11 @@ async function listMembers(session: Session): Promise<void> {
     [
       { title: 'HOST', cell: (member) => member.name },
       { title: 'STATE', cell: (member) => member.status, isState: true },
-      { title: 'MEMBER FOR', cell: (member) => formatAge(member.joinedAt, nowMs), isNumber: true },
+      { title: 'AGE', cell: (member) => formatAge(member.joinedAt, nowMs), isNumber: true },
       { title: 'ADDRESSES', cell: (member) => member.addresses.join(' ') },
       { title: 'ID', cell: (member) => member.hostId },
     ],
-    await api.list<Member>('/v1/members'),
+    await api.list('listMembers'),
     (member) => member.hostId,
     'no members',
   );
@@ -39,20 +45,20 @@ async function evictMember(
   flags: ConfirmFlags & { readonly reason: string },
   args: readonly string[],
 ) {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const api = await session.api();
-  const found = (await api.list<Member>('/v1/members')).filter(
+  const found = (await api.list('listMembers')).filter(
     (member) => member.hostId === text || (member.name === text && member.status !== 'evicted'),
   );
   const [member, other] = found;
   if (member === undefined)
-    throw new CliFailure(exitCodes.notFound, `there is no member ${text}`, { next: 'shoal member ls' });
+    throw new CliError(exitCodes.notFound, `member ${text} not found`, { next: 'shoal member ls' });
   if (other !== undefined) {
-    throw new CliFailure(exitCodes.conflict, `several members are named ${text}`, {
+    throw new CliError(exitCodes.conflict, `several members are named ${text}`, {
       next: `shoal member evict ${member.hostId}`,
     });
   }
-  await confirm(session, flags, member.name, `This shuts ${member.name} out of the mesh for ever.`);
-  const { body } = await api.send('DELETE', route`/v1/members/${member.hostId}`, { reason: flags.reason });
-  session.done(`${member.name} is evicted; ${nextStep('evicted')}`, body);
+  await confirm(session, flags, member.name, `This permanently evicts ${member.name} from the mesh.`);
+  await api.call('evictMember', { params: { member: member.hostId }, body: { reason: flags.reason } });
+  session.done(`member ${member.name} evicted; ${nextStep('evicted')}`);
 }

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Argument, type Command } from 'commander';
+import type { ApiQuery } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Group } from '../../../protocol/schemas/group.ts';
-import type { Recording, ShellSettings } from '../../../protocol/schemas/recording.ts';
-import { type Api, type Query, route } from '../client/api.ts';
-import { CliFailure, usage } from '../failure.ts';
+import type { OnOff, Recording } from '../../../protocol/schemas/recording.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { option } from '../flags/option.ts';
 import { parseApp, parseDuration, parseName } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
+import { untilInterrupt } from '../until-interrupt.ts';
 import { formatAge, formatBytes, formatDuration, printableLine } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
-import { option } from './spec-flags.ts';
-import { untilInterrupt } from './until-interrupt.ts';
 
 interface ListFlags {
   readonly app?: string;
@@ -32,53 +32,62 @@ interface Missing {
   readonly code: string;
 }
 
-export function addRecording(program: Command, perform: Perform): void {
-  const recording = program.command('recording').description('recordings: what people saw in shells');
-  perform(
+export const recordingCommands: CommandModule = {
+  add: addRecording,
+  listings: [{ command: 'recording ls', collections: ['recordings'], completes: ['recording'] }],
+};
+
+function addRecording(program: Command, handle: Handle): void {
+  const recording = program.command('recording').description('Manage recordings of shell sessions');
+  handle(
     recording
       .command('ls')
-      .description('list recordings, oldest first')
-      .option('--app <group/app>', 'only of this app')
-      .option('--group <name>', 'only of this group')
-      .option('--container <container>', 'only of this container, by id or name')
-      .option('--host <host>', 'only on this host'),
+      .description('List recordings, oldest first')
+      .option('--app <group/app>', 'Filter by app')
+      .option('--group <name>', 'Filter by group')
+      .option('--container <container>', 'Filter by container name or ID')
+      .option('--host <host>', 'Filter by host'),
     listRecordings,
   );
-  perform(
-    recording.command('show').description('show whose it is, and how it ended').argument('<recording>'),
-    showRecording,
-  );
-  perform(
+  handle(recording.command('show').description("Show a recording's details").argument('<recording>'), showRecording);
+  handle(
     recording
       .command('play')
-      .description('show it again in this terminal; with --json print it as asciicast v2')
+      .description('Replay a recording in this terminal, or print it as asciicast v2 with --json')
       .argument('<recording>')
-      .addOption(option('--speed <factor>', 'so many times as fast', parseSpeed).default(1))
-      .addOption(option('--idle-limit <duration>', 'wait at most so long for anything', parseDuration))
-      .option('--no-wait', 'all at once'),
+      .addOption(option('--speed <factor>', 'Playback speed', parseSpeed).default(1))
+      .addOption(option('--idle-limit <duration>', 'Shorten pauses to at most this time', parseDuration))
+      .option('--no-wait', 'Print all output without pauses'),
     play,
   );
-  perform(
-    confirmable(recording.command('rm').description('remove a recording').argument('<recording>')),
+  handle(
+    withConfirmFlags(recording.command('rm').description('Remove a recording').argument('<recording>')),
     removeRecording,
   );
   const policy = recording
     .command('policy')
-    .description('say whether shells are recorded, or show it')
-    .addArgument(new Argument('[policy]', 'default: as the mesh does (for a group)').choices(['on', 'off', 'default']))
-    .option('--group <name>', 'of this group; else of the mesh, where the group says nothing');
-  perform(policy, setPolicy);
+    .description('Show or set whether shell sessions are recorded')
+    .addArgument(
+      new Argument('[policy]', "New policy; 'default' makes a group use the mesh's setting").choices([
+        'on',
+        'off',
+        'default',
+      ]),
+    )
+    .option('--group <name>', "Apply to this group instead of the mesh; a group's policy overrides the mesh's");
+  handle(policy, setPolicy);
 }
 
 function parseSpeed(text: string): number {
   const speed = Number(text);
   if (Number.isFinite(speed) && speed > 0 && speed <= 1_000) return speed;
-  throw usage(`'${text}' is no speed: a number above 0, like 2`);
+  throw usageError(`invalid speed '${text}': expected a number greater than 0 and at most 1000`);
 }
 
-async function find(api: Api, query: Query): Promise<{ items: Recording[]; missing: readonly Missing[] }> {
-  const { missing } = await api.get<{ missing: readonly Missing[] }>('/v1/recordings', { ...query, limit: 1 });
-  return { items: await api.list<Recording>('/v1/recordings', query), missing };
+/** Lists the matching recordings, and the hosts that did not respond. */
+async function find(api: Api, query: ApiQuery<'listRecordings'>) {
+  const { missing } = await api.call('listRecordings', { query: { ...query, limit: 1 } });
+  return { items: await api.list('listRecordings', { query }), missing };
 }
 
 async function listRecordings(session: Session, flags: ListFlags): Promise<void> {
@@ -93,35 +102,35 @@ async function listRecordings(session: Session, flags: ListFlags): Promise<void>
       { title: 'RECORDING', cell: ({ id }) => id },
       { title: 'CONTAINER', cell: ({ container: of }) => of },
       { title: 'HOST', cell: ({ hostName }) => hostName },
-      { title: 'BY', cell: ({ openedBy }) => openedBy },
+      { title: 'OPENED BY', cell: ({ openedBy }) => openedBy },
       { title: 'AGE', cell: ({ openedAt }) => formatAge(openedAt, nowMs), isNumber: true },
-      { title: 'LASTED', cell: lasted, isNumber: true },
+      { title: 'DURATION', cell: durationOf, isNumber: true },
       { title: 'EXIT', cell: ({ exitCode }) => exitCode, isNumber: true },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'STATE', cell: ({ state }) => state, isState: true },
     ],
     items,
     ({ id }) => id,
-    'nothing is recorded; to record shells: shoal recording policy on',
+    'no recordings; to enable recording: shoal recording policy on',
   );
-  tellMissing(session, missing);
+  reportUnreachableHosts(session, missing);
 }
 
-const lasted = ({ openedAt, endedAt }: Recording): string =>
+const durationOf = ({ openedAt, endedAt }: Recording): string =>
   endedAt === undefined ? '' : formatDuration(Date.parse(endedAt) - Date.parse(openedAt));
 
-function tellMissing(session: Session, missing: readonly Missing[]): void {
+function reportUnreachableHosts(session: Session, missing: readonly Missing[]): void {
   for (const { hostName, code } of missing)
-    session.say(`${hostName}: no answer (${code}); its recordings are not shown`);
+    session.info(`${hostName}: no response (${code}); its recordings are not shown`);
 }
 
 async function showRecording(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [id] = words(args);
+  const [id] = positionals(args);
   const { items, missing } = await find(await session.api(), { id });
   const [found] = items;
   if (found === undefined) {
-    tellMissing(session, missing);
-    throw new CliFailure(exitCodes.notFound, `there is no recording ${id}`, { next: 'shoal recording ls' });
+    reportUnreachableHosts(session, missing);
+    throw new CliError(exitCodes.notFound, `recording ${id} not found`, { next: 'shoal recording ls' });
   }
   if (session.options.json === true) return session.json(found);
   const fields = [
@@ -136,19 +145,19 @@ async function showRecording(session: Session, _flags: object, args: readonly st
     ['ended', found.endedAt],
     ['exit code', found.exitCode],
     ['state', found.state],
-    ['size', formatBytes(found.sizeBytes) + (found.isCut === true ? ', the rest was not recorded' : '')],
+    ['size', formatBytes(found.sizeBytes) + (found.isCut === true ? ' (truncated)' : '')],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
   session.suggest(`shoal recording play ${found.id}`);
 }
 
 async function play(session: Session, flags: PlayFlags, args: readonly string[]): Promise<void> {
-  const [id] = words(args);
-  const { out } = session.outside;
+  const [id] = positionals(args);
+  const { out } = session.io;
   const api = await session.api();
   await untilInterrupt(session, async () => {
     let shownMs = 0;
-    for await (const line of api.lines(route`/v1/recordings/${id}`, 'application/x-asciicast')) {
+    for await (const line of api.lines('readRecording', 'application/x-asciicast', { params: { recording: id } })) {
       if (session.options.json === true) {
         session.print(line);
         continue;
@@ -158,15 +167,15 @@ async function play(session: Session, flags: PlayFlags, args: readonly string[])
       const waitMs = Math.min(event.atMs - shownMs, flags.idleLimit ?? Number.POSITIVE_INFINITY) / flags.speed;
       shownMs = event.atMs;
       if (flags.wait && waitMs >= 1) await sleep(waitMs, undefined, { signal: session.signal });
-      // As it was: that is what it is recorded for. A shell shows the same to whoever sits in front of it.
+      // The output is deliberately not sanitized: a replay must show what the live shell showed.
       if (event.code === 'o') out.write(event.data);
-      else if (event.code === 'm') session.say(printableLine(`[${event.data}]`));
-      await out.hasRoom?.();
+      else if (event.code === 'm') session.info(printableLine(`[${event.data}]`));
+      await out.whenWritable?.();
     }
   });
 }
 
-/** The header, and what is no event, are passed over. */
+/** Parses an asciicast event. Returns `undefined` for the header and for invalid lines. */
 function eventOf(line: string): { readonly atMs: number; readonly code: string; readonly data: string } | undefined {
   let value: unknown;
   try {
@@ -182,32 +191,33 @@ function eventOf(line: string): { readonly atMs: number; readonly code: string; 
 }
 
 async function removeRecording(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [id] = words(args);
-  await confirm(session, flags, id, `This removes the recording ${id} for good.`);
+  const [id] = positionals(args);
+  await confirm(session, flags, id, `This permanently removes the recording ${id}.`);
   const api = await session.api();
-  await api.send('DELETE', route`/v1/recordings/${id}`);
+  await api.call('deleteRecording', { params: { recording: id } });
   session.done(`recording ${id} removed`);
 }
 
 async function setPolicy(session: Session, flags: { readonly group?: string }, args: readonly string[]): Promise<void> {
-  const [policy] = words(args);
+  // Commander has checked the value against the argument's choices.
+  const policy = positionals(args)[0] as OnOff | 'default' | '';
   const api = await session.api();
   if (flags.group === undefined) {
-    if (policy === 'default') throw usage("'default' is for a group: --group NAME");
+    if (policy === 'default') throw usageError("the policy 'default' requires --group");
     const { recordShells } =
       policy === ''
-        ? await api.get<ShellSettings>('/v1/shell-settings')
-        : ((await api.send('PATCH', '/v1/shell-settings', { recordShells: policy })).body as ShellSettings);
+        ? await api.call('getShellSettings')
+        : await api.call('changeShellSettings', { body: { recordShells: policy } });
     if (session.options.json === true) return session.json({ recordShells });
-    return session.print(`recording of shells is ${recordShells}, unless a group says otherwise`);
+    return session.print(`shell recording is ${recordShells}, unless a group overrides it`);
   }
   const name = parseName(flags.group, 'group');
-  // Looked for first: a PUT would make a group that is mistyped.
-  let group = await api.get<Group>(route`/v1/groups/${name}`);
+  // Read the group first, because a PUT would create it if its name is mistyped.
+  let group = await api.call('getGroup', { params: { group: name } });
   if (policy !== '') {
     const recordShells = policy === 'default' ? null : policy;
-    group = (await api.send('PUT', route`/v1/groups/${name}`, { recordShells })).body as Group;
+    group = await api.call('putGroup', { params: { group: name }, body: { recordShells } });
   }
   if (session.options.json === true) return session.json(group);
-  session.print(`recording of shells of ${name} is ${group.recordShells ?? 'what the mesh does'}`);
+  session.print(`shell recording for group ${name} is ${group.recordShells ?? "the mesh's default"}`);
 }

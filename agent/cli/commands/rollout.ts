@@ -1,22 +1,20 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
 import type { App, Deployment, RolloutAction } from '../../../protocol/schemas/app.ts';
-import { route } from '../client/api.ts';
-import { CliFailure, usage, withNext } from '../failure.ts';
+import { CliError, usageError, withNext } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { option } from '../flags/option.ts';
+import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRolloutFlags } from '../flags/rollout.ts';
+import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { fieldLines } from '../view/table.ts';
-import { type DetachFlag, detachable, followAnswer } from './follow.ts';
-import { paced, parseCount, policyOf, type RolloutFlags } from './rollout-flags.ts';
-import { option, readVersionSource, specifiable, type VersionSource } from './spec-flags.ts';
 
-interface ClusterFlag {
-  readonly cluster: string;
-}
-
-interface ActFlags extends ClusterFlag, DetachFlag {
-  readonly operation?: string;
+interface ActionFlags extends ClusterFlag, DetachFlag {
+  /** The API validates the id. */
+  readonly operation?: OperationId;
 }
 
 interface UpgradeFlags extends VersionSource, RolloutFlags, DetachFlag {
@@ -31,68 +29,84 @@ interface UpgradeFlags extends VersionSource, RolloutFlags, DetachFlag {
 
 const EXAMPLES = `
 Examples:
-  shoal upgrade shop/web --image nginx:1.28              what is deployed, with another image, in batches
-  shoal upgrade shop/web --image nginx:1.28 --canary 1   one replica first; then: shoal rollout continue shop/web
+  # Roll out a new image and keep all other settings
+  shoal upgrade shop/web --image nginx:1.28
+
+  # Upgrade one replica first, then the rest
+  shoal upgrade shop/web --image nginx:1.28 --canary 1
+  shoal rollout continue shop/web
+
+  # Start version 4 beside the old containers and wait for approval
   shoal upgrade shop/web --version 4 --strategy blue-green --hold
-  shoal rollback shop/web                                to the version that ran before
+
+  # Return to the previous version
+  shoal rollback shop/web
 `;
 
-export function addRollout(program: Command, perform: Perform): void {
+export const rolloutCommands: CommandModule = { add: addRollout };
+
+function addRollout(program: Command, handle: Handle): void {
   const upgrade = program
     .command('upgrade')
-    .description('roll a new version out over what runs: in batches, each once the one before works')
+    .description('Roll out a new version in batches, waiting for each batch to become healthy')
     .argument('<group/app>')
-    .argument('[command...]', "after --: the command to run instead of the image's");
-  paced(specifiable(upgrade))
-    .addOption(option('--version <number>', 'an earlier version, as it is', parseVersion))
-    .addOption(option('-n, --replicas <number>', 'containers wanted; unless given as many as now', parseReplicas))
-    .option('--cluster <name>', "where (default: 'default')")
-    .addOption(option('--canary <number>', 'so many replicas first; the others wait for `continue`', parseCount))
-    .addOption(option('--canary-replicas <numbers>', 'these replicas first, like 0,3', parseNumbers))
-    .option('--hold', 'blue-green: wait for `continue` before the old containers go')
-    .option('--supersede', 'take the place of a rollout that is under way, instead of being refused')
+    .argument('[command...]', "Command to run instead of the image's (after --)");
+  withRolloutFlags(withSpecFlags(upgrade))
+    .addOption(option('--version <number>', 'Roll out an existing version unchanged', parseVersion))
+    .addOption(option('-n, --replicas <number>', 'Number of replicas (default: the current count)', parseReplicas))
+    .option('--cluster <name>', "Cluster of the deployment (default: 'default')")
+    .addOption(
+      option('--canary <number>', "Upgrade this many replicas, then wait for 'rollout continue'", parseReplicas),
+    )
+    .addOption(option('--canary-replicas <numbers>', 'Use these replicas as canaries, such as 0,3', parseNumbers))
+    .option('--hold', "With blue-green, wait for 'rollout continue' before removing the old containers")
+    .option('--supersede', 'Replace a rollout that is in progress instead of failing')
     .addHelpText('after', EXAMPLES);
-  perform(detachable(upgrade), runUpgrade);
+  handle(withDetachFlag(upgrade), runUpgrade);
 
   const rollback = program
     .command('rollback')
-    .description('go back to an earlier version, in one step')
+    .description('Roll back to an earlier version')
     .argument('<group/app>')
-    .option('--to <version>', "a number, like 3 or v3; unless given what ran before, see 'shoal version ls'")
-    .option('--cluster <name>', 'where', 'default');
-  perform(detachable(paced(rollback)), runRollback);
+    .addOption(
+      option(
+        '--to <version>',
+        'Version to restore, such as 3 or v3 (default: the previously deployed one)',
+        parseVersion,
+      ),
+    );
+  handle(withDetachFlag(withRolloutFlags(withClusterFlag(rollback))), runRollback);
 
-  const rollout = program.command('rollout').description('a rollout under way: look at it, go on, stop, go back');
-  perform(inCluster(rollout.command('show').description('how far it is').argument('<group/app>')), showRollout);
-  const acts = [
-    ['continue', 'after the canaries, or before the old containers of blue-green go'],
-    ['pause', 'open no further batch; what runs goes on'],
-    ['resume', 'go on after a pause'],
-    ['abort', 'go back to what ran before'],
+  const rollout = program.command('rollout').description('Manage a rollout in progress');
+  handle(
+    withClusterFlag(rollout.command('show').description("Show a rollout's progress").argument('<group/app>')),
+    showRollout,
+  );
+  const actions = [
+    ['continue', 'Continue a rollout that is waiting after its canaries or on --hold'],
+    ['pause', 'Pause a rollout; no new batch starts, and running containers keep running'],
+    ['resume', 'Resume a paused rollout'],
+    ['abort', 'Abort a rollout and restore the previous version'],
   ] as const;
-  for (const [action, description] of acts) {
+  for (const [action, description] of actions) {
     const command = rollout
       .command(action)
       .description(description)
       .argument('<group/app>')
-      .option('--operation <id>', 'only if the rollout is still that of this operation');
-    perform(detachable(inCluster(command)), act(action));
+      .option('--operation <id>', 'Fail unless the rollout belongs to this operation');
+    handle(withDetachFlag(withClusterFlag(command)), actionHandler(action));
   }
 }
 
-const inCluster = (command: Command): Command => command.option('--cluster <name>', 'where', 'default');
-
 function parseNumbers(text: string): readonly number[] {
-  return text.split(',').map(parseCount);
+  return text.split(',').map(parseReplicas);
 }
 
-const appRoute = (name: ReturnType<typeof parseApp>) => route`/v1/groups/${name.group}/apps/${name.app}`;
-
 async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly string[]): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const name = parseApp(text);
   const api = await session.api();
-  const app = await api.get<App>(appRoute(name));
+  const app = await api.call('getApp', { params: name });
   const isPlain = flags.file === undefined && flags.from === undefined && flags.version === undefined;
   const from = isPlain ? { from: String(deploymentIn(app, flags.cluster ?? 'default').version) } : {};
   const source = await readVersionSource(session, api, name, { ...flags, ...from }, args.slice(1));
@@ -100,85 +114,77 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
   const replicas = flags.replicas ?? source.replicas;
   const { spec } = source;
   if (spec !== undefined && flags.version !== undefined) {
-    throw usage('--version runs an earlier version as it is', `to change it: --from ${flags.version}`);
+    throw usageError('--version cannot be used with flags that change the spec', `use --from ${flags.version} instead`);
   }
-  const policy = policyOf(flags);
-  const canary = {
-    ...(flags.canary === undefined ? {} : { count: flags.canary }),
-    ...(flags.canaryReplicas === undefined ? {} : { replicas: [...flags.canaryReplicas] }),
-  };
-  const answer = await api.send('POST', `${appRoute(name)}/deployments`, {
-    cluster,
-    ...(replicas === undefined ? {} : { replicas }),
-    ...(spec === undefined ? {} : { spec }),
-    ...(flags.version === undefined ? {} : { version: flags.version }),
-    ...(policy === undefined ? {} : { rollout: policy }),
-    ...(Object.keys(canary).length === 0 ? {} : { canary }),
-    ...(flags.hold === true ? { hold: true } : {}),
-    ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
+  const hasCanary = flags.canary !== undefined || flags.canaryReplicas !== undefined;
+  const response = await api.send('deploy', {
+    params: name,
+    body: {
+      cluster,
+      replicas,
+      spec,
+      version: flags.version,
+      rollout: policyOf(flags),
+      canary: hasCanary ? { count: flags.canary, replicas: flags.canaryReplicas } : undefined,
+      hold: flags.hold,
+      ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
+    },
   });
-  await followAnswer(session, flags, answer, `${text}: nothing to change`);
+  await followOperation(session, flags, response, `${text}: nothing to change`);
 }
 
 async function runRollback(
   session: Session,
-  flags: RolloutFlags & ClusterFlag & DetachFlag & { readonly to?: string },
+  flags: RolloutFlags & ClusterFlag & DetachFlag & { readonly to?: number },
   args: readonly string[],
 ): Promise<void> {
-  const [text] = words(args);
-  const policy = policyOf(flags);
+  const [text] = positionals(args);
+  const body = { cluster: flags.cluster, to: flags.to, rollout: policyOf(flags) };
   const api = await session.api();
-  const answer = await api
-    .send('POST', `${appRoute(parseApp(text))}/rollbacks`, {
-      cluster: flags.cluster,
-      ...(flags.to === undefined ? {} : { to: parseVersion(flags.to) }),
-      ...(policy === undefined ? {} : { rollout: policy }),
-    })
-    .catch((error: unknown) => {
-      throw withNext(error, 'not-found', `shoal version ls ${text}`);
-    });
-  await followAnswer(session, flags, answer, `${text}: runs that already`);
+  const response = await api.send('rollBack', { params: parseApp(text), body }).catch((error: unknown) => {
+    throw withNext(error, 'not-found', `shoal version ls ${text}`);
+  });
+  await followOperation(session, flags, response, `${text} already runs that version`);
 }
 
-function act(action: RolloutAction) {
-  return async (session: Session, flags: ActFlags, args: readonly string[]): Promise<void> => {
-    const [text] = words(args);
+function actionHandler(action: RolloutAction) {
+  return async (session: Session, flags: ActionFlags, args: readonly string[]): Promise<void> => {
+    const [text] = positionals(args);
     const api = await session.api();
-    const path = `${appRoute(parseApp(text))}/rollout/${action}`;
-    const { cluster, operation: operationId } = flags;
-    const which = { cluster, ...(operationId === undefined ? {} : { operationId }) };
-    const answer = await api.send('POST', path, which).catch((error: unknown) => {
+    const params = { ...parseApp(text), action };
+    const body = { cluster: flags.cluster, operationId: flags.operation };
+    const response = await api.send('actOnRollout', { params, body }).catch((error: unknown) => {
       throw withNext(error, 'conflict', `shoal rollout show ${text}`);
     });
-    // Nothing moves while it is paused, so there is nothing to watch.
-    const untilHeld = action === 'continue' ? 'anew' : 'now';
-    const watching = { untilHeld, isCalledOff: action === 'abort' } as const;
-    if (action !== 'pause') return followAnswer(session, flags, answer, `${text}: nothing to do`, watching);
-    session.done(`the rollout of ${text} is paused`, answer.body);
+    const untilHeld = action === 'continue' ? 'next' : 'now';
+    const watching = { untilHeld, isCancelExpected: action === 'abort' } as const;
+    if (action !== 'pause') return followOperation(session, flags, response, `${text}: nothing to do`, watching);
+    // A paused rollout makes no progress, so there is nothing to watch.
+    session.done(`rollout of ${text} paused`, response.body);
     session.suggest(`shoal rollout resume ${text}   (or: shoal rollout abort ${text})`);
   };
 }
 
 async function showRollout(session: Session, flags: ClusterFlag, args: readonly string[]): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const api = await session.api();
-  const deployment = deploymentIn(await api.get<App>(appRoute(parseApp(text))), flags.cluster);
+  const deployment = deploymentIn(await api.call('getApp', { params: parseApp(text) }), flags.cluster);
   if (session.options.json === true) return session.json(deployment);
   const { rollout, version, replicas, reached = [] } = deployment;
   const fields = [
     ['app', `${text} in ${flags.cluster}`],
     ['version', `v${version}`],
-    ['reached before', reached.map((number) => `v${number}`).join(' ') || undefined],
+    ['history', reached.map((number) => `v${number}`).join(' ') || undefined],
     ['from', rollout === undefined ? undefined : `v${rollout.from.version}`],
-    ['open', rollout === undefined ? undefined : `${rollout.open} of ${replicas} replicas, ${rollout.proven} work`],
+    ['progress', rollout && `${rollout.open} of ${replicas} replicas updated or updating, ${rollout.proven} healthy`],
     ['batch', rollout === undefined ? undefined : String(rollout.batch)],
-    ['waits for continue at', rollout?.holdAt === undefined ? undefined : `${rollout.holdAt} replicas`],
+    ['holds at', rollout?.holdAt === undefined ? undefined : `${rollout.holdAt} replicas`],
     ['paused', rollout?.paused === undefined ? undefined : `${rollout.paused.by}: ${rollout.paused.detail}`],
-    ['stops old ones first', rollout?.stopFirst],
-    ['goes back', rollout?.reverting?.detail],
+    ['old containers stop first', rollout?.stopFirst],
+    ['rolling back', rollout?.reverting?.detail],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
-  if (rollout === undefined) session.say('no rollout is under way');
+  if (rollout === undefined) session.info('no rollout in progress');
   else session.suggest(`shoal op watch ${deployment.operationId}`);
 }
 
@@ -186,7 +192,7 @@ function deploymentIn(app: App, cluster: string): Deployment {
   const found = app.deployments.find((deployment) => deployment.cluster === cluster);
   if (found !== undefined) return found;
   const name = `${app.group}/${app.name}`;
-  throw new CliFailure(exitCodes.notFound, `${name} is not deployed in cluster ${cluster}`, {
+  throw new CliError(exitCodes.notFound, `${name} is not deployed in cluster ${cluster}`, {
     next: `shoal deploy ${name} --cluster ${cluster}`,
   });
 }

@@ -1,19 +1,18 @@
 import type { Command } from 'commander';
 import { countReadyReplicas, staleReason } from '../../../protocol/container-status.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import type { Mesh } from '../../../protocol/schemas/member.ts';
-import type { Operation } from '../../../protocol/schemas/operation.ts';
-import { nextStep } from '../failure.ts';
-import type { Perform } from '../perform.ts';
+import { nextStep } from '../cli-error.ts';
+import type { CommandModule, Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
 import { count, formatBytes } from '../view/format.ts';
 import { operationTitle } from '../view/operation-frame.ts';
 import { fieldLines } from '../view/table.ts';
 
-export function addStatus(program: Command, perform: Perform): void {
-  perform(
-    program.command('status').description('the mesh in one picture, as the member that answers sees it'),
+export const statusCommands: CommandModule = { add: addStatus };
+
+function addStatus(program: Command, handle: Handle): void {
+  handle(
+    program.command('status').description('Show a summary of the mesh, as seen by the connected member'),
     showStatus,
   );
 }
@@ -21,11 +20,11 @@ export function addStatus(program: Command, perform: Perform): void {
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
   const [mesh, hosts, apps, containers, operations] = await Promise.all([
-    api.get<Mesh>('/v1'),
-    api.list<Host>('/v1/hosts'),
-    api.list<App>('/v1/apps'),
-    api.list<Container>('/v1/containers'),
-    api.list<Operation>('/v1/operations'),
+    api.call('getMesh'),
+    api.list('listHosts'),
+    api.list('listApps'),
+    api.list('listContainers'),
+    api.list('listOperations'),
   ]);
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
@@ -46,9 +45,14 @@ async function showStatus(session: Session): Promise<void> {
   const sum = (pick: (host: Host) => number) => alive.reduce((total, host) => total + pick(host), 0);
   const memory = `${formatBytes(sum((host) => host.capacity.promisedBytes))} of ${formatBytes(sum((host) => host.capacity.allocatableBytes))}`;
   const fields = [
-    ['view of', self?.name],
-    ['evicted', mesh.evicted ? `this host; ${nextStep('evicted')}` : undefined],
-    ['cut off', mesh.isolated && !mesh.evicted ? 'it seems so; other members may see more' : undefined],
+    ['connected to', self?.name],
+    ['evicted', mesh.evicted ? `this host was evicted; ${nextStep('evicted')}` : undefined],
+    [
+      'isolated',
+      mesh.isolated && !mesh.evicted
+        ? 'this member lost contact with most hosts; its view may be incomplete'
+        : undefined,
+    ],
     [
       'hosts',
       `${alive.length} of ${hosts.length} alive${others(
@@ -56,11 +60,11 @@ async function showStatus(session: Session): Promise<void> {
         'alive',
       )}`,
     ],
-    ['memory', `${memory} promised`],
+    ['memory', `${memory} reserved`],
     ['apps', apps.length],
     [
       'containers',
-      `${countReadyReplicas(containers)} ready, ${wanted} wanted${others(tally(containers, phaseOf), 'running')}`,
+      `${countReadyReplicas(containers)} ready, ${wanted} desired${others(tally(containers, phaseOf), 'running')}`,
     ],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
@@ -72,14 +76,14 @@ async function showStatus(session: Session): Promise<void> {
 
 const phaseOf = (container: Container): string => (staleReason(container) === undefined ? container.phase : 'unknown');
 
-function tally<T>(items: readonly T[], word: (item: T) => string): Record<string, number> {
+function tally<T>(items: readonly T[], stateOf: (item: T) => string): Record<string, number> {
   const counts: Record<string, number> = {};
-  for (const item of items) counts[word(item)] = (counts[word(item)] ?? 0) + 1;
+  for (const item of items) counts[stateOf(item)] = (counts[stateOf(item)] ?? 0) + 1;
   return counts;
 }
 
-/** `: 1 dead, 2 suspect`; empty when all are as they should be. */
+/** Lists the counts of all states other than `usual`, such as ` (1 dead, 2 suspect)`. */
 function others(counts: Readonly<Record<string, number>>, usual: string): string {
-  const parts = Object.entries(counts).flatMap(([word, amount]) => (word === usual ? [] : [`${amount} ${word}`]));
+  const parts = Object.entries(counts).flatMap(([state, amount]) => (state === usual ? [] : [`${amount} ${state}`]));
   return parts.length === 0 ? '' : ` (${parts.sort().join(', ')})`;
 }

@@ -1,12 +1,11 @@
 import type { Command } from 'commander';
-import type { CreatedToken, Token } from '../../../protocol/schemas/join-token.ts';
-import { route } from '../client/api.ts';
+import type { Token } from '../../../protocol/schemas/join-token.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { option } from '../flags/option.ts';
 import { parseDuration, wholeNumber } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
+import { saveSecret } from '../save-secret.ts';
 import type { Session } from '../session.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
-import { keepSecret } from './keep-secret.ts';
-import { option } from './spec-flags.ts';
 
 interface CreateFlags {
   readonly expires: number;
@@ -17,38 +16,48 @@ interface CreateFlags {
 
 const DAY_MS = 86_400_000;
 
-export function addToken(program: Command, perform: Perform): void {
-  const token = program.command('token').description('tokens with which hosts join the mesh');
-  const create = token.command('create').description('make a join token; it is shown once');
-  perform(
+export const tokenCommands: CommandModule = {
+  add: addToken,
+  listings: [{ command: 'token ls', collections: ['tokens'] }],
+};
+
+function addToken(program: Command, handle: Handle): void {
+  const token = program.command('token').description('Manage join tokens, which add hosts to the mesh');
+  const create = token.command('create').description('Create a join token; it is shown only once');
+  handle(
     create
-      .addOption(option('--expires <duration>', 'how long it can be used', parseDuration).default(DAY_MS, '24h'))
+      .addOption(option('--expires <duration>', 'Time until the token expires', parseDuration).default(DAY_MS, '24h'))
       .addOption(
-        option('--uses <number>', 'hosts that can join with it', wholeNumber('number of uses', 1, 1_000)).default(1),
+        option(
+          '--uses <number>',
+          'Number of hosts that can join with the token',
+          wholeNumber('number of uses', 1, 1_000),
+        ).default(1),
       )
-      .option('--description <text>', 'what it is for')
-      .option('-o, --out <file>', 'write it to a file that only you can read'),
+      .option('--description <text>', 'Description of the token')
+      .option('-o, --out <file>', 'Write the token to a file that only you can read'),
     createToken,
   );
-  perform(token.command('ls').description('list tokens'), listTokens);
-  perform(confirmable(token.command('revoke').description('make a token useless').argument('<token-id>')), revokeToken);
+  handle(token.command('ls').description('List join tokens'), listTokens);
+  handle(
+    withConfirmFlags(token.command('revoke').description('Revoke a join token').argument('<token-id>')),
+    revokeToken,
+  );
 }
 
 async function createToken(session: Session, flags: CreateFlags): Promise<void> {
   const api = await session.api();
-  const { body } = await api.send('POST', '/v1/tokens', {
-    expiresInMs: flags.expires,
-    maxUses: flags.uses,
-    ...(flags.description === undefined ? {} : { description: flags.description }),
-  });
-  const made = body as CreatedToken;
+  const body = { expiresInMs: flags.expires, maxUses: flags.uses, description: flags.description };
+  const created = await api.call('createToken', { body });
   if (flags.out !== undefined) {
-    keepSecret(session, flags.out, made.token);
-    if (session.options.json === true) session.json({ ...made, token: undefined, file: flags.out });
-    else session.say(`token ${made.id} written to ${flags.out}`);
-  } else if (session.options.json === true) session.json(made);
-  else session.print(made.token);
-  session.suggest('copy it to a file on the new host, then there: sudo SHOAL_TOKEN_FILE=FILE ./install.sh --join');
+    saveSecret(session, flags.out, created.token);
+    if (session.options.json === true) session.json({ ...created, token: undefined, file: flags.out });
+    else session.info(`token ${created.id} written to ${flags.out}`);
+  } else if (session.options.json === true) session.json(created);
+  else session.print(created.token);
+  session.suggest(
+    'copy the token to a file on the new host, then run there: sudo SHOAL_TOKEN_FILE=FILE ./install.sh --join',
+  );
 }
 
 function stateOf(token: Token): string {
@@ -67,16 +76,16 @@ async function listTokens(session: Session): Promise<void> {
       { title: 'EXPIRES', cell: (token) => token.expiresAt },
       { title: 'DESCRIPTION', cell: (token) => token.description },
     ],
-    await api.list<Token>('/v1/tokens'),
+    await api.list('listTokens'),
     (token) => token.id,
-    'no tokens; make one: shoal token create',
+    'no join tokens; to create one: shoal token create',
   );
 }
 
 async function revokeToken(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [id] = words(args);
-  await confirm(session, flags, id, `This makes token ${id} useless; hosts that joined with it stay.`);
+  const [id] = positionals(args);
+  await confirm(session, flags, id, `This revokes token ${id}. Hosts that already joined with it remain members.`);
   const api = await session.api();
-  await api.send('DELETE', route`/v1/tokens/${id}`);
+  await api.call('revokeToken', { params: { token: id } });
   session.done(`token ${id} revoked`);
 }

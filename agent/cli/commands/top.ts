@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { ContainerUsage, HostUsage, Usage, UsagePoint } from '../../../protocol/schemas/usage.ts';
+import type { CommandModule, Handle } from '../command-module.ts';
 import { parseApp } from '../parse/values.ts';
-import type { Perform } from '../perform.ts';
 import type { Session } from '../session.ts';
+import { untilInterrupt } from '../until-interrupt.ts';
 import { formatBytes, formatCpu, printableLine } from '../view/format.ts';
 import { LiveArea } from '../view/live-area.ts';
 import { type Column, tableLines } from '../view/table.ts';
-import { untilInterrupt } from './until-interrupt.ts';
 
 interface TopFlags {
   readonly once?: boolean;
@@ -15,44 +15,48 @@ interface TopFlags {
   readonly host?: string;
 }
 
-/** Hosts look every five seconds. Milliseconds. */
+/** Hosts take a sample every 5 seconds. */
 const REFRESH_MS = 2_500;
 
-export function addTop(program: Command, perform: Perform): void {
-  perform(
+export const topCommands: CommandModule = { add: addTop };
+
+function addTop(program: Command, handle: Handle): void {
+  handle(
     program
       .command('top')
-      .description('what hosts and containers use now; live on a terminal, until Ctrl-C')
-      .option('--once', 'show it once and end')
-      .option('--app <group/app>', 'only containers of this app')
-      .option('--host <host>', 'only on this host'),
+      .description('Show the live resource usage of hosts and containers')
+      .option('--once', 'Print the usage once and exit')
+      .option('--app <group/app>', 'Filter containers by app')
+      .option('--host <host>', 'Filter by host'),
     top,
   );
 }
 
 async function top(session: Session, flags: TopFlags): Promise<void> {
   const api = await session.api();
-  const look = async () => only(await api.get<Usage>('/v1/usage'), flags);
-  const isLive = flags.once !== true && session.outside.out.isTty && session.options.json !== true;
+  const fetchUsage = async () => filterUsage(await api.call('getUsage'), flags);
+  const isLive = flags.once !== true && session.io.out.isTty && session.options.json !== true;
   if (!isLive) {
-    const usage = await look();
+    const usage = await fetchUsage();
     if (session.options.json === true) session.json(usage);
     else if (session.options.quiet === true) for (const { containerId } of usage.containers) session.print(containerId);
     else session.lines(linesOf(session, usage));
     return;
   }
-  const area = new LiveArea(session.outside.out);
+  const area = new LiveArea(session.io.out);
   await untilInterrupt(session, async () => {
     for (;;) {
-      const lines = linesOf(session, await look());
-      const room = Math.max(5, session.outside.out.rows() - 2);
-      area.draw(lines.length > room ? [...lines.slice(0, room - 1), `... ${lines.length - room + 1} more`] : lines);
+      const lines = linesOf(session, await fetchUsage());
+      const maxLines = Math.max(5, session.io.out.rows() - 2);
+      area.draw(
+        lines.length > maxLines ? [...lines.slice(0, maxLines - 1), `... ${lines.length - maxLines + 1} more`] : lines,
+      );
       await sleep(REFRESH_MS, undefined, { signal: session.signal });
     }
   });
 }
 
-function only(usage: Usage, flags: TopFlags): Usage {
+function filterUsage(usage: Usage, flags: TopFlags): Usage {
   const app = flags.app === undefined ? undefined : parseApp(flags.app);
   const isHost = ({ hostId, hostName }: { readonly hostId: string; readonly hostName: string }) =>
     flags.host === undefined || hostId === flags.host || hostName === flags.host;
@@ -67,7 +71,7 @@ function only(usage: Usage, flags: TopFlags): Usage {
 
 const rate = (bytes: number): string => `${formatBytes(Math.round(bytes))}/s`;
 
-/** What moves, for any table of usage. */
+/** The network and disk columns of a usage table. */
 export const rates: Column<UsagePoint>[] = [
   { title: 'RECEIVED', cell: ({ receivedBytesPerS }) => rate(receivedBytesPerS), isNumber: true },
   { title: 'SENT', cell: ({ sentBytesPerS }) => rate(sentBytesPerS), isNumber: true },
@@ -97,6 +101,6 @@ function linesOf(session: Session, { hosts, containers, missing }: Usage): strin
   return [
     ...tableLines(hostColumns, hosts, session.paint),
     ...(busiest.length === 0 ? [] : ['', ...tableLines(containerColumns, busiest, session.paint)]),
-    ...missing.map(({ hostName, code }) => session.paint('bad', printableLine(`${hostName}: no answer (${code})`))),
+    ...missing.map(({ hostName, code }) => session.paint('bad', printableLine(`${hostName}: no response (${code})`))),
   ];
 }

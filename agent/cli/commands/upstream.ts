@@ -1,40 +1,48 @@
 import type { Command } from 'commander';
-import type { Upstream } from '../../../protocol/schemas/image.ts';
-import { route } from '../client/api.ts';
-import { usage } from '../failure.ts';
+import type { ApiBody } from '../../../protocol/api-client.ts';
+import { usageError } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { readText } from '../local-file.ts';
-import { type Perform, words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
-import { type ConfirmFlags, confirm, confirmable } from './confirm.ts';
 
 interface UpstreamFlags {
-  /** `--no-url` makes it false. */
+  /** `--no-url` sets this to false. */
   readonly url?: string | false;
   readonly username?: string;
   readonly passwordFile?: string;
-  /** `--no-login` makes it false. */
+  /** `--no-login` sets this to false. */
   readonly login: boolean;
 }
 
 const PASSWORD_MAX_BYTES = 4_096;
 
-export function addUpstream(program: Command, perform: Perform): void {
-  const upstream = program.command('upstream').description('other registries: how to reach them, and logins for them');
-  perform(upstream.command('ls').description('list registries that something is set for'), listUpstreams);
-  const set = upstream.command('set').description('say how to reach a registry; what is not named stays');
-  perform(
+export const upstreamCommands: CommandModule = {
+  add: addUpstream,
+  listings: [{ command: 'upstream ls', collections: ['upstreams'] }],
+};
+
+function addUpstream(program: Command, handle: Handle): void {
+  const upstream = program
+    .command('upstream')
+    .description('Manage the addresses and credentials of upstream registries');
+  handle(upstream.command('ls').description('List configured upstream registries'), listUpstreams);
+  const set = upstream.command('set').description('Configure an upstream registry; omitted settings are unchanged');
+  handle(
     set
-      .argument('<host>', 'as image names begin: docker.io, ghcr.io, registry.example:5000')
-      .option('--url <url>', 'where it is, like http://10.0.0.5:5000; unless set HTTPS at its name')
-      .option('--no-url', 'HTTPS at its name again')
-      .option('--username <user>', 'who logs in')
-      .option('--password-file <file>', "file that holds the password or access token; '-' is standard input")
-      .option('--no-login', 'without a login again'),
+      .argument('<host>', 'Registry host as it appears in image names, such as docker.io or registry.example:5000')
+      .option('--url <url>', 'Registry URL, such as http://10.0.0.5:5000 (default: https://HOST)')
+      .option('--no-url', 'Reset the URL to https://HOST')
+      .option('--username <user>', 'User name to log in with')
+      .option('--password-file <file>', "File that contains the password or access token ('-' for stdin)")
+      .option('--no-login', 'Remove the credentials'),
     setUpstream,
   );
-  perform(
-    confirmable(upstream.command('rm').description('forget the address and the login').argument('<host>')),
+  handle(
+    withConfirmFlags(
+      upstream.command('rm').description("Remove an upstream registry's URL and credentials").argument('<host>'),
+    ),
     removeUpstream,
   );
 }
@@ -47,23 +55,23 @@ async function listUpstreams(session: Session): Promise<void> {
       { title: 'REGISTRY', cell: (upstream) => upstream.host },
       { title: 'URL', cell: (upstream) => upstream.url ?? `https://${upstream.host}` },
       { title: 'LOGIN', cell: (upstream) => (upstream.hasLogin ? (upstream.username ?? 'yes') : 'none') },
-      { title: 'CHANGED', cell: (upstream) => formatAge(upstream.updatedAt, nowMs), isNumber: true },
+      { title: 'UPDATED', cell: (upstream) => formatAge(upstream.updatedAt, nowMs), isNumber: true },
       { title: 'BY', cell: (upstream) => upstream.updatedBy },
     ],
-    await api.list<Upstream>('/v1/upstreams'),
+    await api.list('listUpstreams'),
     (upstream) => upstream.host,
-    'nothing is set: every registry is asked by HTTPS at its name, without a login',
+    'no upstream registries are configured; all registries are accessed anonymously over HTTPS',
   );
 }
 
 async function setUpstream(session: Session, flags: UpstreamFlags, args: readonly string[]): Promise<void> {
-  const [host] = words(args);
+  const [host] = positionals(args);
   const change = { ...urlOf(flags), ...(await loginOf(session, flags)) };
   if (Object.keys(change).length === 0)
-    throw usage('say what to set: --url, --username with --password-file, --no-url or --no-login');
+    throw usageError('specify --url, --no-url, --no-login, or --username with --password-file');
   const api = await session.api();
-  const { status, body } = await api.send('PUT', route`/v1/upstreams/${host}`, change);
-  session.done(`registry ${host} ${status === 201 ? 'added' : 'set'}`, body);
+  const { status, body } = await api.send('putUpstream', { params: { host }, body: change });
+  session.done(`registry ${host} ${status === 201 ? 'added' : 'updated'}`, body);
 }
 
 function urlOf({ url }: UpstreamFlags): { readonly url?: string | null } {
@@ -71,31 +79,37 @@ function urlOf({ url }: UpstreamFlags): { readonly url?: string | null } {
   return { url: url === false ? null : url.replace(/\/$/, '') };
 }
 
-async function loginOf(session: Session, { username, passwordFile, login }: UpstreamFlags): Promise<object> {
+async function loginOf(
+  session: Session,
+  { username, passwordFile, login }: UpstreamFlags,
+): Promise<ApiBody<'putUpstream'>> {
   const isNamed = username !== undefined || passwordFile !== undefined;
   if (!login) {
-    if (isNamed) throw usage('--no-login takes the login away: give it without one');
+    if (isNamed) throw usageError('--no-login cannot be used with --username or --password-file');
     return { username: null, password: null };
   }
   if (!isNamed) return {};
-  if (username === undefined || passwordFile === undefined) throw usage('--username and --password-file go together');
+  if (username === undefined || passwordFile === undefined)
+    throw usageError('--username and --password-file must be used together');
   return { username, password: await readPassword(session, passwordFile) };
 }
 
-/** Never an argument: other users of this machine could read it. */
+/** Reads the password from a file. It is never an argument, because other users can see those. */
 async function readPassword(session: Session, file: string): Promise<string> {
-  const text = await readText(session.outside.in, file, PASSWORD_MAX_BYTES + 2);
+  const text = await readText(session.io.in, file, PASSWORD_MAX_BYTES + 2);
   const password = text.replace(/\r?\n$/, '');
   if (password === '' || password.length > PASSWORD_MAX_BYTES || /[\r\n]/.test(password)) {
-    throw usage(`${file === '-' ? 'standard input' : file} does not hold one password of one line`);
+    throw usageError(
+      `--password-file: ${file === '-' ? 'standard input' : file} must contain exactly one line with the password`,
+    );
   }
   return password;
 }
 
 async function removeUpstream(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [host] = words(args);
-  await confirm(session, flags, host, `This forgets how to reach ${host}, and its login.`);
+  const [host] = positionals(args);
+  await confirm(session, flags, host, `This removes the URL and credentials of ${host}.`);
   const api = await session.api();
-  await api.send('DELETE', route`/v1/upstreams/${host}`);
-  session.done(`registry ${host} forgotten`);
+  await api.call('deleteUpstream', { params: { host } });
+  session.done(`registry ${host} removed`);
 }

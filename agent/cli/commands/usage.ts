@@ -1,47 +1,53 @@
 import { type Command, Option } from 'commander';
+import type { ApiQuery } from '../../../protocol/api-client.ts';
 import type { UsageHistory, UsagePoint } from '../../../protocol/schemas/usage.ts';
+import { resolveContainerId } from '../client/resolve-container.ts';
+import { type Handle, positionals } from '../command-module.ts';
+import { option } from '../flags/option.ts';
 import { inSeconds, parseDuration } from '../parse/values.ts';
-import type { Perform } from '../perform.ts';
-import { words } from '../perform.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, formatCpu } from '../view/format.ts';
-import { containerId } from './container-name.ts';
-import { option } from './spec-flags.ts';
 import { rates } from './top.ts';
 
 interface UsageFlags {
   /** Milliseconds. */
   readonly since: number;
-  readonly step: string;
+  readonly step: ApiQuery<'getHostMetrics'>['step'];
 }
 
-/** `shoal host usage` and `shoal container usage`. */
-export function addUsage(parent: Command, perform: Perform, noun: 'host' | 'container'): void {
+/** Adds `host usage` or `container usage`. */
+export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'container'): void {
   const usage = parent
     .command('usage')
-    .description(`what a ${noun} has used, for up to a day`)
+    .description(`Show a ${noun}'s resource usage history, for up to 24 hours`)
     .argument(`<${noun}>`)
-    .addOption(option('--since <duration>', 'how far back, like 10m or 1h30m', parseDuration).default(3_600_000, '1h'))
-    .addOption(new Option('--step <duration>', 'from line to line').choices(['5s', '30s', '5m']).default('5m'));
-  perform(usage, async (session, flags: UsageFlags, args) => {
-    const [text] = words(args);
-    const name = noun === 'container' ? await containerId(await session.api(), text) : text;
-    await showUsage(session, flags, `/v1/${noun}s/${encodeURIComponent(name)}/metrics`);
+    .addOption(
+      option('--since <duration>', 'Time range to show, such as 10m or 1h30m', parseDuration).default(3_600_000, '1h'),
+    )
+    .addOption(new Option('--step <duration>', 'Time between rows').choices(['5s', '30s', '5m']).default('5m'));
+  handle(usage, async (session, flags: UsageFlags, args) => {
+    const [name] = positionals(args);
+    const api = await session.api();
+    const query = { since: inSeconds(flags.since), step: flags.step };
+    const history =
+      noun === 'host'
+        ? await api.call('getHostMetrics', { params: { host: name }, query })
+        : await api.call('getContainerMetrics', { params: { container: await resolveContainerId(api, name) }, query });
+    printHistory(session, history);
   });
 }
 
-async function showUsage(session: Session, { since, step }: UsageFlags, path: string): Promise<void> {
-  const history = await (await session.api()).get<UsageHistory>(path, { since: inSeconds(since), step });
+function printHistory(session: Session, history: UsageHistory): void {
   session.table(
     [
-      { title: 'AT', cell: ({ at }) => at },
+      { title: 'TIME', cell: ({ at }) => at },
       { title: 'CPU', cell: ({ cpuMilli }) => formatCpu(cpuMilli), isNumber: true },
       { title: 'MEMORY', cell: ({ memoryBytes }) => formatBytes(memoryBytes), isNumber: true },
       ...rates,
     ],
     pointsOf(history),
     ({ at }) => at,
-    'nothing is known of that time',
+    'no usage data for that time range',
   );
 }
 

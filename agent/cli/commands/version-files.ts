@@ -3,37 +3,37 @@ import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
 import type { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { type Api, route } from '../client/api.ts';
-import { CliFailure, hasCode, usage } from '../failure.ts';
+import { CliError, hasCode, usageError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
+import { type Handle, positionals } from '../command-module.ts';
+import { findVersion } from '../flags/spec.ts';
 import { systemReason } from '../local-file.ts';
 import { isText } from '../parse/config-file.ts';
-import { parseApp, parseVersion } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
+import { type AppName, parseApp, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, printable, shortHex } from '../view/format.ts';
 import { diffLines, type FileSide, filePathOf } from '../view/version-diff.ts';
-import { findVersion } from './spec-flags.ts';
 
-/** Files that differ in more lines than this are not compared line by line: it takes the square of it. */
+/** Files with more changed lines than this get no line diff, because its cost is quadratic. */
 const EDITS_MAX = 5_000;
 
 interface FileFlags {
   readonly output?: string;
 }
 
-/** What is in a version, beyond its spec. */
-export function addVersionFiles(version: Command, perform: Perform): void {
-  const files = version.command('files').description('list the files of a version (unless told otherwise the latest)');
-  perform(files.argument('<group/app>').argument('[number]'), listFiles);
-  const file = version.command('file').description('print a file of a version (unless told otherwise the latest)');
-  file.option('-o, --output <file>', 'write it to a file of this machine');
-  perform(file.argument('<group/app>').argument('<path>', 'in the container').argument('[number]'), showFile);
-  const diff = version.command('diff').description('show what differs between two versions, and how files differ');
-  perform(diff.argument('<group/app>').argument('<from>').argument('<to>'), showDiff);
+/** Adds `version files`, `version file` and `version diff`. */
+export function addVersionFiles(version: Command, handle: Handle): void {
+  const files = version.command('files').description("List a version's config files (default: the latest version)");
+  handle(files.argument('<group/app>').argument('[number]'), listFiles);
+  const file = version.command('file').description('Print a config file of a version (default: the latest version)');
+  file.option('-o, --output <file>', 'Write the content to a local file');
+  handle(file.argument('<group/app>').argument('<path>', 'Path in the container').argument('[number]'), showFile);
+  const diff = version.command('diff').description('Compare two versions, including their config files');
+  handle(diff.argument('<group/app>').argument('<from>').argument('<to>'), showDiff);
 }
 
 async function listFiles(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [text, number] = words(args);
+  const [text, number] = positionals(args);
   const { spec } = await findVersion(await session.api(), parseApp(text), number);
   session.table(
     [
@@ -50,22 +50,23 @@ async function listFiles(session: Session, _flags: object, args: readonly string
 }
 
 async function showFile(session: Session, flags: FileFlags, args: readonly string[]): Promise<void> {
-  const [text, path, number] = words(args);
+  const [text, path, number] = positionals(args);
   const app = parseApp(text);
   const api = await session.api();
   const version = await findVersion(api, app, number);
   const file = version.spec.files?.find((each) => each.path === path);
   if (file === undefined) {
     const message = `version ${version.number} of ${text} has no file ${path}`;
-    throw new CliFailure(exitCodes.notFound, message, { next: `shoal version files ${text} ${version.number}` });
+    throw new CliError(exitCodes.notFound, message, { next: `shoal version files ${text} ${version.number}` });
   }
   const content = await contentOf(api, app, file.sha256);
   if (flags.output !== undefined) return writeLocal(flags.output, content);
   if (session.options.json === true) return session.json(describe(file, content));
-  if (!isText(content)) throw usage(`${path} is not text`, `shoal version file ${text} ${path} --output FILE`);
+  if (!isText(content))
+    throw usageError(`${path} is a binary file`, `shoal version file ${text} ${path} --output FILE`);
   const whole = content.toString('utf8');
-  // A file as it is, but for a terminal, which its bytes must not steer.
-  session.outside.out.write(session.outside.out.isTty ? `${printable(whole).trimEnd()}\n` : whole);
+  // A pipe gets the exact content. A terminal gets it without control characters.
+  session.io.out.write(session.io.out.isTty ? `${printable(whole).trimEnd()}\n` : whole);
 }
 
 const describe = (file: StoredFile, content: Buffer) => ({
@@ -77,25 +78,22 @@ function writeLocal(path: string, content: Buffer): void {
   try {
     writeFileSync(path, content);
   } catch (error) {
-    throw new CliFailure(exitCodes.failed, `cannot write ${path}: ${systemReason(error)}`, { cause: error });
+    throw new CliError(exitCodes.failed, `cannot write ${path}: ${systemReason(error)}`, { cause: error });
   }
 }
 
 async function showDiff(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [text, from, to] = words(args);
+  const [text, from, to] = positionals(args);
   const app = parseApp(text);
-  const numbers = [parseVersion(from), parseVersion(to)].map(String);
+  const params = { ...app, from: parseVersion(from), to: parseVersion(to) };
   const api = await session.api();
-  const path = route`/v1/groups/${app.group}/apps/${app.app}/versions/${numbers[0] ?? ''}/diff/${numbers[1] ?? ''}`;
-  const diff = await api.get<VersionDiff>(path);
+  const diff = await api.call('diffVersions', { params });
   if (session.options.json === true) return session.json(diff);
-  if (diff.changes.length === 0) return session.say(`versions ${from} and ${to} of ${text} are the same`);
+  if (diff.changes.length === 0) return session.info(`versions ${from} and ${to} of ${text} are identical`);
   session.lines(diffLines(diff, await patchesOf(api, app, diff), session.paint));
 }
 
-type AppName = ReturnType<typeof parseApp>;
-
-/** How files differ line by line, by path: those whose content changed and is text. */
+/** Returns a unified diff, by path, for each text file whose content changed. */
 async function patchesOf(api: Api, app: AppName, diff: VersionDiff): Promise<ReadonlyMap<string, string>> {
   const patches = new Map<string, string>();
   for (const change of diff.changes) {
@@ -111,7 +109,7 @@ async function patchesOf(api: Api, app: AppName, diff: VersionDiff): Promise<Rea
 
 interface TextSide {
   readonly number: number;
-  /** undefined when it is not text, or not there. */
+  /** This is `undefined` if the content is binary or unavailable. */
   readonly text: string | undefined;
 }
 
@@ -123,7 +121,7 @@ async function patchOf(path: string, left: TextSide, right: TextSide): Promise<s
   return createTwoFilesPatch(path, path, left.text, right.text, names[0], names[1], options);
 }
 
-/** A side that has no such file is empty. A content that the member does not have (yet) takes nothing from the rest. */
+/** Returns a file's text, or an empty string if this side has no such file. Unavailable content is not an error. */
 async function textOf(api: Api, app: AppName, file: FileSide | undefined): Promise<string | undefined> {
   if (file === undefined) return '';
   try {
@@ -136,4 +134,4 @@ async function textOf(api: Api, app: AppName, file: FileSide | undefined): Promi
 }
 
 const contentOf = (api: Api, { group, app }: AppName, sha256: string): Promise<Buffer> =>
-  api.bytes(route`/v1/groups/${group}/apps/${app}/files/${sha256}`);
+  api.bytes('getFile', { params: { group, app, sha256 } });

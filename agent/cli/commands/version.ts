@@ -1,45 +1,48 @@
 import type { Command } from 'commander';
-import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { route } from '../client/api.ts';
-import { usage } from '../failure.ts';
+import { usageError } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { findVersion, readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { parseApp } from '../parse/values.ts';
-import { type Perform, words } from '../perform.ts';
 import { release } from '../release.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes, printable, shortHex } from '../view/format.ts';
-import { findVersion, readVersionSource, specifiable, type VersionSource } from './spec-flags.ts';
 import { addVersionFiles } from './version-files.ts';
 
-export function addVersion(program: Command, perform: Perform): void {
-  const version = program.command('version').description('versions of an app; alone: the version of this client');
-  perform(version, showRelease);
-  perform(version.command('ls').description('list the versions of an app').argument('<group/app>'), listVersions);
-  const show = version.command('show').description('show a version (unless told otherwise the latest)');
-  perform(show.argument('<group/app>').argument('[number]'), showVersion);
-  const create = version.command('create').description('make a version without running it').argument('<group/app>');
-  perform(specifiable(create.argument('[command...]')), createVersion);
-  addVersionFiles(version, perform);
-}
+export const versionCommands: CommandModule = {
+  add: addVersion,
+  listings: [{ command: 'version ls GROUP/APP', collections: ['versions'] }],
+};
 
-const versionsRoute = (name: ReturnType<typeof parseApp>) => route`/v1/groups/${name.group}/apps/${name.app}/versions`;
+function addVersion(program: Command, handle: Handle): void {
+  const version = program
+    .command('version')
+    .description("Manage app versions, or print the CLI's version if no subcommand is given");
+  handle(version, showRelease);
+  handle(version.command('ls').description("List an app's versions").argument('<group/app>'), listVersions);
+  const show = version.command('show').description("Print a version's spec as YAML (default: the latest version)");
+  handle(show.argument('<group/app>').argument('[number]'), showVersion);
+  const create = version.command('create').description('Create a version without deploying it').argument('<group/app>');
+  handle(withSpecFlags(create.argument('[command...]')), createVersion);
+  addVersionFiles(version, handle);
+}
 
 async function showRelease(session: Session): Promise<void> {
   if (session.options.json === true) session.json(release);
   else session.print(`shoal ${release.version}, Node.js ${release.node}`);
 }
 
-/** A version with the clusters that it is deployed in. */
+/** A version with the clusters in which it is deployed. */
 interface ListedVersion extends Version {
   readonly deployedIn: readonly string[];
 }
 
 async function listVersions(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const name = parseApp(words(args)[0]);
+  const name = parseApp(positionals(args)[0]);
   const api = await session.api();
   const [app, versions] = await Promise.all([
-    api.get<App>(route`/v1/groups/${name.group}/apps/${name.app}`),
-    api.list<Version>(versionsRoute(name)),
+    api.call('getApp', { params: name }),
+    api.list('listVersions', { params: name }),
   ]);
   const rows = versions.map((version): ListedVersion => {
     const deployments = app.deployments.filter((deployment) => deployment.version === version.number);
@@ -65,24 +68,23 @@ async function listVersions(session: Session, _flags: object, args: readonly str
 }
 
 async function showVersion(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [name, number] = words(args);
+  const [name, number] = positionals(args);
   const version = await findVersion(await session.api(), parseApp(name), number);
   if (session.options.json === true) return session.json(version);
   const { stringify } = await import('../yaml.ts');
-  session.say(`version ${version.number} of ${name}, made ${version.createdAt} by ${version.createdBy}`);
+  session.info(`version ${version.number} of ${name}, created ${version.createdAt} by ${version.createdBy}`);
   const text = stringify(version.spec).trimEnd();
-  // As it is, for `shoal deploy -f`; but for a terminal, which it must not steer.
-  session.print(session.outside.out.isTty ? printable(text) : text);
+  // A pipe gets the exact YAML, for `shoal deploy -f`. A terminal gets it without control characters.
+  session.print(session.io.out.isTty ? printable(text) : text);
 }
 
 async function createVersion(session: Session, flags: VersionSource, args: readonly string[]): Promise<void> {
-  const [text] = words(args);
+  const [text] = positionals(args);
   const name = parseApp(text);
   const api = await session.api();
   const { spec } = await readVersionSource(session, api, name, flags, args.slice(1));
-  if (spec === undefined) throw usage('say what the version is: --image, --file or --from');
-  const { body } = await api.send('POST', versionsRoute(name), { spec });
-  const version = body as Version;
+  if (spec === undefined) throw usageError('specify --image, --file or --from');
+  const version = await api.call('createVersion', { params: name, body: { spec } });
   if (session.options.json === true) return session.json(version);
   session.print(String(version.number));
   session.suggest(`shoal deploy ${text} --version ${version.number}`);

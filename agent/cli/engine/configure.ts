@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { CliFailure } from '../failure.ts';
+import { CliError } from '../cli-error.ts';
 import { hostsToml, isOwnHostsToml, type MeshRegistry, type PullPath, withMirror } from './pull-path.ts';
 
-/** A file's text; undefined when there is none. */
-export function readIfThere(file: string): string | undefined {
+/** Returns a file's text, or `undefined` if it does not exist. */
+export function readIfExists(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
@@ -16,48 +16,48 @@ export function readIfThere(file: string): string | undefined {
 }
 
 /**
- * Writes the engine's configuration. Answers what is to be done for the engine to take it over; empty: nothing.
+ * Configures the engine to pull through the mesh. Returns the step that the user must still take, or an empty string.
  *
- * @throws CliFailure also when somebody else wrote a file that can't be added to without a parser for it
+ * @throws CliError if the file cannot be written, or if it is a `hosts.toml` with custom settings
  */
 export function configureEngine(path: PullPath, mesh: MeshRegistry): string {
   try {
     if (path.kind === 'hosts-toml') {
-      const before = readIfThere(path.file);
-      if (before !== undefined && !isOwnHostsToml(before)) throw notOurs(path.file, mesh);
+      const before = readIfExists(path.file);
+      if (before !== undefined && !isOwnHostsToml(before)) throw customFileError(path.file, mesh);
       replaceFile(path.file, hostsToml(mesh.registry));
       return '';
     }
-    replaceFile(path.file, withMirror(readIfThere(path.file), mesh.mirror));
+    replaceFile(path.file, withMirror(readIfExists(path.file), mesh.mirror));
   } catch (cause) {
-    if (cause instanceof CliFailure) throw cause;
-    const words = cause instanceof Error ? cause.message : String(cause);
-    throw new CliFailure(exitCodes.failed, `${path.file} can't be written: ${words}`, {
-      next: 'run it as root',
+    if (cause instanceof CliError) throw cause;
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CliError(exitCodes.failed, `cannot write ${path.file}: ${reason}`, {
+      next: 'run the command as root',
       cause,
     });
   }
-  return reloadEngine() ? '' : 'kill -HUP the dockerd process (systemctl reload docker), or restart it';
+  return reloadEngine() ? '' : 'reload Docker: systemctl reload docker, or send SIGHUP to dockerd';
 }
 
-const notOurs = (file: string, mesh: MeshRegistry): CliFailure =>
-  new CliFailure(exitCodes.conflict, `${file} has other settings; they were left as they are`, {
+const customFileError = (file: string, mesh: MeshRegistry): CliError =>
+  new CliError(exitCodes.conflict, `${file} contains custom settings and was not changed`, {
     lines: hostsToml(mesh.registry).trimEnd().split('\n'),
-    next: 'put these lines before the first [host] section there',
+    next: 'add these lines before the first [host] section of that file',
   });
 
-/** Whole or not at all. */
+/** Replaces a file atomically. */
 function replaceFile(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
-  const beside = `${file}.new`;
-  writeFileSync(beside, text, { mode: 0o644 });
-  renameSync(beside, file);
+  const temporary = `${file}.new`;
+  writeFileSync(temporary, text, { mode: 0o644 });
+  renameSync(temporary, file);
 }
 
-/** The engine reads its mirrors again on SIGHUP; containers don't notice. */
+/** Makes the engine reload its mirrors. SIGHUP does not affect running containers. */
 function reloadEngine(): boolean {
   try {
-    const pid = Number(readIfThere('/run/docker.pid') ?? readIfThere('/var/run/docker.pid'));
+    const pid = Number(readIfExists('/run/docker.pid') ?? readIfExists('/var/run/docker.pid'));
     if (Number.isSafeInteger(pid) && pid > 1) process.kill(pid, 'SIGHUP');
     else execFileSync('systemctl', ['reload', 'docker'], { stdio: 'ignore' });
     return true;

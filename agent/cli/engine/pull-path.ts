@@ -1,25 +1,25 @@
-import type { LocalEngine } from './engine-socket.ts';
+import type { LocalEngine } from './engine-info.ts';
 
-/** What the mesh's registry has to be, for an engine to find it. */
+/** The addresses at which the local agent serves images. */
 export interface MeshRegistry {
-  /** `http://127.0.0.1:5000` */
+  /** The registry, such as `http://127.0.0.1:5000`. */
   readonly registry: string;
-  /** `http://127.0.0.1:5001`: every name is Docker Hub's there. */
+  /** The Docker Hub mirror, such as `http://127.0.0.1:5001`. */
   readonly mirror: string;
 }
 
-/** How `docker pull` of a name as people write it gets to the mesh on one engine. */
+/** The engine setting that routes an ordinary `docker pull` through the mesh. */
 export type PullPath =
-  /** `registry-mirrors` in the engine's configuration: for names of Docker Hub only (moby up to 27, or a graph driver). */
+  /** `registry-mirrors` in daemon.json covers Docker Hub only. Used up to Docker 27, and with a graph driver. */
   | { readonly kind: 'registry-mirrors'; readonly file: string; readonly isConfigured: boolean }
-  /** `certs.d/_default/hosts.toml`: for every registry (moby from 28 on with containerd's store). */
+  /** `certs.d/_default/hosts.toml` covers all registries. Used from Docker 28 with the containerd image store. */
   | { readonly kind: 'hosts-toml'; readonly file: string; readonly isConfigured: boolean };
 
 const HOSTS_TOML_FROM = 28;
 const DAEMON_JSON = '/etc/docker/daemon.json';
 const HOSTS_TOML = '/etc/docker/certs.d/_default/hosts.toml';
 
-/** @param read a file's text; undefined when there is none */
+/** Returns the setting that applies to an engine. `read` returns a file's text, or `undefined` if it is missing. */
 export function pullPathOf(
   engine: LocalEngine,
   mesh: MeshRegistry,
@@ -33,27 +33,28 @@ export function pullPathOf(
 }
 
 /**
- * The engine's configuration with the mesh as first mirror; what else it says stays.
+ * Returns daemon.json with the mesh as its first mirror. All other settings are kept.
  *
- * @throws Error when the file is no JSON object
+ * @throws Error if the file is not a JSON object
  */
 export function withMirror(text: string | undefined, mirror: string): string {
   const before: unknown = text === undefined || text.trim() === '' ? {} : JSON.parse(text);
-  if (typeof before !== 'object' || before === null || Array.isArray(before)) throw new Error('it is no JSON object');
+  if (typeof before !== 'object' || before === null || Array.isArray(before))
+    throw new Error('the file is not a JSON object');
   const configured = 'registry-mirrors' in before ? before['registry-mirrors'] : [];
   const others = (Array.isArray(configured) ? configured : []).filter((other) => other !== mirror);
   return `${JSON.stringify({ ...before, 'registry-mirrors': [mirror, ...others] }, undefined, 2)}\n`;
 }
 
-/** For every registry (containerd documentation, registry host configuration): the mesh first, the registry itself when it is away. */
+/** Returns a containerd `hosts.toml` that tries the mesh first and falls back to the original registry. */
 export const hostsToml = (registry: string): string =>
   [
-    '# Written by "shoal doctor --configure-engine": images of every registry come through the mesh.',
+    '# Written by "shoal doctor --configure-engine": pull images from all registries through the mesh.',
     `[host."${registry}"]`,
     '  capabilities = ["pull", "resolve"]',
     '',
   ].join('\n');
 
-/** Whether a file is what `hostsToml` once made, for whatever address, and nothing else. */
+/** Returns whether a file is the unmodified output of `hostsToml`, for any address. */
 export const isOwnHostsToml = (text: string): boolean =>
   text === hostsToml(/^\[host\."([^"]*)"\]$/m.exec(text)?.[1] ?? '');

@@ -1,6 +1,6 @@
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Affinity, PortSpec, Spread, VersionSpec } from '../../../protocol/schemas/version.ts';
-import { usage } from '../failure.ts';
+import { usageError } from '../cli-error.ts';
 import { parseName, parsePair } from './values.ts';
 
 type VolumeSpec = NonNullable<VersionSpec['volumes']>[number];
@@ -8,34 +8,38 @@ type VolumeSpec = NonNullable<VersionSpec['volumes']>[number];
 function port(text: string, whole: string): number {
   const value = Number(text);
   if (!/^\d{1,5}$/.test(text) || value < 1 || value > 65_535) {
-    throw usage(`'${whole}' is not a port: write it as CONTAINER or HOST:CONTAINER, with /udp if need be`);
+    throw usageError(`invalid port '${whole}': expected CONTAINER or HOST:CONTAINER, optionally followed by /udp`);
   }
   return value;
 }
 
-/** `80`, `80/udp`, `8080:80/tcp`. Without a host port the host that runs the container picks a free one. */
+/** Parses `80`, `80/udp` or `8080:80/tcp`. Without a host port, the container's host picks a free one. */
 export function parsePort(text: string): PortSpec {
   const [numbers = '', protocol = 'tcp', ...rest] = text.split('/');
   if ((protocol !== 'tcp' && protocol !== 'udp') || rest.length > 0) {
-    throw usage(`'${text}' is not a port: the protocol is tcp or udp`);
+    throw usageError(`invalid port '${text}': the protocol must be tcp or udp`);
   }
   const parts = numbers.split(':');
-  if (parts.length > 2) throw usage(`'${text}': a port cannot be bound to one address; write HOST:CONTAINER`);
-  if (numbers.includes('-')) throw usage(`'${text}': ranges are not supported; give -p once for each port`);
+  if (parts.length > 2)
+    throw usageError(`invalid port '${text}': binding to an IP address is not supported; use HOST:CONTAINER`);
+  if (numbers.includes('-'))
+    throw usageError(`invalid port '${text}': ranges are not supported; use -p once for each port`);
   const [first = '', second] = parts;
   return second === undefined
     ? { container: port(first, text), protocol }
     : { host: port(first, text), container: port(second, text), protocol };
 }
 
-/** `NAME:/path`, `NAME:/path:ro`. Only named volumes: a path of the host would tie the app to that host unseen. */
+/** Parses `NAME:/path` or `NAME:/path:ro`. Host paths are rejected: they would silently tie the app to one host. */
 export function parseVolume(text: string): VolumeSpec {
   const [name = '', target, mode = 'rw', ...rest] = text.split(':');
   if (name.startsWith('/') || name.startsWith('.')) {
-    throw usage(`'${text}': directories of a host cannot be mounted; name a volume, like data:/var/lib/data`);
+    throw usageError(
+      `invalid volume '${text}': host paths are not supported; use a named volume, such as data:/var/lib/data`,
+    );
   }
   if (target === undefined || !target.startsWith('/') || rest.length > 0 || (mode !== 'ro' && mode !== 'rw')) {
-    throw usage(`'${text}' is not a volume: write it as NAME:/path or NAME:/path:ro`);
+    throw usageError(`invalid volume '${text}': expected NAME:/path or NAME:/path:ro`);
   }
   return { name: parseName(name, 'volume'), target, ...(mode === 'ro' ? { readOnly: true } : {}) };
 }
@@ -46,7 +50,7 @@ const MEMBERSHIP = new RegExp(`^(${LABEL})\\s+in\\s+\\(?([^()]+)\\)?$`);
 
 const OPERATORS: readonly Constraint['op'][] = ['==', '!=', 'in', '>=', '<=', '>', '<'];
 
-/** `zone==a`, `zone!=a`, `zone in (a,b)`; `==` and `!=` take several values separated by commas too. */
+/** Parses `zone==a`, `zone!=a`, `zone in (a,b)` or `cores>=16`. `==` and `!=` also accept comma-separated values. */
 export function parseConstraint(text: string): Constraint {
   const comparison = COMPARISON.exec(text.trim());
   const membership = MEMBERSHIP.exec(text.trim());
@@ -54,20 +58,22 @@ export function parseConstraint(text: string): Constraint {
   const values = (list ?? '').split(',').map((value) => value.trim());
   const known = OPERATORS.find((operator) => operator === op);
   if (label === undefined || known === undefined || values.includes('')) {
-    throw usage(`'${text}' is not a constraint: write it as zone==a, zone!=a, 'zone in (a,b)' or 'cores>=16'`);
+    throw usageError(
+      `invalid constraint '${text}': expected a rule such as zone==a, zone!=a, 'zone in (a,b)' or 'cores>=16'`,
+    );
   }
   return { label, op: known, values };
 }
 
-/** `KEY=VALUE`, or `KEY` alone to pass on the variable of this shell. */
+/** Parses `KEY=VALUE`, or `KEY` alone to take the value from the CLI's own environment. */
 export function parseEnv(text: string, shell: Readonly<Record<string, string | undefined>>): readonly [string, string] {
   if (text.includes('=')) return parsePair(text, 'variable');
   const value = shell[text];
-  if (value === undefined) throw usage(`variable ${text} is not set in this shell: write ${text}=VALUE, or export it`);
+  if (value === undefined) throw usageError(`environment variable ${text} is not set: use ${text}=VALUE, or export it`);
   return [text, value];
 }
 
-/** Lines `KEY=VALUE`; empty lines and lines that start with `#` are skipped. Values are taken as they stand, as Docker does. */
+/** Parses `KEY=VALUE` lines, skipping empty lines and `#` comments. As in Docker, values are not unquoted. */
 export function parseEnvFile(
   text: string,
   shell: Readonly<Record<string, string | undefined>>,
@@ -79,16 +85,16 @@ export function parseEnvFile(
     .map((line) => parseEnv(line, shell));
 }
 
-/** `with=db`, `apart=shop/batch`, with `!` behind it when a host that does not fit is to be refused: `apart=batch!`. */
+/** Parses `with=db` or `apart=shop/batch`. A trailing `!` makes the rule a requirement instead of a preference. */
 export function parseAffinity(text: string): Affinity {
   const [, rule, app, must] = /^(with|apart)=([a-z0-9/-]+)(!?)$/.exec(text) ?? [];
   if ((rule !== 'with' && rule !== 'apart') || app === undefined) {
-    throw usage(`'${text}' is no affinity: write it as with=APP or apart=GROUP/APP, with ! behind it if it is a must`);
+    throw usageError(`invalid affinity '${text}': expected with=APP or apart=GROUP/APP, optionally followed by !`);
   }
   return { app, rule, ...(must === '!' ? { required: true } : {}) };
 }
 
-/** `zone`, or with weights `class:big=3,small=1`. */
+/** Parses a label such as `zone`, or a label with weights such as `class:big=3,small=1`. */
 export function parseSpread(text: string): Spread {
   const [label = '', ...rest] = text.split(':');
   if (rest.length === 0) return { label };
@@ -97,6 +103,6 @@ export function parseSpread(text: string): Spread {
     .split(',')
     .map((pair) => parsePair(pair, 'weight'));
   const wrong = weights.find(([, weight]) => !(Number(weight) > 0));
-  if (wrong !== undefined) throw usage(`'${wrong[1]}' is no weight: it is a number above 0`);
+  if (wrong !== undefined) throw usageError(`invalid weight '${wrong[1]}': expected a number greater than 0`);
   return { label, weights: Object.fromEntries(weights.map(([value, weight]) => [value, Number(weight)])) };
 }

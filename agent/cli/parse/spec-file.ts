@@ -1,10 +1,10 @@
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
-import { usage } from '../failure.ts';
+import { usageError } from '../cli-error.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import type { DraftSpec } from './spec.ts';
 import { parseCpu, parseDuration, parseMemory, parseReplicas } from './values.ts';
 
-/** What a file given with `-f` says. The server checks the spec itself and names the field that is wrong. */
+/** The content of a `--file`. The server validates the spec and names any invalid field. */
 export interface SpecFile {
   readonly spec: DraftSpec;
   readonly replicas?: number;
@@ -12,20 +12,20 @@ export interface SpecFile {
 }
 
 /**
- * Reads a spec in YAML or JSON. Its fields are those of a version in the API; `memory: 256m`, `cpu: 0.5`,
- * `stopGrace: 5s`, `replicas` and `cluster` are understood too, and `source: ./local` for the content of a file. So is what the console's
- * form shows as YAML.
+ * Parses a spec in YAML or JSON. It has the fields of a version in the API, plus the shorthands `memory: 256m`,
+ * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, and `source: ./local` for a file's content. The YAML that the
+ * console's deploy form shows is accepted too.
  *
- * @param readFile relative paths are meant from where the spec file is
- * @throws CliFailure with exit code 2 when it is not one mapping, or a value cannot be read
+ * @param readFile resolves relative paths against the spec file's directory
+ * @throws CliError with exit code 2 if the document is not a mapping or has an invalid value
  */
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
-  if (!isMapping(document)) throw usage(`${name}: expected fields like 'image: nginx', got something else`);
+  if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
   const { replicas, cluster, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, { memory: parseMemory, cpu: parseCpu, stopGrace: parseDuration });
-  if (!read.ok) throw usage(`${name}: ${read.detail}`);
+  if (!read.ok) throw usageError(`${name}: ${read.detail}`);
   const spec: Record<string, unknown> = { ...read.spec };
   if ('files' in spec) spec.files = filesOfSpec(spec.files, name, readFile);
   return {
@@ -38,12 +38,12 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
 const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** The console writes a whole request, with the spec as a part of it. */
+/** Extracts the spec from a whole deploy request, which is what the console writes. */
 function specOfRequest({ spec, ...rest }: Readonly<Record<string, unknown>>, name: string) {
   const [other] = Object.keys(rest);
   if (other !== undefined)
-    throw usage(`${name}: ${other} is no part of the spec; "shoal deploy --help" names the flags`);
-  if (!isMapping(spec)) throw usage(`${name}: expected fields like 'image: nginx' below spec`);
+    throw usageError(`${name}: unsupported field '${other}'; pass it as a flag instead (see shoal deploy --help)`);
+  if (!isMapping(spec)) throw usageError(`${name}: 'spec' must be a mapping with fields such as 'image: nginx'`);
   return spec;
 }
 
@@ -52,6 +52,6 @@ async function parseYaml(text: string, name: string): Promise<unknown> {
   try {
     return parse(text, { maxAliasCount: 100 });
   } catch (error) {
-    throw usage(`${name}: ${error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'cannot be read'}`);
+    throw usageError(`${name}: ${error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'cannot be read'}`);
   }
 }

@@ -1,5 +1,5 @@
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
-import { usage } from '../failure.ts';
+import { forFlag, usageError } from '../cli-error.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';
 import {
   parseAffinity,
@@ -12,7 +12,7 @@ import {
 } from './container.ts';
 import { parsePair, wholeNumber } from './values.ts';
 
-/** What the flags of `shoal deploy` and `shoal version create` say of a version; sizes and times are parsed already. */
+/** The flags that describe a version. Sizes and durations are already parsed. */
 export interface SpecFlags {
   readonly image?: string;
   readonly memory?: number;
@@ -29,14 +29,14 @@ export interface SpecFlags {
   readonly healthCmd?: string;
   readonly healthHttp?: string;
   readonly healthTcp?: string;
-  /** False: not even what the image says. */
+  /** `--no-health` sets this to false. */
   readonly health?: boolean;
   readonly healthInterval?: number;
   readonly healthTimeout?: number;
   readonly healthRetries?: number;
   readonly healthStartPeriod?: number;
   readonly restart?: 'always' | 'on-failure' | 'never';
-  /** False: the image brings its own pid 1. */
+  /** `--no-init` sets this to false. */
   readonly init?: boolean;
   readonly stopSignal?: string;
   readonly stopGrace?: number;
@@ -47,10 +47,10 @@ export interface SpecFlags {
 
 const parseHealthPort = wholeNumber('port', 1, 65_535);
 
-/** A spec that is not complete yet: the server says what is missing. */
+/** A spec that may be incomplete. The server reports missing fields. */
 export type DraftSpec = { -readonly [K in keyof VersionSpec]?: VersionSpec[K] };
 
-/** What specFromFlags reads besides its arguments. */
+/** The environment and files that flags can refer to. */
 export interface SpecSources {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly readFile: ReadFile;
@@ -58,7 +58,7 @@ export interface SpecSources {
 
 const isSet = (value: unknown): boolean => value !== undefined && !(Array.isArray(value) && value.length === 0);
 
-/** True when a flag describes the version, so that a new one is wanted. */
+/** Returns whether any flag, or a command, describes a new version. */
 export const describesVersion = (flags: SpecFlags, command: readonly string[]): boolean =>
   command.length > 0 || flags.health === false || flags.init === false || SPEC_FLAGS.some((flag) => isSet(flags[flag]));
 
@@ -91,26 +91,34 @@ const SPEC_FLAGS = [
 ] as const satisfies readonly (keyof SpecFlags)[];
 
 function environment(flags: SpecFlags, sources: SpecSources): Record<string, string> {
-  const files = (flags.envFile ?? []).flatMap((path) => parseEnvFile(textOf(sources.readFile(path)), sources.env));
-  const words = (flags.env ?? []).map((text) => parseEnv(text, sources.env));
-  return Object.fromEntries([...files, ...words]);
+  const files = (flags.envFile ?? []).flatMap(
+    forFlag('--env-file', (path) => parseEnvFile(textOf(sources.readFile(path)), sources.env)),
+  );
+  const variables = (flags.env ?? []).map(forFlag('--env', (text) => parseEnv(text, sources.env)));
+  return Object.fromEntries([...files, ...variables]);
 }
 
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** How it is checked; what `base` says unless a flag says otherwise. */
-function healthWay(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
+/** Returns the kind of health check that the flags select, or else that of `base`. */
+function healthCheckType(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
   const given = [flags.healthCmd, flags.healthHttp, flags.healthTcp].filter((flag) => flag !== undefined);
   if (given.length + Number(flags.health === false) > 1) {
-    throw usage('give only one of --health-cmd, --health-http, --health-tcp and --no-health');
+    throw usageError('use only one of --health-cmd, --health-http, --health-tcp and --no-health');
   }
   if (flags.health === false) return { none: true };
   if (flags.healthCmd !== undefined) return { command: ['/bin/sh', '-c', flags.healthCmd] };
-  if (flags.healthTcp !== undefined) return { tcp: { port: parseHealthPort(flags.healthTcp) } };
+  if (flags.healthTcp !== undefined)
+    return { tcp: { port: forFlag('--health-tcp', parseHealthPort)(flags.healthTcp) } };
   if (flags.healthHttp !== undefined) {
     const slash = flags.healthHttp.indexOf('/');
     const port = slash < 0 ? flags.healthHttp : flags.healthHttp.slice(0, slash);
-    return { http: { port: parseHealthPort(port), ...(slash < 0 ? {} : { path: flags.healthHttp.slice(slash) }) } };
+    return {
+      http: {
+        port: forFlag('--health-http', parseHealthPort)(port),
+        ...(slash < 0 ? {} : { path: flags.healthHttp.slice(slash) }),
+      },
+    };
   }
   const { command, http, tcp, none } = base ?? {};
   if (command !== undefined) return { command };
@@ -119,12 +127,12 @@ function healthWay(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['
 }
 
 function health(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
-  const way = healthWay(flags, base);
-  if (way === undefined || way.none === true) return way;
+  const kind = healthCheckType(flags, base);
+  if (kind === undefined || kind.none === true) return kind;
   const { command: _c, http: _h, tcp: _t, none: _n, ...times } = base ?? {};
   return {
     ...times,
-    ...way,
+    ...kind,
     ...(flags.healthInterval === undefined ? {} : { intervalMs: flags.healthInterval }),
     ...(flags.healthTimeout === undefined ? {} : { timeoutMs: flags.healthTimeout }),
     ...(flags.healthRetries === undefined ? {} : { retries: flags.healthRetries }),
@@ -133,9 +141,9 @@ function health(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['hea
 }
 
 /**
- * `base` with the flags laid over it: single values and lists replace; variables, labels and files are added to those of `base`.
+ * Applies the flags to `base`. Environment variables, labels and files are merged. All other values are replaced.
  *
- * @throws CliFailure with exit code 2 when a flag cannot be read
+ * @throws CliError with exit code 2 if a flag has an invalid value
  */
 export function specFromFlags(
   base: DraftSpec,
@@ -147,24 +155,27 @@ export function specFromFlags(
   if (flags.image !== undefined) spec.image = flags.image;
   if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
-  if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).map(parsePort);
-  if (isSet(flags.volume)) spec.volumes = (flags.volume ?? []).map(parseVolume);
+  if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).map(forFlag('--publish', parsePort));
+  if (isSet(flags.volume)) spec.volumes = (flags.volume ?? []).map(forFlag('--volume', parseVolume));
   if (isSet(flags.configFile)) {
-    const added = (flags.configFile ?? []).map((text) => parseConfigFile(text, sources.readFile));
+    const added = (flags.configFile ?? []).map(
+      forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),
+    );
     spec.files = mergeFiles(base.files ?? [], added);
   }
-  if (isSet(flags.constraint)) spec.constraints = (flags.constraint ?? []).map(parseConstraint);
+  if (isSet(flags.constraint))
+    spec.constraints = (flags.constraint ?? []).map(forFlag('--constraint', parseConstraint));
   if (isSet(flags.env) || isSet(flags.envFile)) spec.env = { ...base.env, ...environment(flags, sources) };
   if (isSet(flags.label)) {
     spec.labels = {
       ...base.labels,
-      ...Object.fromEntries((flags.label ?? []).map((text) => parsePair(text, 'label'))),
+      ...Object.fromEntries((flags.label ?? []).map(forFlag('--label', (text) => parsePair(text, 'label')))),
     };
   }
   const check = health(flags, base.health);
   if (check !== undefined) spec.health = check;
-  if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(parseAffinity);
-  if (isSet(flags.spread)) spec.spread = (flags.spread ?? []).map(parseSpread);
+  if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(forFlag('--affinity', parseAffinity));
+  if (isSet(flags.spread)) spec.spread = (flags.spread ?? []).map(forFlag('--spread', parseSpread));
   if (flags.maxPerHost !== undefined) spec.maxPerHost = flags.maxPerHost;
   if (flags.restart !== undefined) spec.restart = flags.restart;
   if (flags.init === false) spec.init = false;

@@ -1,91 +1,73 @@
 import { limits } from '../../../protocol/limits.ts';
-import { usage } from '../failure.ts';
+import * as units from '../../../protocol/units.ts';
+import { usageError } from '../cli-error.ts';
 
-const KiB = 1024;
-/** Slower than that, layers would not arrive at all. Bytes a second. */
-const RATE_MIN = 64 * KiB;
-const sizeUnits: Readonly<Record<string, number>> = { '': 1, k: KiB, m: KiB ** 2, g: KiB ** 3, t: KiB ** 4 };
-const durationUnits: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
+/** Below this rate, layer transfers would time out. */
+const RATE_MIN_BYTES_PER_S = 64 * 1024;
 
-/** `256m`, `1.5g`, `512MiB` or plain bytes. Units are binary, as Docker's are. */
 function parseBytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*([kmgt]?)(?:i?b)?$/i.exec(text.trim());
-  const unit = sizeUnits[match?.[2]?.toLowerCase() ?? ''];
-  if (match === null || unit === undefined) throw usage(`'${text}' is not a size: write it like 256m or 1.5g`);
-  const bytes = Math.round(Number(match[1]) * unit);
-  if (!Number.isSafeInteger(bytes)) throw usage(`${text} is too much`);
+  const bytes = units.parseBytes(text);
+  if (bytes === undefined) throw usageError(`invalid size '${text}': expected a value such as 256m or 1.5g`);
+  if (!Number.isSafeInteger(bytes)) throw usageError(`size ${text} is too large`);
   return bytes;
 }
 
-/** As `parseBytes`, within what a container may have. */
+/** Parses a container's memory limit. Returns bytes. */
 export function parseMemory(text: string): number {
   const bytes = parseBytes(text);
-  if (bytes < limits.memoryBytesMin) throw usage(`${text} is too little memory: Docker needs at least 6m`);
-  if (bytes > limits.memoryBytesMax) throw usage(`${text} is more memory than any host has`);
+  if (bytes < limits.memoryBytesMin) throw usageError(`${text} is below Docker's minimum memory limit of 6m`);
+  if (bytes > limits.memoryBytesMax) {
+    throw usageError(`${text} is above the maximum memory limit of ${units.writeBytes(limits.memoryBytesMax)}`);
+  }
   return bytes;
 }
 
-/** A bound, or the word that says there is none; commander would make null an empty text. */
-export type Bound = number | 'none';
+/** A limit, or `none` for no limit. It cannot be `null`, because commander turns that into an empty string. */
+export type Limit = number | 'none';
 
-/** The bound as the API takes it. */
-export const boundOrNull = (bound: Bound): number | null => (bound === 'none' ? null : bound);
+/** Converts a limit to its API form. `undefined`, for a flag that was not given, passes through. */
+export const limitOrNull = <T extends Limit | undefined>(limit: T) =>
+  (limit === 'none' ? null : limit) as Exclude<T, 'none'> | null;
 
-/** As `parseMemory`, or `none`. */
-export const parseMemoryDefault = (text: string): Bound => (text === 'none' ? text : parseMemory(text));
+export const parseMemoryDefault = (text: string): Limit => (text === 'none' ? text : parseMemory(text));
 
-/** As `parseBytes`, or `none`. */
-export const parseQuota = (text: string): Bound => (text === 'none' ? text : parseBytes(text));
+export const parseQuota = (text: string): Limit => (text === 'none' ? text : parseBytes(text));
 
-/** Bytes a second, like `50m` or `50m/s`, or `none`. */
-export function parseRate(text: string): Bound {
+/** Parses `50m`, `50m/s` or `none`. Returns bytes per second. */
+export function parseRate(text: string): Limit {
   if (text === 'none') return text;
   const bytes = parseBytes(text.replace(/\/s$/, ''));
-  if (bytes < RATE_MIN) throw usage(`${text} is too slow: at least 64k`);
+  if (bytes < RATE_MIN_BYTES_PER_S) throw usageError(`${text} is below the minimum rate of 64k`);
   return bytes;
 }
 
-/** Cores as `0.5` or `2`, or thousandths of a core as `500m`. Returns thousandths. */
+/** Parses `0.5`, `2` or `500m`. Returns millicores. */
 export function parseCpu(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(m?)$/.exec(text.trim());
-  if (match === null) throw usage(`'${text}' is not a number of cores: write it like 0.5, 2 or 500m`);
-  const milli = Math.round(Number(match[1]) * (match[2] === 'm' ? 1 : 1_000));
-  if (milli < 1 || milli > 4_096_000) throw usage(`${text} cores: must be between 0.001 and 4096`);
+  const milli = units.parseCores(text);
+  if (milli === undefined) throw usageError(`invalid CPU amount '${text}': expected a value such as 0.5, 2 or 500m`);
+  if (milli < 1 || milli > 4_096_000) throw usageError(`invalid CPU amount '${text}': expected 0.001 to 4096 cores`);
   return milli;
 }
 
-/** `500ms`, `30s`, `5m`, `1h30m`, `7d`, or `0`, which needs no unit. Returns milliseconds. */
+/** Parses `500ms`, `30s`, `1h30m` or `7d`. Returns milliseconds. */
 export function parseDuration(text: string): number {
-  const trimmed = text.trim();
-  if (trimmed === '0') return 0;
-  if (!/^(\d+(\.\d+)?(ms|s|m|h|d))+$/.test(trimmed)) {
-    throw usage(`'${text}' is not a duration: write it with a unit, like 30s, 5m or 1h30m`);
-  }
-  let total = 0;
-  for (const [, amount, unit] of trimmed.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/g)) {
-    total += Number(amount) * (durationUnits[unit ?? ''] ?? 0);
-  }
-  return Math.round(total);
+  const ms = units.parseDuration(text);
+  if (ms === undefined) throw usageError(`invalid duration '${text}': expected a value such as 30s, 5m or 1h30m`);
+  return ms;
 }
 
-/** As the API takes durations. */
+/** Formats a duration for a query parameter, rounded up to whole seconds. */
 export const inSeconds = (ms: number): string => `${Math.ceil(ms / 1_000)}s`;
 
-/** A moment as the API takes it: a time stays as it was written, a duration is that long ago. */
-export const parseMoment = (text: string): string => (/^\d{4}-/.test(text) ? text : inSeconds(parseDuration(text)));
+/** Converts a timestamp, or a duration that means "this long ago", to a query parameter. */
+export const parseTime = (text: string): string => (/^\d{4}-/.test(text) ? text : inSeconds(parseDuration(text)));
 
-/** Makes a parser of whole numbers within bounds; `what` names them in the error. */
+/** Creates a parser for integers from `min` to `max`. `what` names the value in errors. */
 export function wholeNumber(what: string, min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < min || value > max) {
-      throw usage(`'${text}' is not a ${what}: it must be a whole number from ${min} to ${max}`);
+      throw usageError(`invalid ${what} '${text}': expected an integer from ${min} to ${max}`);
     }
     return value;
   };
@@ -94,13 +76,13 @@ export function wholeNumber(what: string, min: number, max: number): (text: stri
 export const parseReplicas = wholeNumber('number of replicas', 0, limits.replicas);
 const parseVersionNumber = wholeNumber('version number', 1, limits.versionsPerApp);
 
-/** `3`, or `v3` as it is shown. */
+/** Parses `3` or `v3`. */
 export const parseVersion = (text: string): number => parseVersionNumber(text.replace(/^v/, ''));
 
-/** `KEY=VALUE`; the value may be empty and may contain `=`. */
+/** Parses `KEY=VALUE`. The value may be empty and may contain `=`. */
 export function parsePair(text: string, what: string): readonly [string, string] {
   const at = text.indexOf('=');
-  if (at < 1) throw usage(`'${text}' is not a ${what}: write it as KEY=VALUE`);
+  if (at < 1) throw usageError(`invalid ${what} '${text}': expected KEY=VALUE`);
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
@@ -108,16 +90,23 @@ const NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
 export function parseName(text: string, what: string): string {
   if (!NAME.test(text)) {
-    throw usage(`'${text}' is no name for a new ${what}: use lower-case letters, digits and inner dashes, at most 63`);
+    throw usageError(
+      `invalid ${what} name '${text}': use up to 63 lowercase letters, digits and dashes, with no dash at either end`,
+    );
   }
   return text;
 }
 
-/** `GROUP/APP`. */
-export function parseApp(text: string): { readonly group: string; readonly app: string } {
+export interface AppName {
+  readonly group: string;
+  readonly app: string;
+}
+
+/** Parses `GROUP/APP`. */
+export function parseApp(text: string): AppName {
   const [group, app, ...rest] = text.split('/');
   if (group === undefined || app === undefined || rest.length > 0) {
-    throw usage(`'${text}' does not name an app: write it as GROUP/APP, like shop/web`);
+    throw usageError(`invalid app '${text}': expected GROUP/APP, such as shop/web`);
   }
   return { group: parseName(group, 'group'), app: parseName(app, 'app') };
 }

@@ -3,14 +3,14 @@ import { count, formatBytes } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, tableLines } from './table.ts';
 
-/** Columns in the order in which they decide, as the auctioneer compares them. */
+/** The columns are in the order in which the auctioneer compares offers. */
 const OFFER_COLUMNS: readonly Column<OfferView>[] = [
   { title: 'HOST', cell: (offer) => offer.hostName },
-  { title: 'GOT', cell: (offer) => offer.awarded, isNumber: true },
-  { title: 'CAN TAKE', cell: (offer) => offer.slots, isNumber: true },
-  { title: 'FAILED LATELY', cell: (offer) => offer.recentFailures, isNumber: true },
+  { title: 'AWARDED', cell: (offer) => offer.awarded, isNumber: true },
+  { title: 'SLOTS', cell: (offer) => offer.slots, isNumber: true },
+  { title: 'RECENT FAILURES', cell: (offer) => offer.recentFailures, isNumber: true },
   { title: 'ZONE', cell: (offer) => offer.zone },
-  { title: 'OF THIS APP', cell: (offer) => offer.appReplicas, isNumber: true },
+  { title: 'APP REPLICAS', cell: (offer) => offer.appReplicas, isNumber: true },
   { title: 'FREE MEMORY', cell: freeMemory, isNumber: true },
   { title: 'HAS IMAGE', cell: (offer) => (offer.imagePresent ? 'yes' : 'no') },
   { title: 'CONTAINERS', cell: (offer) => offer.containers, isNumber: true },
@@ -19,8 +19,8 @@ const OFFER_COLUMNS: readonly Column<OfferView>[] = [
 const REFUSAL_COLUMNS: readonly Column<Refusal>[] = [
   { title: 'HOST', cell: (refusal) => refusal.hostName },
   { title: 'RULE', cell: (refusal) => refusal.rule },
-  { title: 'WHY', cell: (refusal) => refusal.detail + (refusal.transient ? ' (may pass)' : '') },
-  { title: 'NUMBERS', cell: (refusal) => numbers(refusal) },
+  { title: 'REASON', cell: (refusal) => refusal.detail + (refusal.transient ? ' (temporary)' : '') },
+  { title: 'VALUES', cell: (refusal) => numbers(refusal) },
 ];
 
 function freeMemory(offer: OfferView): string {
@@ -36,9 +36,9 @@ const numbers = (refusal: Refusal): string =>
 export const refusalLines = (refusals: readonly Refusal[], paint: Paint): string[] =>
   tableLines(REFUSAL_COLUMNS, refusals, paint);
 
-/** Offers, those that got most first. */
+/** Formats the offers of an auction, starting with the hosts that won the most replicas. */
 export const offerLines = (offers: readonly OfferView[], paint: Paint): string[] => [
-  'Offers, in the order of the columns that decide',
+  'Offers (criteria are compared from left to right)',
   ...tableLines(
     OFFER_COLUMNS,
     [...offers].sort((a, b) => b.awarded - a.awarded || a.hostName.localeCompare(b.hostName)),
@@ -46,7 +46,7 @@ export const offerLines = (offers: readonly OfferView[], paint: Paint): string[]
   ),
 ];
 
-/** One auction round: who offered what, who refused why, who got what. */
+/** Formats one auction round: its offers, refusals and placements. */
 export function decisionLines(decision: Decision, names: ReadonlyMap<string, string>, paint: Paint): string[] {
   const auctioneer = names.get(decision.auctioneer) ?? decision.auctioneer;
   const version = decision.version === undefined ? '' : ` for v${decision.version}`;
@@ -67,7 +67,7 @@ export function decisionLines(decision: Decision, names: ReadonlyMap<string, str
 const section = (title: string, size: number, lines: readonly string[]): string[] =>
   size === 0 ? [] : ['', title, ...lines];
 
-/** Host names by id, as far as the operation itself knows them. */
+/** Maps host ids to the names that appear in an operation. */
 export function hostNames(operation: AppOperation): Map<string, string> {
   const names = new Map<string, string>();
   for (const decision of operation.decisions) {

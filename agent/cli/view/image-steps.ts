@@ -12,16 +12,16 @@ const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> =
   failed: ['✗', 'x'],
   lost: ['?', '?'],
 };
-/** What needs eyes first, when not all lines fit. */
+/** The order in which steps are kept when not all of them fit on the screen. */
 export const IMAGE_URGENCY: readonly Step[] = ['failed', 'lost', 'waiting', 'running', 'done'];
 
-/** `preheat team/app:1 on 3 hosts`. */
+/** Returns a title such as `preheat team/app:1 on 3 hosts`. */
 export function imageOperationTitle(operation: ImageOperation): string {
   const what = operation.image === undefined ? 'blobs' : printableLine(operation.image.reference);
   return `${operation.kind} ${what} on ${count(operation.hosts.length, 'host')}`;
 }
 
-/** Hosts in order of their names, one line each. */
+/** Formats one line per host. */
 export function imageStepLines(
   steps: readonly ImageOperationStep[],
   { paint, isUnicode }: { readonly paint: Paint; readonly isUnicode: boolean },
@@ -41,13 +41,13 @@ function progress(step: ImageOperationStep, isUnicode: boolean): string {
   return `  ${bar(step, isUnicode)} ${amount(step)}${sources(step)}`;
 }
 
-/** What makes a host's line worth printing again. */
+/** Returns a key that changes whenever the host's line should be printed again. */
 export const imageStepKey = (step: ImageOperationStep): string =>
   `${step.step} ${step.step === 'running' ? quarter(step) : ''}`;
 
-/** `h1 running 34/120 MB from 2 hosts`. */
-export function imageStepSentence(step: ImageOperationStep): string {
-  const so = step.step === 'running' && step.totalBytes > 0 ? ` ${amount(step)}${sources(step)}` : '';
+/** Returns a line such as `h1 running 34/120 MB from 2 hosts`. */
+export function imageStepText(step: ImageOperationStep): string {
+  const progress = step.step === 'running' && step.totalBytes > 0 ? ` ${amount(step)}${sources(step)}` : '';
   const detail = step.detail === undefined ? '' : `: ${printableLine(step.detail)}`;
-  return `${step.hostName} ${step.step}${so}${detail}`;
+  return `${step.hostName} ${step.step}${progress}${detail}`;
 }

@@ -11,13 +11,13 @@ import type { Paint } from './paint.ts';
 import { amount } from './progress.ts';
 import { type Column, fieldLines, tableLines } from './table.ts';
 
-/** `sha256:` and the first digits. */
+/** Shortens a digest to its algorithm and first digits. */
 const shortDigest = (digest: string): string => {
   const hex = digest.indexOf(':') + 1;
   return digest.slice(0, hex) + shortHex(digest.slice(hex));
 };
 
-/** `application/vnd.oci.image.layer.v1.tar+gzip` as `layer.v1.tar+gzip`. */
+/** Shortens `application/vnd.oci.image.layer.v1.tar+gzip` to `layer.v1.tar+gzip`. */
 const shortType = (mediaType: string): string =>
   mediaType.replace(/^application\/vnd\.(oci\.image|docker\.(distribution|image|container))\./, '');
 
@@ -32,8 +32,8 @@ export const repositoryColumns = (nowMs: number): readonly Column<Repository>[] 
   { title: 'MANIFESTS', cell: (repository) => repository.manifests, isNumber: true },
   { title: 'SIZE', cell: (repository) => formatBytes(repository.sizeBytes), isNumber: true },
   { title: 'AGE', cell: (repository) => formatAge(repository.pushedAt, nowMs), isNumber: true },
-  { title: 'FROM', cell: (repository) => repository.origin },
-  { title: 'KEEPS', cell: rulesOf },
+  { title: 'ORIGIN', cell: (repository) => repository.origin },
+  { title: 'RETENTION', cell: rulesOf },
   { title: 'DESCRIPTION', cell: (repository) => repository.description },
 ];
 
@@ -44,11 +44,11 @@ export const imageColumns = (nowMs: number): readonly Column<Image>[] => [
   { title: 'AGE', cell: (image) => formatAge(image.pushedAt, nowMs), isNumber: true },
   { title: 'PLATFORMS', cell: (image) => image.platforms.join(' ') },
   { title: 'COMMIT', cell: (image) => shortHex(image.revision) },
-  { title: 'BY', cell: (image) => image.pushedBy },
-  { title: 'TO', cell: (image) => image.pushedTo },
+  { title: 'PUSHED BY', cell: (image) => image.pushedBy },
+  { title: 'PUSHED TO', cell: (image) => image.pushedTo },
 ];
 
-/** An image with all that it consists of: fields, images of an index, layers, and what the tag was before. */
+/** Formats an image's fields, the platform images of an index, the layers and the tag's history. */
 export function imageLines(image: ImageDetail, paint: Paint): string[] {
   const { manifest } = image;
   const fields = [
@@ -68,7 +68,7 @@ export function imageLines(image: ImageDetail, paint: Paint): string[] {
     ...image.children.flatMap((child) =>
       section(`Layers of ${shortDigest(child.digest)}`, child.layers, PART_COLUMNS, paint),
     ),
-    ...section('Before', image.history, HISTORY_COLUMNS, paint),
+    ...section('Tag history', image.history, HISTORY_COLUMNS, paint),
   ];
 }
 
@@ -103,11 +103,11 @@ export const LOCATION_COLUMNS: readonly Column<BlobLocation>[] = [
   { title: 'SIZE', cell: (blob) => formatBytes(blob.sizeBytes), isNumber: true },
   { title: 'TYPE', cell: (blob) => shortType(blob.mediaType) },
   { title: 'COPIES', cell: copies, isNumber: true },
-  { title: 'KEPT ON', cell: (blob) => holders(blob, true) },
+  { title: 'PINNED ON', cell: (blob) => holders(blob, true) },
   { title: 'CACHED ON', cell: (blob) => holders(blob, false) },
 ];
 
-/** Those kept for the mesh, of those it wants; of a blob that is only cached, how many there are. */
+/** Returns pinned and desired copies, such as `2/3`. For a blob that is only cached, returns the number of copies. */
 function copies({ holders: all, wantedCopies }: BlobLocation): string | number {
   return wantedCopies === 0 ? all.length : `${all.filter(({ isPinned }) => isPinned).length}/${wantedCopies}`;
 }
@@ -115,7 +115,7 @@ function copies({ holders: all, wantedCopies }: BlobLocation): string | number {
 export const USAGE_COLUMNS: readonly Column<HostImageUsage>[] = [
   { title: 'HOST', cell: (usage) => usage.hostName },
   { title: 'USED', cell: (usage) => formatBytes(usage.usedBytes), isNumber: true },
-  { title: 'KEPT', cell: (usage) => formatBytes(usage.pinnedBytes), isNumber: true },
+  { title: 'PINNED', cell: (usage) => formatBytes(usage.pinnedBytes), isNumber: true },
   { title: 'QUOTA', cell: (usage) => formatBytes(usage.quotaBytes), isNumber: true },
   { title: 'USED%', cell: percent, isNumber: true },
   { title: 'DISK FREE', cell: (usage) => formatBytes(usage.diskFreeBytes), isNumber: true },
@@ -133,8 +133,8 @@ export const TRANSFER_COLUMNS: readonly Column<Transfer>[] = [
   { title: 'FROM', cell: sourcesOf },
 ];
 
-/** `h2 34M, h3 12M, its registry 2M`. */
+/** Returns a list such as `h2 34M, h3 12M, upstream 2M`. */
 function sourcesOf({ peers, originBytes }: Transfer): string {
   const from = peers.map(({ hostName, doneBytes }) => `${hostName} ${formatBytes(doneBytes)}`);
-  return [...from, ...(originBytes === 0 ? [] : [`its registry ${formatBytes(originBytes)}`])].join(', ');
+  return [...from, ...(originBytes === 0 ? [] : [`upstream ${formatBytes(originBytes)}`])].join(', ');
 }

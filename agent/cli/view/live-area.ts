@@ -1,19 +1,19 @@
-import type { Screen } from '../outside.ts';
+import type { OutputStream } from '../io.ts';
 
 const ESC = '\u001b[';
-// biome-ignore lint/suspicious/noControlCharactersInRegex: SGR colour sequences start with ESC
-const COLOUR = /\u001b\[[0-9;]*m/y;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: SGR color sequences start with ESC
+const COLOR = /\u001b\[[0-9;]*m/y;
 
-/** Cuts a line to `columns` visible characters; colour sequences take no room and stay whole. */
+/** Truncates a line to `columns` visible characters. Color sequences have no width and are kept. */
 export function fitLine(line: string, columns: number): string {
   let shown = '';
   let width = 0;
   for (let at = 0; at < line.length; ) {
-    COLOUR.lastIndex = at;
-    const colour = COLOUR.exec(line)?.[0];
-    if (colour !== undefined) {
-      shown += colour;
-      at += colour.length;
+    COLOR.lastIndex = at;
+    const color = COLOR.exec(line)?.[0];
+    if (color !== undefined) {
+      shown += color;
+      at += color.length;
       continue;
     }
     const character = String.fromCodePoint(line.codePointAt(at) ?? 32);
@@ -24,22 +24,22 @@ export function fitLine(line: string, columns: number): string {
   return shown;
 }
 
-/** Some lines at the end of a terminal that are drawn again in place. Lines that stay unchanged are not written again. */
+/** An area at the bottom of a terminal that is redrawn in place. Unchanged lines are not rewritten. */
 export class LiveArea {
-  readonly #screen: Screen;
+  readonly #out: OutputStream;
   #shown: readonly string[] = [];
 
-  constructor(screen: Screen) {
-    this.#screen = screen;
+  constructor(out: OutputStream) {
+    this.#out = out;
   }
 
-  /** How many lines fit: one stays free for the cursor. */
+  /** The number of usable lines. One line is left for the cursor. */
   get height(): number {
-    return Math.max(3, this.#screen.rows() - 1);
+    return Math.max(3, this.#out.rows() - 1);
   }
 
   draw(lines: readonly string[]): void {
-    const columns = Math.max(20, this.#screen.columns());
+    const columns = Math.max(20, this.#out.columns());
     const next = lines.slice(0, this.height).map((line) => fitLine(line, columns - 1));
     let text = this.#shown.length === 0 ? '' : `${ESC}${this.#shown.length}A`;
     for (const [at, line] of next.entries()) {
@@ -48,10 +48,10 @@ export class LiveArea {
     const surplus = this.#shown.length - next.length;
     if (surplus > 0) text += `\r${ESC}0J`;
     this.#shown = next;
-    this.#screen.write(`${ESC}?25l${text}${ESC}?25h`);
+    this.#out.write(`${ESC}?25l${text}${ESC}?25h`);
   }
 
-  /** Leaves what is drawn and goes on below it. */
+  /** Leaves the current content on the screen. Further output continues below it. */
   release(): void {
     this.#shown = [];
   }

@@ -13,14 +13,14 @@ const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> =
   stayed: ['=', '='],
   lost: ['✗', 'x'],
 };
-/** What needs eyes first, when not all lines fit. */
+/** The order in which steps are kept when not all of them fit on the screen. */
 export const MOVE_URGENCY: readonly Step[] = ['lost', 'blocked', 'replacing', 'removing', 'waiting', 'stayed', 'moved'];
 
-/** `drain of h3` or `rebalance, 4 moves`. */
+/** Returns a title such as `drain of h3` or `rebalance, 4 moves`. */
 export const moveOperationTitle = ({ kind, hostName, hostId, moves }: MoveOperation): string =>
   kind === 'drain' ? `drain of ${hostName ?? hostId}` : `${kind}, ${count(moves.length, 'move')}`;
 
-/** One line for each container: where it was, where its replacement is, how far that is. */
+/** Formats one line per container, with its old host, its new host and its progress. */
 export function moveStepLines(
   steps: readonly MoveStep[],
   { paint, isUnicode }: { readonly paint: Paint; readonly isUnicode: boolean },
@@ -36,16 +36,16 @@ export function moveStepLines(
 
 const arrow = ({ toHostName }: MoveStep): string => (toHostName === undefined ? '' : ` -> ${toHostName}`);
 
-/** Images that other hosts do not keep yet; undefined when there are none. */
+/** Reports the image data that must still be copied to other hosts, if there is any. */
 export const blobsLine = ({ blobsLeftBytes }: MoveOperation): string | undefined =>
   blobsLeftBytes === undefined || blobsLeftBytes === 0
     ? undefined
-    : `  images: ${formatBytes(blobsLeftBytes)} to hand over`;
+    : `  images: ${formatBytes(blobsLeftBytes)} left to copy to other hosts`;
 
 export const moveStepKey = (step: MoveStep): string => `${step.step} ${step.toHostName ?? ''} ${step.detail ?? ''}`;
 
-/** `shop-web-0-x1y2 on h1 -> h3 replacing`. */
-export function moveStepSentence(step: MoveStep): string {
+/** Returns a line such as `shop-web-0-x1y2 on h1 -> h3 replacing`. */
+export function moveStepText(step: MoveStep): string {
   const detail = step.detail === undefined ? '' : `: ${printableLine(step.detail)}`;
   return `${step.name} on ${step.hostName}${arrow(step)} ${step.step}${detail}`;
 }

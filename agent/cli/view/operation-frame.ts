@@ -11,10 +11,10 @@ import { blobsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './mo
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, sources } from './progress.ts';
 
-/** What a frame of the live view depends on besides the operation. */
+/** The inputs of a frame of the live view, other than the operation. */
 export interface FrameContext {
   readonly nowMs: number;
-  /** Lines there is room for. */
+  /** The number of lines available. */
   readonly height: number;
   readonly paint: Paint;
   readonly isUnicode: boolean;
@@ -35,7 +35,7 @@ const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> =
   removing: ['◌', '-'],
   removed: ['–', '-'],
 };
-/** What needs eyes first, when not all lines fit. */
+/** The order in which steps are kept when not all of them fit on the screen. */
 const URGENCY: readonly Step[] = [
   'failed',
   'backoff',
@@ -50,7 +50,7 @@ const URGENCY: readonly Step[] = [
   'removed',
 ];
 
-/** `deploy shop/web v3, 5 replicas in default`. */
+/** Returns a title such as `deploy shop/web v3, 5 replicas in default`. */
 export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
@@ -60,14 +60,11 @@ export function operationTitle(operation: Operation): string {
   return `${operation.kind} ${operation.group}/${operation.app}${version}${replicas}${cluster}`;
 }
 
-/**
- * The live view of an operation: a title, a line for each replica or host, and a count. Pure, so a frame can be tested as
- * text.
- */
+/** Renders one frame of an operation's live view: a title, one line per replica or host, and a summary. */
 export function operationFrame(operation: Operation, context: FrameContext): string[] {
   const { paint, nowMs } = context;
-  const room = Math.max(1, context.height - 3);
-  const lines = stepLines(operation, context, room);
+  const maxLines = Math.max(1, context.height - 3);
+  const lines = stepLines(operation, context, maxLines);
   const hidden = operation.steps.length - lines.length;
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
   return [
@@ -79,43 +76,45 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   ];
 }
 
-function stepLines(operation: Operation, context: FrameContext, room: number): string[] {
+function stepLines(operation: Operation, context: FrameContext, maxLines: number): string[] {
   if (isImageOperation(operation)) {
-    return imageStepLines(mostUrgent([...operation.steps].sort(byHost), IMAGE_URGENCY, room), context);
+    return imageStepLines(mostUrgent([...operation.steps].sort(byHost), IMAGE_URGENCY, maxLines), context);
   }
-  if (isMoveOperation(operation)) return moveStepLines(mostUrgent(operation.steps, MOVE_URGENCY, room), context);
-  return replicaLines(operation, context, room);
+  if (isMoveOperation(operation)) return moveStepLines(mostUrgent(operation.steps, MOVE_URGENCY, maxLines), context);
+  return replicaLines(operation, context, maxLines);
 }
 
-/** What is to know besides the lines of the steps. */
+/** Returns the notes that appear below the steps. */
 function noteLines(operation: Operation, paint: Paint): string[] {
   if (isImageOperation(operation)) return [];
   if (isMoveOperation(operation)) return [blobsLine(operation) ?? []].flat();
   return rolloutLines(operation).map((line) => `  ${paint('dim', line)}`);
 }
 
-/** How far a rollout is, and what it waits for. */
+/** Describes a rollout's progress and what it is waiting for. */
 export function rolloutLines({ rollout, replicas, group, app }: AppOperation): string[] {
   if (rollout === undefined) return [];
   const { phase, open, proven, from, to, paused, stopFirst, reverting } = rollout;
   const name = `${group}/${app}`;
   return [
-    `${phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas open, ${proven} work`,
+    `${phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas updated or updating, ${proven} healthy`,
     ...(stopFirst === undefined ? [] : [`old containers stop first: ${printableLine(stopFirst)}`]),
-    ...(reverting === undefined ? [] : [`goes back because: ${printableLine(reverting.detail)}`]),
+    ...(reverting === undefined ? [] : [`rolling back: ${printableLine(reverting.detail)}`]),
     ...(paused === undefined
       ? []
       : [
           `paused (${paused.by}): ${printableLine(paused.detail)}`,
-          `go on: shoal rollout resume ${name}; back: shoal rollout abort ${name}`,
+          `to resume: shoal rollout resume ${name}; to roll back: shoal rollout abort ${name}`,
         ]),
-    ...(phase === 'holding' ? [`waits; go on: shoal rollout continue ${name}; back: shoal rollout abort ${name}`] : []),
+    ...(phase === 'holding'
+      ? [`on hold; to proceed: shoal rollout continue ${name}; to roll back: shoal rollout abort ${name}`]
+      : []),
   ];
 }
 
-function replicaLines(operation: AppOperation, context: FrameContext, room: number): string[] {
+function replicaLines(operation: AppOperation, context: FrameContext, maxLines: number): string[] {
   const steps = [...operation.steps].sort((a, b) => a.replica - b.replica || urgency(a) - urgency(b));
-  const shown = mostUrgent(steps, URGENCY, room);
+  const shown = mostUrgent(steps, URGENCY, maxLines);
   const hostWidth = Math.max(1, ...shown.map((step) => (step.hostName ?? '').length));
   const replicaWidth = String(Math.max(0, ...shown.map((step) => step.replica))).length;
   return shown.map((step) => stepLine(step, { ...context, hostWidth, replicaWidth }));
@@ -146,14 +145,14 @@ const urgency = ({ step }: OperationStep): number => URGENCY.indexOf(step);
 const byHost = (a: { hostName: string }, b: { hostName: string }): number =>
   a.hostName.localeCompare(b.hostName, 'en', { numeric: true });
 
-/** Those that need eyes first when there is not room for all, in the order they came in. */
+/** Selects the most urgent steps that fit in `maxLines`, and keeps their original order. */
 function mostUrgent<S extends { readonly step: string }>(
   steps: readonly S[],
   order: readonly S['step'][],
-  room: number,
+  maxLines: number,
 ): readonly S[] {
-  if (steps.length <= room) return steps;
-  const first = [...steps].sort((a, b) => order.indexOf(a.step) - order.indexOf(b.step)).slice(0, room);
+  if (steps.length <= maxLines) return steps;
+  const first = [...steps].sort((a, b) => order.indexOf(a.step) - order.indexOf(b.step)).slice(0, maxLines);
   const kept = new Set(first);
   return steps.filter((step) => kept.has(step));
 }

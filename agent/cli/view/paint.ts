@@ -2,10 +2,10 @@ import type picocolors from 'picocolors';
 
 type Colors = ReturnType<typeof picocolors.createColors>;
 
-/** Colours by meaning. A colour never says what the word beside it does not. */
+/** Colors, named by meaning. A color only reinforces the text and never carries information alone. */
 export type Tone = 'good' | 'busy' | 'bad' | 'dim' | 'strong' | 'plain' | Hue;
 
-/** Colours without a meaning, to keep things of a kind apart. */
+/** Colors without a meaning, used to distinguish similar items such as the containers in a log. */
 type Hue = 'cyan' | 'magenta' | 'blue' | 'yellow' | 'green';
 export const hues: readonly Hue[] = ['cyan', 'magenta', 'yellow', 'blue', 'green'];
 
@@ -67,5 +67,5 @@ const TONES: Readonly<Record<string, Tone>> = {
   cancelled: 'dim',
 };
 
-/** The tone of a state's word. */
-export const toneOf = (word: string): Tone => TONES[word] ?? 'plain';
+/** Returns the color for a state name. */
+export const toneOf = (state: string): Tone => TONES[state] ?? 'plain';

@@ -3,35 +3,32 @@ import { offerLines, refusalLines } from './decision.ts';
 import { count, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 
-/** What a deployment would do: what comes where and what goes, how it would roll out, who refuses and why. */
+/** Formats a dry run: placements, removals, the rollout order and refusals. */
 export function planLines(app: string, plan: DeploymentPlan, paint: Paint): string[] {
   const { version, isNewVersion, replicas, cluster, joins, supersedes, removals, rollout, auctions } = plan;
-  const made = isNewVersion ? ' (new)' : '';
+  const newMark = isNewVersion ? ' (new)' : '';
   return [
-    paint(
-      'strong',
-      `plan of ${app} v${version}${made}, ${count(replicas, 'replica')} in ${cluster}: nothing was changed`,
-    ),
-    ...(joins === undefined ? [] : [`joins ${joins}, which is under way and wants the same`]),
-    ...(supersedes === undefined ? [] : [`supersedes ${supersedes}, which is under way`]),
+    paint('strong', `plan for ${app} v${version}${newMark}, ${count(replicas, 'replica')} in ${cluster} (dry run)`),
+    ...(joins === undefined ? [] : [`joins the identical running operation ${joins}`]),
+    ...(supersedes === undefined ? [] : [`supersedes the running operation ${supersedes}`]),
     ...(rollout === undefined ? [] : rolloutLines(rollout, version)),
-    ...removals.map(({ replica, hostName, why }) => `  replica ${replica} goes from ${hostName}: ${why}`),
+    ...removals.map(({ replica, hostName, why }) => `  replica ${replica} would be removed from ${hostName}: ${why}`),
     ...auctions.flatMap((auction) => ['', ...auctionLines(auction, rollout !== undefined, paint)]),
     ...(auctions.length + removals.length > 0 || rollout !== undefined ? [] : ['nothing to place or remove']),
   ];
 }
 
-/** `fits` and what that means, for the end. */
-export const planVerdict = ({ fits, rollout }: DeploymentPlan): string => {
-  const what = rollout === undefined ? 'be placed' : 'roll out';
-  return fits ? `it would ${what} as things are now` : `it would not ${what} as things are now`;
+/** Returns the one-line result of a dry run. */
+export const planSummary = ({ fits, rollout }: DeploymentPlan): string => {
+  const what = rollout === undefined ? 'deployment' : 'rollout';
+  return `the ${what} ${fits ? 'fits' : 'does not fit'} on the current hosts`;
 };
 
 function rolloutLines({ from, batches, why }: PlannedRollout, version: number): string[] {
   const order = batches.map((batch) => batch.join(',')).join(' | ');
   return [
     `rolls out v${from.version} -> v${version}, replicas in this order: ${order}`,
-    ...why.map((sentence) => `  ${printableLine(sentence)}`),
+    ...why.map((reason) => `  ${printableLine(reason)}`),
   ];
 }
 
@@ -47,11 +44,11 @@ function auctionLines(
       ([host, all]) => `  ${host}: ${count(all.length, 'replica')} (${all.map(({ replica }) => replica).join(', ')})`,
     );
   const heading = `v${version}: ${placed.length} of ${count(wanted.length, 'replica')} would be placed`;
-  const room = offers.reduce((sum, { slots }) => sum + slots, 0);
-  const isAllOrNothing = placed.length === 0 && room > 0;
+  const freeSlots = offers.reduce((sum, { slots }) => sum + slots, 0);
+  const isAllOrNothing = placed.length === 0 && freeSlots > 0;
   return [
-    paint(placed.length === wanted.length ? 'strong' : 'bad', isBatch ? `${heading} at first` : heading),
-    ...(isAllOrNothing ? [`  there is room for ${room}, and a deploy is all or nothing`] : []),
+    paint(placed.length === wanted.length ? 'strong' : 'bad', isBatch ? `${heading} in the first batch` : heading),
+    ...(isAllOrNothing ? [`  there is capacity for only ${freeSlots}, and a deploy places all replicas or none`] : []),
     ...places,
     ...(offers.length === 0 ? [] : ['', ...offerLines(offers, paint)]),
     ...(refusals.length === 0 ? [] : ['', 'Refusals', ...refusalLines(refusals, paint)]),

@@ -1,16 +1,16 @@
 import { printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 
-/** One column: its heading and what it shows of a row. */
+/** A table column: its heading and how to get a cell from a row. */
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => string | number | undefined;
-  /** Coloured by its word, as states are. */
+  /** Whether cells are state names, which are colored. */
   readonly isState?: boolean;
   readonly isNumber?: boolean;
 }
 
-/** Lines of a table; columns in which every cell is empty are left out. */
+/** Formats a table. Columns whose cells are all empty are omitted. */
 export function tableLines<Row>(columns: readonly Column<Row>[], rows: readonly Row[], paint: Paint): string[] {
   const drawn = columns
     .map((column) => ({ column, cells: rows.map((row) => printableLine(String(column.cell(row) ?? ''))) }))
@@ -43,7 +43,7 @@ export function tableLines<Row>(columns: readonly Column<Row>[], rows: readonly 
   ];
 }
 
-/** Lines `name  value` of one thing; empty values are left out. */
+/** Formats aligned `name  value` lines. Fields with empty values are omitted. */
 export function fieldLines(
   fields: readonly (readonly [string, string | number | undefined])[],
   paint: Paint,

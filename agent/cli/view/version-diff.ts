@@ -3,7 +3,7 @@ import type { VersionChange, VersionDiff } from '../../../protocol/schemas/versi
 import { printable, printableLine, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';
 
-/** A file as a diff shows it. */
+/** One side of a changed file. */
 export interface FileSide {
   readonly sha256: string;
   readonly mode: string;
@@ -11,13 +11,13 @@ export interface FileSide {
   readonly gid?: number;
 }
 
-/** The path in the container when the change is one of a file. */
+/** Returns the file's path in the container, or `undefined` if the change is not about a file. */
 export function filePathOf({ path }: VersionChange): string | undefined {
   const [field, file] = pointerKeys(path);
   return field === 'files' ? file : undefined;
 }
 
-/** Lines of a diff: `+` came, `-` went, `~` changed. `patches` are unified diffs of files by path. */
+/** Formats a diff with `+` for added, `-` for removed and `~` for changed. `patches` maps paths to unified diffs. */
 export function diffLines(diff: VersionDiff, patches: ReadonlyMap<string, string>, paint: Paint): string[] {
   return diff.changes.flatMap((change) => {
     const path = filePathOf(change);
@@ -28,7 +28,7 @@ export function diffLines(diff: VersionDiff, patches: ReadonlyMap<string, string
   });
 }
 
-/** Of a unified diff; its lines are indented, so that none looks like one of ours. */
+/** Formats a unified diff. It is indented so that its lines cannot be mistaken for changed fields. */
 const patchLines = (patch: string, paint: Paint): string[] =>
   printable(patch)
     .trimEnd()
@@ -40,7 +40,7 @@ function changeLine({ from, to }: VersionChange, name: string, show: (side: unkn
   return to === undefined ? `- ${name}: ${show(from)}` : `~ ${name}: ${show(from)} -> ${show(to)}`;
 }
 
-/** `/env/LOG_LEVEL` as `env LOG_LEVEL`. */
+/** Converts `/env/LOG_LEVEL` to `env LOG_LEVEL`. */
 const fieldName = (pointer: string): string => pointerKeys(pointer).join(' ');
 
 const plain = (side: unknown): string => (typeof side === 'string' ? side : JSON.stringify(side));

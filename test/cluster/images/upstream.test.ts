@@ -54,11 +54,11 @@ describe('an upstream registry', () => {
     const doctor = (...flags: string[]) => runInCluster(cluster, h2.name, ['shoal', 'doctor', ...flags]);
     expect(await doctor('--configure-engine')).toMatchObject({
       exitCode: 0,
-      out: expect.stringMatching(/written now/),
+      out: expect.stringMatching(/configuration written/),
     });
     const way = hasNewEngine
-      ? 'images of every registry come through the mesh by /etc/docker/certs.d/_default/hosts.toml'
-      : 'images of Docker Hub come through the mesh by /etc/docker/daemon.json';
+      ? 'pulls from all registries go through the mesh (/etc/docker/certs.d/_default/hosts.toml)'
+      : 'pulls from Docker Hub go through the mesh (/etc/docker/daemon.json)';
     // The engine reloads its mirrors shortly after it is signalled.
     await expect.poll(async () => (await doctor()).out).toContain(way);
     expect(await pulled(cluster, h2, 'x/hub:1')).toBe(idOf(image));

@@ -87,7 +87,7 @@ describe('install.sh', () => {
     const { code, stderr } = await first.fails(
       'HOME=/ setpriv --reuid=65534 --regid=65534 --clear-groups shoal host ls',
     );
-    expect({ code, stderr }).toEqual({ code: 6, stderr: expect.stringContaining(`only root may read ${ADMIN_TOKEN}`) });
+    expect({ code, stderr }).toEqual({ code: 6, stderr: expect.stringContaining(`only root can read ${ADMIN_TOKEN}`) });
   });
 
   it('prints a first deploy command that works', async () => {

@@ -91,7 +91,7 @@ describe('the command line client on a host', () => {
     });
     expect(await on('h3', ['container', 'start', container.name])).toMatchObject({ exitCode: 0 });
     const mixed = await shoal('container', 'start', container.name, 'no-such-container');
-    expect(mixed).toMatchObject({ exitCode: 8, err: expect.stringMatching(/1 of 2 containers failed/) });
+    expect(mixed).toMatchObject({ exitCode: 8, err: expect.stringMatching(/failed for 1 of 2 containers/) });
   });
 
   it('stores contexts and connects to the current one', async () => {

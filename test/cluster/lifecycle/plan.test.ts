@@ -64,7 +64,7 @@ describe('a deployment plan', () => {
     expect(rollout).toMatchObject({ exitCode: 0, out: expect.stringMatching(/rolls out v1 -> v2.*order: 0,1/) });
     expect(rollout.out).toMatch(/blue-green: all 2 new replicas/);
     const large = await shoal('deploy', 'team/big', '--image', 'shoal-test:1', '--memory', '2g', '--dry-run');
-    expect(large).toMatchObject({ exitCode: 1, err: expect.stringMatching(/would not be placed/) });
+    expect(large).toMatchObject({ exitCode: 1, err: expect.stringMatching(/does not fit/) });
     expect(large.out).toMatch(/h1 +insufficient-memory +needs 2 GiB/);
     expect(JSON.parse((await shoal('--json', 'ps')).out)).toHaveLength(2);
     expect((await shoal('app', 'show', 'team/big')).exitCode).toBe(3);

@@ -48,7 +48,7 @@ describe('an upgrade', () => {
     const watched = await watchApp(two, 'team/web', 4);
     const command = ['shoal', 'upgrade', 'team/web', '--image', 'shoal-test:2', '--batch', '2'];
     const { exitCode, out } = await runInCluster(cluster, 'h3', command);
-    expect(out).toMatch(/rolling: v1 -> v2, 2 of 4 replicas open/);
+    expect(out).toMatch(/rolling: v1 -> v2, 2 of 4 replicas updated or updating/);
     expect(exitCode).toBe(0);
     expect(await watched()).toBe(4);
     const [container] = await containersOf(two, 'team/web');

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { hostSettings, ownApi } from '../../../agent/cli/client/host-settings.ts';
+import { hostSettings, localApiUrl } from '../../../agent/cli/client/host-settings.ts';
 import { parseSse, type SseMessage } from '../../../agent/cli/client/sse.ts';
 import { parseApiUrls, resolveTarget } from '../../../agent/cli/client/target.ts';
 import { run } from '../../../agent/cli/run.ts';
-import { fakeOutside } from './fake-outside.ts';
+import { fakeIo } from './io-fake.ts';
 
 async function messages(chunks: readonly string[], maxChars = 1_000): Promise<SseMessage[]> {
   const all: SseMessage[] = [];
@@ -24,7 +24,7 @@ describe('server-sent events', () => {
     { event: 'end', data: '{}', id: '7' },
   ];
 
-  test('are the same however the bytes are cut', async () => {
+  test('parse the same however the stream is chunked', async () => {
     const cuts = fc.uniqueArray(fc.integer({ min: 0, max: stream.length }), { maxLength: 8 });
     await fc.assert(
       fc.asyncProperty(cuts, async (positions) => {
@@ -36,27 +36,26 @@ describe('server-sent events', () => {
     );
   });
 
-  test('an unfinished message is dropped, and one without an end is an error', async () => {
+  test('drop an unfinished message, and fail on one that exceeds the limit', async () => {
     expect(await messages(['data: half\n'])).toEqual([]);
     await expect(messages(['data: '.padEnd(2_000, 'x')])).rejects.toThrow(RangeError);
     await expect(messages(Array.from({ length: 300 }, () => 'data: 0123456789\n'))).rejects.toThrow(RangeError);
   });
 });
 
-describe('which mesh is meant', () => {
+describe('choosing the mesh', () => {
   let home: string;
   let env: Record<string, string>;
-  const noAgent = () => Promise.resolve(0);
   beforeEach(() => {
     home = mkdtempSync(join(tmpdir(), 'shoal-cli-'));
     env = { HOME: home };
     writeFileSync(join(home, 'token'), 'shoal_env\n');
   });
   afterEach(() => rmSync(home, { recursive: true }));
-  const cli = (words: readonly string[], input = '') => run(words, fakeOutside({ env, input }), noAgent);
+  const cli = (args: readonly string[], input = '') => run(args, fakeIo({ env, input }));
   const config = () => join(home, '.config/shoal/config.yaml');
 
-  test('a context added by pipe keeps the token in a private file, not in the configuration', async () => {
+  test('a token from stdin is saved in a private file, not in the configuration', async () => {
     expect(
       await cli(['context', 'add', 'prod', '--api', 'h1:7420,http://h2:7420', '--token-stdin'], 'shoal_secret\n'),
     ).toBe(0);
@@ -68,16 +67,16 @@ describe('which mesh is meant', () => {
     expect(statSync(join(home, '.config/shoal/tokens/prod')).mode & 0o777).toBe(0o600);
   });
 
-  test('the agent of this host is asked where its settings say', () => {
+  test('the local API address comes from the agent settings', () => {
     const file = join(home, 'env');
     writeFileSync(file, "SHOAL_ZONE=a\nSHOAL_API_LISTEN=0.0.0.0:7500\nSHOAL_REGISTRY_LISTEN='127.0.0.1:5005'\n");
-    expect(ownApi(hostSettings({}, file))).toBe('http://127.0.0.1:7500');
-    expect(ownApi(hostSettings({ SHOAL_API_LISTEN: '10.0.0.1:7420' }, file))).toBe('http://10.0.0.1:7420');
+    expect(localApiUrl(hostSettings({}, file))).toBe('http://127.0.0.1:7500');
+    expect(localApiUrl(hostSettings({ SHOAL_API_LISTEN: '10.0.0.1:7420' }, file))).toBe('http://10.0.0.1:7420');
     expect(hostSettings({}, file).SHOAL_REGISTRY_LISTEN).toBe('127.0.0.1:5005');
-    expect(ownApi(hostSettings({}, join(home, 'none')))).toBe('http://127.0.0.1:7420');
+    expect(localApiUrl(hostSettings({}, join(home, 'none')))).toBe('http://127.0.0.1:7420');
   });
 
-  test('flags win over the environment, and the environment over the current context', async () => {
+  test('flags override the environment, which overrides the current context', async () => {
     await cli(['context', 'add', 'prod', '--api', 'http://prod:1', '--token-stdin'], 'shoal_prod');
     const tokenFile = join(home, 'token');
     const inEnvironment = { ...env, SHOAL_API: 'http://env:1', SHOAL_TOKEN_FILE: tokenFile };
@@ -89,7 +88,7 @@ describe('which mesh is meant', () => {
     expect((await resolveTarget({}, inEnvironment)).token).toBe('shoal_env');
   });
 
-  test('contexts are used, listed and forgotten by name', async () => {
+  test('contexts are selected and removed by name', async () => {
     const tokenFile = join(home, 'token');
     await cli(['context', 'add', 'a', '--api', 'http://a:1', '--token-file', tokenFile]);
     await cli(['context', 'add', 'b', '--api', 'http://b:1', '--token-file', tokenFile, '--no-use']);
@@ -101,15 +100,15 @@ describe('which mesh is meant', () => {
     expect(await cli(['context', 'use', 'b'])).toBe(3);
   });
 
-  test('a broken configuration, a token file that is not there and a bad address are wrong usage', async () => {
+  test('an invalid configuration, a missing token file and an invalid address are usage errors', async () => {
     await expect(resolveTarget({ tokenFile: join(home, 'none') }, env)).rejects.toMatchObject({
       exitCode: 2,
       message: expect.stringMatching(/none: no such file or directory$/),
     });
-    // As `shoal context use none` says.
+    // The exit code matches that of `shoal context use none`.
     await expect(resolveTarget({ context: 'none' }, env)).rejects.toMatchObject({ exitCode: 3 });
-    expect(() => parseApiUrls(['ftp://x'])).toThrow('not an API address');
-    expect(() => parseApiUrls(['http://user:secret@x'])).toThrow('no password');
+    expect(() => parseApiUrls(['ftp://x'])).toThrow('invalid API address');
+    expect(() => parseApiUrls(['http://user:secret@x'])).toThrow('must not contain credentials');
     await cli(['context', 'add', 'a', '--api', 'http://a:1', '--token-stdin'], 'shoal_a');
     writeFileSync(config(), 'contexts: {a: {api: 7}}');
     await expect(resolveTarget({}, env)).rejects.toMatchObject({ exitCode: 2 });

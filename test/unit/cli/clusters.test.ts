@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { FakeApi } from './fake-api.ts';
-import { shoal } from './fake-outside.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
 
 let api: FakeApi;
 beforeEach(async () => {
@@ -11,7 +11,7 @@ afterEach(() => api.stop());
 const path = '/v1/clusters/big';
 const big = { name: 'big', selector: [{ label: 'cores', op: '>=', values: ['8'] }], createdAt: '' };
 
-test('a change of a cluster keeps the rules it does not name, and nobody else undoes it meanwhile', async () => {
+test('updating a cluster keeps its selector and sends If-Match', async () => {
   api.json(`GET ${path}`, big, 200, { etag: '"7"' }).json(`PUT ${path}`, big);
   expect((await shoal(api.url, ['cluster', 'create', 'big', '--description', 'x'])).exitCode).toBe(0);
   await shoal(api.url, ['cluster', 'create', 'big', '-s', 'zone==a']);
@@ -23,20 +23,20 @@ test('a change of a cluster keeps the rules it does not name, and nobody else un
   expect(asked.map(({ headers }) => headers['if-match'])).toEqual(['"7"', '"7"']);
 });
 
-test('a cluster gets rid of its rules', async () => {
+test('--all-hosts removes the selector', async () => {
   api.json(`GET ${path}`, big).json(`PUT ${path}`, big);
   await shoal(api.url, ['cluster', 'create', 'big', '--all-hosts']);
   expect(api.asked(`PUT ${path}`)[0]?.body).toEqual({ selector: [] });
   expect((await shoal(api.url, ['cluster', 'create', 'big', '--all-hosts', '-s', 'zone==a'])).exitCode).toBe(2);
 });
 
-test('a new cluster without rules is all hosts', async () => {
+test('a new cluster without a selector includes all hosts', async () => {
   api.json(`PUT ${path}`, big, 201);
   expect((await shoal(api.url, ['cluster', 'create', 'big'])).stderr).toContain('cluster big created');
   expect(api.asked(`PUT ${path}`)[0]?.body).toEqual({ selector: [] });
 });
 
-test('the hosts of a cluster are those that placement would take', async () => {
+test('cluster show lists the hosts that placement would use', async () => {
   const host = (name: string, labels: object) => ({ name, labels });
   const hosts = [host('h1', { cores: '16' }), host('h2', { cores: '4' }), host('h3', {}), host('h4', { cores: '8' })];
   api.json(`GET ${path}`, big).list('GET /v1/hosts', hosts);

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { digestOf } from '../images/fixtures.ts';
-import { FakeApi } from './fake-api.ts';
-import { shoal } from './fake-outside.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
 import { HOST, hostStep, OP, preheatOf } from './operations.ts';
 
 let api: FakeApi;
@@ -39,8 +39,8 @@ const anImage = {
   history: [{ digest: digestOf(2), pushedAt: '2029-01-01T00:00:00.000Z', pushedBy: 'bob' }],
 };
 
-describe('looking at images', () => {
-  test('ls lists repositories with what they take and keep, and the images of one', async () => {
+describe('viewing images', () => {
+  test('ls lists repositories with size and retention, or the images of one repository', async () => {
     const repository = { name: 'team/app', origin: 'mesh', tags: 2, manifests: 3, sizeBytes: 70 * MiB };
     const retention = { keepLast: 10, keepTags: ['v*'] };
     api.list('GET /v1/repositories', [{ ...repository, retention }]).list(`GET ${app}/images`, [anImage]);
@@ -52,7 +52,7 @@ describe('looking at images', () => {
     expect((await shoal(api.url, ['image', 'ls', 'team/app', '-q'])).stdout).toBe('team/app:v1\n');
   });
 
-  test('show tells layers, commit and what the tag was before; JSON tells the same', async () => {
+  test('show prints layers, commit and tag history, also as JSON', async () => {
     api.json(`GET ${app}/images/v1`, anImage).json(`GET ${app}/images/${encodeURIComponent(digestOf(1))}`, anImage);
     const { stdout } = await shoal(api.url, ['image', 'show', 'team/app:v1']);
     for (const line of [/commit +03d44d1aabbccddeeff0/, /sha256:000000000000 +34M +layer.v1.tar\+gzip/, /bob/]) {
@@ -62,7 +62,7 @@ describe('looking at images', () => {
     expect(JSON.parse(json.stdout)).toEqual(anImage);
   });
 
-  test('a name is taken as the mesh has it, as Docker completes it, or without the address of a registry here', async () => {
+  test('a name resolves as typed, as Docker expands it, or without the local registry address', async () => {
     api
       .json('GET /v1/repositories/docker.io%2Flibrary%2Fnginx/images/latest', anImage)
       .json(`GET ${app}/images/v1`, anImage);
@@ -73,7 +73,7 @@ describe('looking at images', () => {
     expect(stderr).toContain('/v1/repositories/none/images/v1');
   });
 
-  test('where tells who keeps and who only caches each blob', async () => {
+  test('where shows which hosts pin and which cache each blob', async () => {
     const holders = [
       { hostId: HOST, hostName: 'h10', isPinned: true },
       { hostId: HOST, hostName: 'h2', isPinned: true },
@@ -84,7 +84,7 @@ describe('looking at images', () => {
     expect(stdout).toMatch(/34M +layer.v1.tar\+gzip +2\/3 +h2 h10 +h3/);
   });
 
-  test('df tells what each host stores', async () => {
+  test('df shows the disk usage of each host', async () => {
     const usage = { hostId: HOST, hostName: 'h1', usedBytes: 512 * MiB, pinnedBytes: 2 * MiB };
     api.list('GET /v1/image-usage', [{ ...usage, quotaBytes: 1024 * MiB, diskFreeBytes: 3 * MiB }]);
     expect((await shoal(api.url, ['image', 'df'])).stdout).toMatch(/h1 +512M +2M +1G +50% +3M/);
@@ -103,37 +103,37 @@ describe('transfers', () => {
     originBytes: 4 * MiB,
   };
 
-  test('are listed with their rate and where they come from', async () => {
+  test('are listed with their rate and sources', async () => {
     api.list('GET /v1/transfers', [transfer]);
     const { stdout } = await shoal(api.url, ['image', 'transfers']);
-    expect(stdout).toMatch(/h1 +sha256:0{12} +34\/120 MB +12M\/s +h2 30M, its registry 4M/);
+    expect(stdout).toMatch(/h1 +sha256:0{12} +34\/120 MB +12M\/s +h2 30M, upstream 4M/);
     api.list('GET /v1/transfers', []);
-    expect((await shoal(api.url, ['image', 'transfers'])).stderr).toContain('nothing is on its way');
+    expect((await shoal(api.url, ['image', 'transfers'])).stderr).toContain('no transfers in progress');
   });
 
   test.each([
-    { name: 'as lines', words: [], until: '1 transfer, 12M/s' },
-    { name: 'as JSON', words: ['--json'], until: '"total":1' },
-    { name: 'in place', words: [], until: '1 transfer, 12M/s', isTty: true },
-  ])('are followed until Ctrl-C $name', async ({ words, until, isTty = false }) => {
+    { name: 'as lines', args: [], until: '1 transfer, 12M/s' },
+    { name: 'as JSON', args: ['--json'], until: '"total":1' },
+    { name: 'in place', args: [], until: '1 transfer, 12M/s', isTty: true },
+  ])('are followed until Ctrl-C $name', async ({ args, until, isTty = false }) => {
     api.on('GET /v1/transfers/events', (response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' });
       const moments = [
         { items: [], total: 0 },
         { items: [transfer], total: 1 },
       ];
-      for (const moment of moments) response.write(`event: transfers\ndata: ${JSON.stringify(moment)}\n\n`);
+      for (const snapshot of moments) response.write(`event: transfers\ndata: ${JSON.stringify(snapshot)}\n\n`);
     });
-    const { exitCode, stdout } = await shoal(api.url, ['image', 'transfers', '--follow', ...words], {
+    const { exitCode, stdout } = await shoal(api.url, ['image', 'transfers', '--follow', ...args], {
       isTty,
-      onOutput: (text, outside) => text.includes(until) && outside.interrupt(),
+      onOutput: (text, io) => text.includes(until) && io.interrupt(),
     });
     expect(exitCode).toBe(0);
     expect(stdout).toContain(until);
   });
 });
 
-describe('work on images', () => {
+describe('image operations', () => {
   const post = 'POST /v1/images/preheat';
 
   test('a preheat is followed host by host', async () => {
@@ -164,14 +164,14 @@ describe('work on images', () => {
     [['verify', '--host', 'h1'], 'POST /v1/images/verify', { hosts: ['h1'] }],
     [['verify'], 'POST /v1/images/verify', {}],
     [['gc', '--grace', '2h'], 'POST /v1/images/collect', { graceMs: 7_200_000 }],
-  ])('%j prints the operation when detached', async (words, route, body) => {
+  ])('%j prints the operation when detached', async (args, route, body) => {
     api.json(route, {}, 202, accepted);
-    const { exitCode, stdout } = await shoal(api.url, ['image', ...words, '-d']);
+    const { exitCode, stdout } = await shoal(api.url, ['image', ...args, '-d']);
     expect([exitCode, stdout]).toEqual([0, `${OP}\n`]);
     expect(api.asked(route)[0]?.body).toEqual(body);
   });
 
-  test('one that failed names the hosts; it has ended, so its exit code does not say that it goes on', async () => {
+  test('a failed operation names the hosts, and does not exit with the code for a running one', async () => {
     const problem = { title: 'Timed out', detail: 'h1 is away', code: 'timeout' };
     api.operation(OP, [{ ...preheatOf([hostStep('h1', 'lost')], { state: 'failed' }), problem }]);
     const { exitCode, stderr } = await shoal(api.url, ['op', 'watch', OP]);
@@ -179,7 +179,7 @@ describe('work on images', () => {
     expect(stderr).toContain('preheat team/app:1 on 1 host failed: Timed out: h1 is away');
   });
 
-  test('is listed, shown and cancelled among other operations, and has no why', async () => {
+  test('op ls, show and cancel accept an image operation, but why does not', async () => {
     const operation = preheatOf([hostStep('h1', 'waiting')]);
     api
       .list('GET /v1/operations', [operation])
@@ -203,9 +203,9 @@ describe('changes', () => {
       'true',
     ],
     [['rm', 'team/app', '--all', '--confirm=team/app'], `DELETE ${app}`, ''],
-  ])('%j', async (words, route, force) => {
+  ])('%j', async (args, route, force) => {
     api.json(route, {});
-    expect((await shoal(api.url, ['image', ...words])).exitCode).toBe(0);
+    expect((await shoal(api.url, ['image', ...args])).exitCode).toBe(0);
     expect(api.asked(route)[0]?.query.get('force') ?? '').toBe(force);
   });
 
@@ -216,17 +216,17 @@ describe('changes', () => {
     ],
     [['--keep-all'], { retention: null }],
     [['--description', 'the shop'], { description: 'the shop' }],
-  ])('set %j', async (words, body) => {
+  ])('set %j', async (args, body) => {
     api.json(`PATCH ${app}`, {});
-    expect((await shoal(api.url, ['image', 'set', 'team/app', ...words])).exitCode).toBe(0);
+    expect((await shoal(api.url, ['image', 'set', 'team/app', ...args])).exitCode).toBe(0);
     expect(api.asked(`PATCH ${app}`)[0]?.body).toEqual(body);
   });
 
-  test('limits are shown, set and lifted', async () => {
+  test('limits can be shown, set and removed', async () => {
     const settings = { uploadBytesPerS: 50 * MiB, updatedAt: '' };
     api.json('GET /v1/image-settings', settings).json('PATCH /v1/image-settings', settings);
     const shown = await shoal(api.url, ['image', 'limits']);
-    expect(shown.stdout).toMatch(/to other hosts +50M\/s\nfrom other hosts +no bound\n/);
+    expect(shown.stdout).toMatch(/to other hosts +50M\/s\nfrom other hosts +unlimited\n/);
     await shoal(api.url, ['image', 'limits', '--upload', '50m', '--origin', 'none']);
     await shoal(api.url, ['image', 'limits', '--none']);
     expect(api.asked('PATCH /v1/image-settings').map(({ body }) => body)).toEqual([
@@ -235,7 +235,7 @@ describe('changes', () => {
     ]);
   });
 
-  test('a quota is set and lifted', async () => {
+  test('a quota can be set and removed', async () => {
     const used = { name: 'team', usedBytes: 5 * MiB, repositories: 2 };
     api.json('PUT /v1/namespaces/team', used).list('GET /v1/namespaces', [used]);
     await shoal(api.url, ['namespace', 'set', 'team', '--quota', '10g']);
@@ -269,15 +269,15 @@ describe('changes', () => {
     [['upstream', 'set', 'ghcr.io', '--no-login', '--username', 'ann']],
     [['upstream', 'set', 'ghcr.io', '--username', 'ann', '--password', 'x']],
     [['upstream', 'set', 'ghcr.io', '--username', 'ann', '--password-file', '/none/there']],
-  ])('wrong usage %j ends with 2 and asks nobody', async (words) => {
-    expect((await shoal(api.url, words)).exitCode).toBe(2);
+  ])('invalid usage %j exits with 2 and sends no request', async (args) => {
+    expect((await shoal(api.url, args)).exitCode).toBe(2);
     expect(api.seen).toEqual([]);
   });
 });
 
-describe('other registries', () => {
+describe('upstream registries', () => {
   const route = 'PUT /v1/upstreams/registry.example%3A5000';
-  const words = ['upstream', 'set', 'registry.example:5000'];
+  const args = ['upstream', 'set', 'registry.example:5000'];
   const password = 'correct-horse';
   beforeEach(() => {
     api.json(route, { host: 'registry.example:5000', hasLogin: true }, 201);
@@ -289,16 +289,16 @@ describe('other registries', () => {
     const from = source === 'a file' ? file : '-';
     const options = { input: `${password}\n` };
     const login = ['--url', 'http://10.0.0.5:5000/', '--username', 'ann', '--password-file', from];
-    const { exitCode, stdout, stderr } = await shoal(api.url, [...words, ...login, '--debug'], options);
+    const { exitCode, stdout, stderr } = await shoal(api.url, [...args, ...login, '--debug'], options);
     expect(exitCode).toBe(0);
     expect(api.asked(route)[0]?.body).toEqual({ url: 'http://10.0.0.5:5000', username: 'ann', password });
     expect(stdout + stderr).not.toContain(password);
   });
 
-  test('what was set is taken back', async () => {
-    await shoal(api.url, [...words, '--no-login', '--no-url']);
+  test('the URL and credentials can be removed', async () => {
+    await shoal(api.url, [...args, '--no-login', '--no-url']);
     expect(api.asked(route)[0]?.body).toEqual({ url: null, username: null, password: null });
-    await shoal(api.url, [...words, '--no-login']);
+    await shoal(api.url, [...args, '--no-login']);
     expect(api.asked(route)[1]?.body).toEqual({ username: null, password: null });
     api.json('DELETE /v1/upstreams/ghcr.io', {});
     expect((await shoal(api.url, ['upstream', 'rm', 'ghcr.io', '-y'])).exitCode).toBe(0);
@@ -307,18 +307,18 @@ describe('other registries', () => {
   test.each(['', '\n', 'two\nlines\n', 'x'.repeat(5_000)])('a file that holds no password is refused', async (text) => {
     const file = join(directory, 'password');
     writeFileSync(file, text);
-    const { exitCode } = await shoal(api.url, [...words, '--username', 'ann', '--password-file', file]);
+    const { exitCode } = await shoal(api.url, [...args, '--username', 'ann', '--password-file', file]);
     expect(exitCode).toBe(2);
     expect(api.seen).toEqual([]);
   });
 
-  test('standard input that is too long is refused with the limit', async () => {
+  test('oversized standard input is rejected, and the error states the limit', async () => {
     const login = ['--username', 'ann', '--password-file', '-'];
-    const { exitCode, stderr } = await shoal(api.url, [...words, ...login], { input: 'x'.repeat(5_000) });
-    expect([exitCode, stderr]).toEqual([2, 'error: standard input is too long: at most 4.0K\n']);
+    const { exitCode, stderr } = await shoal(api.url, [...args, ...login], { input: 'x'.repeat(5_000) });
+    expect([exitCode, stderr]).toEqual([2, 'error: standard input is larger than the limit of 4.0K\n']);
   });
 
-  test('are listed with who logs in', async () => {
+  test('are listed with their user names', async () => {
     const upstreams = [
       { host: 'docker.io', hasLogin: false, updatedAt: '', updatedBy: 'cr_1' },
       { host: 'ghcr.io', url: 'http://10.0.0.5', username: 'ann', hasLogin: true, updatedAt: '', updatedBy: 'cr_1' },

@@ -10,7 +10,7 @@ import type {
 export const OP = 'op_01JAAAAAAAAAAAAAAAAAAAAAAA' as OperationId;
 export const HOST = '12D3KooWA' as HostId;
 
-/** A deploy of shop/web with the given steps. */
+/** Builds a deploy operation for shop/web with the given steps. */
 export function deployOf(steps: readonly OperationStep[], change: Partial<AppOperation> = {}): AppOperation {
   return {
     id: OP,
@@ -34,7 +34,7 @@ export function deployOf(steps: readonly OperationStep[], change: Partial<AppOpe
   };
 }
 
-/** A preheat of team/app with the given steps. */
+/** Builds a preheat operation for team/app with the given steps. */
 export const preheatOf = (
   steps: readonly ImageOperationStep[],
   change: Partial<ImageOperation> = {},

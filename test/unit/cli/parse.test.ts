@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { CliFailure } from '../../../agent/cli/failure.ts';
-import { withCommandApart } from '../../../agent/cli/parse/command-words.ts';
+import { CliError } from '../../../agent/cli/cli-error.ts';
 import { parseConstraint, parseEnvFile, parsePort, parseVolume } from '../../../agent/cli/parse/container.ts';
+import { separateExecCommand } from '../../../agent/cli/parse/exec-args.ts';
 import { describesVersion, specFromFlags } from '../../../agent/cli/parse/spec.ts';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
 import {
@@ -13,16 +13,12 @@ import {
   parseVersion,
 } from '../../../agent/cli/parse/values.ts';
 import { buildProgram } from '../../../agent/cli/program.ts';
-import { fakeOutside } from './fake-outside.ts';
+import { fakeIo } from './io-fake.ts';
 
 const MiB = 1024 * 1024;
 
 describe('the command of shoal exec', () => {
-  const program = buildProgram({
-    outside: fakeOutside(),
-    perform: () => {},
-    runAgent: async () => {},
-  });
+  const program = buildProgram(fakeIo(), () => {});
   test.each([
     ['exec -it shop/web sh -c ls', 'exec -it shop/web -- sh -c ls'],
     ['exec -u root shop/web ls -t', 'exec -u root shop/web -- ls -t'],
@@ -31,11 +27,11 @@ describe('the command of shoal exec', () => {
     ['exec -it shop/web', 'exec -it shop/web'],
     ['app show exec -q', 'app show exec -q'],
   ])('%s', (typed, meant) => {
-    expect(withCommandApart(program, typed.split(' ')).join(' ')).toBe(meant);
+    expect(separateExecCommand(program, typed.split(' ')).join(' ')).toBe(meant);
   });
 });
 
-/** The words of a command line that people write, what they mean, and which are refused. */
+/** Argument values with their parsed results, followed by values that must be rejected. */
 const accepted: readonly [what: string, parse: (text: string) => unknown, text: string, expected: unknown][] = [
   ['memory', parseMemory, '256m', 256 * MiB],
   ['memory', parseMemory, '1.5G', 1536 * MiB],
@@ -67,7 +63,7 @@ const accepted: readonly [what: string, parse: (text: string) => unknown, text: 
 
 const refused: readonly [what: string, parse: (text: string) => unknown, text: string][] = [
   ['memory without a size', parseMemory, 'lots'],
-  ['memory below what Docker takes', parseMemory, '1m'],
+  ['memory below the Docker minimum', parseMemory, '1m'],
   ['a negative memory', parseMemory, '-5g'],
   ['memory beyond any host', parseMemory, '999999t'],
   ['no cpu', parseCpu, '0'],
@@ -82,21 +78,21 @@ const refused: readonly [what: string, parse: (text: string) => unknown, text: s
   ['a port on one address', parsePort, '127.0.0.1:80:80'],
   ['a range of ports', parsePort, '80-90'],
   ['an unknown protocol', parsePort, '80/sctp'],
-  ['a directory of the host', parseVolume, '/etc:/etc'],
+  ['a host path', parseVolume, '/etc:/etc'],
   ['a volume without a path', parseVolume, 'data'],
   ['a relative path', parseVolume, 'data:var'],
   ['a single equals sign', parseConstraint, 'zone=a'],
   ['an empty value', parseConstraint, 'zone=='],
 ];
 
-describe('words of the command line', () => {
+describe('argument values', () => {
   test.each(accepted)('%s: %3$j', (_what, parse, text, expected) => {
     expect(parse(text)).toEqual(expected);
   });
 
-  test.each(refused)('%s is refused as wrong usage', (_what, parse, text) => {
+  test.each(refused)('%s is a usage error', (_what, parse, text) => {
     const failure = attempt(() => parse(text));
-    expect(failure).toBeInstanceOf(CliFailure);
+    expect(failure).toBeInstanceOf(CliError);
     expect(failure).toMatchObject({ exitCode: 2 });
   });
 });
@@ -110,7 +106,7 @@ function attempt(action: () => unknown): unknown {
 }
 
 describe('env files', () => {
-  test('skip comments and empty lines, keep values as they stand, and pass on named variables', () => {
+  test('skip comments and empty lines, keep values verbatim, and inherit named variables', () => {
     const text = '# comment\n\nA=1\r\nB=x=y "quoted"\n  C=\nHOME\n';
     expect(parseEnvFile(text, { HOME: '/root' })).toEqual([
       ['A', '1'],
@@ -120,7 +116,7 @@ describe('env files', () => {
     ]);
   });
 
-  test('a variable that the shell does not have is an error, not an empty value', () => {
+  test('inheriting an unset variable is an error, not an empty value', () => {
     expect(() => parseEnvFile('MISSING', {})).toThrow('MISSING');
   });
 });
@@ -128,7 +124,7 @@ describe('env files', () => {
 describe('a spec from flags', () => {
   const sources = { env: {}, readFile: () => Buffer.from('A=file\nB=file\n') };
 
-  test('lays flags over the earlier version: single values replace, variables are added', () => {
+  test('applies flags to an existing version: replaces single values and merges variables', () => {
     const base = { image: 'nginx:1', memoryBytes: 64 * MiB, env: { A: 'base', C: 'base' }, command: ['old'] };
     const flags = { image: 'nginx:2', envFile: ['f'], env: ['B=flag'] };
     expect(specFromFlags(base, flags, [], sources)).toEqual({
@@ -139,13 +135,13 @@ describe('a spec from flags', () => {
     });
   });
 
-  test('a health command runs in a shell, with the times beside it', () => {
+  test('a health command runs in a shell, with the given timings', () => {
     const spec = specFromFlags({ image: 'x' }, { healthCmd: 'curl -f localhost', healthRetries: 2 }, ['run'], sources);
     expect(spec.health).toEqual({ command: ['/bin/sh', '-c', 'curl -f localhost'], retries: 2 });
     expect(spec.command).toEqual(['run']);
   });
 
-  test('flags that describe no version ask for none', () => {
+  test('flags unrelated to the spec create no new version', () => {
     expect(describesVersion({}, [])).toBe(false);
     expect(describesVersion({ publish: [] }, [])).toBe(false);
     expect(describesVersion({ memory: 1 }, [])).toBe(true);
@@ -153,7 +149,7 @@ describe('a spec from flags', () => {
   });
 });
 
-/** Files of this machine in a test. */
+/** Fakes the local files. */
 const readFile = (path: string): Uint8Array => {
   if (path === './app.conf') return Buffer.from('port = 80\n');
   if (path === 'logo.bin') return Buffer.from([0, 255]);
@@ -172,7 +168,7 @@ describe('configuration files', () => {
     expect(describesVersion({ configFile }, [])).toBe(true);
   });
 
-  test('take the place of those at their path in the earlier version; the others stay, by digest', () => {
+  test('replace files at the same path, and keep the others by digest', () => {
     const old = { sha256: 'a'.repeat(64), sizeBytes: 1, mode: '0444' };
     const base = {
       image: 'x',
@@ -194,7 +190,7 @@ describe('configuration files', () => {
     },
   );
 
-  test('in a spec file have their content there, or in another file', async () => {
+  test('in a spec file have inline content or a source file', async () => {
     const text = [
       'image: x',
       'files:',
@@ -221,7 +217,7 @@ describe('configuration files', () => {
 });
 
 describe('a spec from a file', () => {
-  test('reads YAML with friendly spellings, and passes unknown fields on for the server to judge', async () => {
+  test('expands YAML shorthands and leaves unknown fields for the server to validate', async () => {
     const text = 'image: nginx\nmemory: 128m\ncpu: 0.5\nreplicas: 3\ncluster: eu\nports: [{container: 80}]\ntypo: 1\n';
     expect(await parseSpecFile(text, 'web.yaml', readFile)).toEqual({
       spec: { image: 'nginx', memoryBytes: 128 * MiB, cpuMilli: 500, ports: [{ container: 80 }], typo: 1 },
@@ -230,7 +226,7 @@ describe('a spec from a file', () => {
     });
   });
 
-  test('reads what the console shows: a request with the spec as a part of it', async () => {
+  test('reads the deploy request that the console shows', async () => {
     const text = 'replicas: 3\ncluster: eu\nspec:\n  image: nginx\n  memoryBytes: 1048576\n';
     const spec = { image: 'nginx', memoryBytes: MiB };
     expect(await parseSpecFile(text, 'web.yaml', readFile)).toEqual({ spec, replicas: 3, cluster: 'eu' });

@@ -8,7 +8,7 @@ import { hostsToml, pullPathOf, withMirror } from '../../../agent/cli/engine/pul
 const mesh = { registry: 'http://127.0.0.1:5000', mirror: 'http://127.0.0.1:5001' };
 const engine = { version: '20.10.24+dfsg1', hasContainerdStore: false, mirrors: [], isRootless: false };
 
-describe('the way by which an engine pulls through the mesh', () => {
+describe('the setting that makes an engine pull through the mesh', () => {
   it.each([
     ['20.10 with a graph driver', engine, 'registry-mirrors'],
     ['27 with the containerd store', { ...engine, version: '27.5.1', hasContainerdStore: true }, 'registry-mirrors'],
@@ -18,7 +18,7 @@ describe('the way by which an engine pulls through the mesh', () => {
     expect(pullPathOf(of, mesh, () => undefined)).toMatchObject({ kind, isConfigured: false });
   });
 
-  it('is there when the engine says so, or the file does', () => {
+  it('counts as configured when the engine or the file has it', () => {
     const mirrored = { ...engine, mirrors: [mesh.mirror] };
     expect(pullPathOf(mirrored, mesh, () => undefined).isConfigured).toBe(true);
     const later = { ...engine, version: '29.1.0', hasContainerdStore: true };
@@ -29,7 +29,7 @@ describe('the way by which an engine pulls through the mesh', () => {
 describe("the engine's configuration", () => {
   it.each([
     ['none yet', undefined, { 'registry-mirrors': [mesh.mirror] }],
-    ['other settings', '{"debug": true}', { debug: true, 'registry-mirrors': [mesh.mirror] }],
+    ['custom settings', '{"debug": true}', { debug: true, 'registry-mirrors': [mesh.mirror] }],
     [
       'other mirrors',
       '{"registry-mirrors": ["https://m.test"]}',
@@ -40,8 +40,8 @@ describe("the engine's configuration", () => {
     expect(JSON.parse(withMirror(before, mesh.mirror))).toEqual(after);
   });
 
-  it('that is no JSON object is left alone', () => {
-    expect(() => withMirror('[1]', mesh.mirror)).toThrow('no JSON object');
+  it('is not changed if it is not a JSON object', () => {
+    expect(() => withMirror('[1]', mesh.mirror)).toThrow('not a JSON object');
     expect(() => withMirror('{', mesh.mirror)).toThrow();
   });
 });
@@ -50,9 +50,9 @@ describe('the hosts.toml of an engine', () => {
   const company = '[host."https://mirror.corp"]\n  ca = "/etc/ssl/corp.pem"\n';
   it.each([
     ['is written where there is none', undefined, true],
-    ['is written anew for another address', hostsToml('http://127.0.0.1:6000'), true],
-    ['stays when somebody else wrote it', company, false],
-    ['stays when somebody added to ours', hostsToml(mesh.registry) + company, false],
+    ['is rewritten for another address', hostsToml('http://127.0.0.1:6000'), true],
+    ['is kept if the user wrote it', company, false],
+    ['is kept if the user edited it', hostsToml(mesh.registry) + company, false],
   ])('%s', (_, before, isWritten) => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-hosts-toml-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -60,7 +60,7 @@ describe('the hosts.toml of an engine', () => {
     if (before !== undefined) writeFileSync(file, before);
     const configure = () => configureEngine({ kind: 'hosts-toml', file, isConfigured: false }, mesh);
     if (isWritten) expect(configure()).toBe('');
-    else expect(configure).toThrow('other settings');
+    else expect(configure).toThrow('custom settings');
     expect(readFileSync(file, 'utf8')).toBe(isWritten ? hostsToml(mesh.registry) : before);
   });
 });

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
-import { FakeApi } from './fake-api.ts';
-import { fakeOutside, shoal } from './fake-outside.ts';
+import { FakeApi } from './api-fake.ts';
+import { fakeIo, shoal } from './io-fake.ts';
 import { deployOf, HOST, OP, step } from './operations.ts';
 
 let api: FakeApi;
@@ -36,7 +36,7 @@ const aPlan = {
 describe('app set', () => {
   const path = '/v1/groups/shop/apps/web';
 
-  test('keeps what it does not name, and nobody else undoes it meanwhile', async () => {
+  test('keeps omitted settings and sends If-Match', async () => {
     const onHostLoss = { replace: 'majority', afterMs: 60_000 };
     const app = { ...anApp, onHostLoss, rollout: { batch: 2, minHealthyMs: 1_500 } };
     api.json(`GET ${path}`, app, 200, { etag: '"7"' }).json(`PUT ${path}`, app);
@@ -53,18 +53,20 @@ describe('app set', () => {
     const trouble = { at: new Date().toISOString(), message: '4 of 4 replicas of shop/web fit nowhere now.' };
     api.list('GET /v1/containers', []).list('GET /v1/events', [trouble]);
     const { stdout } = await shoal(api.url, ['app', 'show', 'shop/web']);
-    expect(stdout).toMatch(/rollouts +batch 2, min-healthy 1.5s/);
-    expect(stdout).toMatch(/runs +4 of v1 in default, 0 working\ntrouble +\ds ago: 4 of 4 replicas .* fit nowhere now/);
+    expect(stdout).toMatch(/rollout policy +batch 2, min-healthy 1.5s/);
+    expect(stdout).toMatch(
+      /deployments +4 of v1 in default, 0 ready\nwarning +\ds ago: 4 of 4 replicas .* fit nowhere now/,
+    );
   });
 
-  test('forgets what was set for rollouts, but for what it names then', async () => {
+  test('--default-rollout resets the policy, except for flags given with it', async () => {
     api.json(`GET ${path}`, { ...anApp, rollout: { batch: 2 } }).json(`PUT ${path}`, anApp);
     await shoal(api.url, ['app', 'set', 'shop/web', '--default-rollout']);
     await shoal(api.url, ['app', 'set', 'shop/web', '--default-rollout', '--max-surge', '1']);
     expect(api.asked(`PUT ${path}`).map(({ body }) => body)).toEqual([{ rollout: {} }, { rollout: { maxSurge: 1 } }]);
   });
 
-  test('makes an app, whose containers are replaced at once unless it says otherwise', async () => {
+  test('creates an app, with no replacement delay by default', async () => {
     api.problem(`GET ${path}`, 404, 'not-found', 'There is no app.').json(`PUT ${path}`, anApp, 201);
     const { stderr } = await shoal(api.url, ['app', 'set', 'shop/web', '--on-host-loss', 'majority']);
     expect(stderr).toContain('app shop/web created');
@@ -75,43 +77,43 @@ describe('app set', () => {
 });
 
 describe('deploy --dry-run', () => {
-  test('prints what would go where and who refuses, and changes nothing', async () => {
+  test('prints placements and refusals, and changes nothing', async () => {
     api.json('GET /v1/groups/shop/apps/web', anApp).json(`${deployments}/plan`, aPlan);
     const { exitCode, stdout, stderr } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--dry-run']);
     expect(exitCode).toBe(0);
-    expect(stdout).toContain('plan of shop/web v2 (new), 4 replicas in default: nothing was changed');
+    expect(stdout).toContain('plan for shop/web v2 (new), 4 replicas in default (dry run)');
     expect(stdout).toContain('h1: 2 replicas (0, 1)');
     expect(stdout).toMatch(/h2 +port-taken +port tcp\/80 is taken +port=80/);
-    expect(stderr).toContain('it would be placed as things are now');
+    expect(stderr).toContain('the deployment fits on the current hosts');
     expect(api.asked(`${deployments}/plan`)[0]?.body).toEqual({ cluster: 'default', replicas: 4, version: 2 });
     expect(api.asked(deployments)).toHaveLength(0);
   });
 
-  test('ends with 1 when it would not fit, and tells how it would roll out', async () => {
+  test('exits with 1 if it does not fit, and shows the rollout order', async () => {
     const rollout = { from: { version: 1, replicas: 4 }, batches: [[0], [1, 2]], why: ['rolling: slowly'] };
     const plan = { ...aPlan, fits: false, supersedes: OP, rollout };
     api.json('GET /v1/groups/shop/apps/web', anApp).json(`${deployments}/plan`, plan);
-    const words = ['deploy', 'shop/web', '--version', '2', '--dry-run'];
-    const { exitCode, stdout } = await shoal(api.url, words);
+    const args = ['deploy', 'shop/web', '--version', '2', '--dry-run'];
+    const { exitCode, stdout } = await shoal(api.url, args);
     expect(exitCode).toBe(1);
     expect(stdout).toContain('rolls out v1 -> v2, replicas in this order: 0 | 1,2');
     expect(stdout).toContain('rolling: slowly');
-    expect(stdout).toContain(`supersedes ${OP}`);
-    expect(JSON.parse((await shoal(api.url, [...words, '--json'])).stdout)).toEqual(plan);
+    expect(stdout).toContain(`supersedes the running operation ${OP}`);
+    expect(JSON.parse((await shoal(api.url, [...args, '--json'])).stdout)).toEqual(plan);
   });
 
-  test('makes no group, but asks as if it were there', async () => {
+  test('plans as if the group existed, without creating it', async () => {
     api.json(`${deployments}/plan`, aPlan);
-    const words = ['deploy', 'shop/web', '--image', 'nginx', '-m', '64m', '--dry-run'];
-    expect((await shoal(api.url, words)).exitCode).toBe(3);
-    expect((await shoal(api.url, [...words, '--create-group'])).exitCode).toBe(0);
+    const args = ['deploy', 'shop/web', '--image', 'nginx', '-m', '64m', '--dry-run'];
+    expect((await shoal(api.url, args)).exitCode).toBe(3);
+    expect((await shoal(api.url, [...args, '--create-group'])).exitCode).toBe(0);
     expect(api.asked(`${deployments}/plan`)[0]?.query.get('withGroup')).toBe('true');
     expect(api.asked('PUT /v1/groups/shop')).toHaveLength(0);
   });
 });
 
 describe('upgrade', () => {
-  test('goes where its file says, with as many replicas', async () => {
+  test('takes the cluster and replica count from the file', async () => {
     const input = 'image: nginx\ncluster: big\nreplicas: 7\n';
     const running = { ...anApp, deployments: [{ cluster: 'big', version: 1, replicas: 4 }] };
     api.json('GET /v1/groups/shop/apps/web', running).json(deployments, {}, 202, accepted);
@@ -123,7 +125,7 @@ describe('upgrade', () => {
     expect(refused).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('not deployed in cluster default') });
   });
 
-  test('returns when the canaries work and wait for a decision; who watches the operation sees it to its end', async () => {
+  test('returns when the canaries are on hold, whereas op watch waits for the end', async () => {
     const at = (phase: string) =>
       deployOf([step(0, 'healthy')], { rollout: { from: { version: 2 }, to: 3, open: 1, proven: 1, phase } as never });
     const running = { ...anApp, deployments: [{ cluster: 'default', version: 2, replicas: 1 }] };
@@ -136,13 +138,13 @@ describe('upgrade', () => {
     api.json('POST /v1/groups/shop/apps/web/rollout/continue', {}, 202, accepted);
     const released = await shoal(api.url, ['rollout', 'continue', 'shop/web', '--json']);
     expect(released.exitCode).toBe(0);
-    // The first may be from before the command.
+    // The first update may predate the command.
     expect(released.stdout.trim().split('\n')).toHaveLength(3);
     expect((await shoal(api.url, ['op', 'watch', OP])).exitCode).not.toBe(0);
   });
 });
 
-test('an abort that does what it is asked for is no failure', async () => {
+test('a successful abort exits with 0', async () => {
   const problem = { title: 'Cancelled', detail: 'Aborted by admin. Rolled back to version 1.', code: 'cancelled' };
   api.json('POST /v1/groups/shop/apps/web/rollout/abort', {}, 202, accepted);
   api.operation(OP, [deployOf([], { state: 'cancelled', problem: problem as never })]);
@@ -152,13 +154,13 @@ test('an abort that does what it is asked for is no failure', async () => {
 });
 
 describe('deploy', () => {
-  test('sends the spec, follows the operation line by line and ends with 0', async () => {
+  test('sends the spec, prints progress line by line and exits with 0', async () => {
     const done = [step(0, 'healthy', { hostName: 'h1' }), step(1, 'healthy', { hostName: 'h2' })];
     api
       .json('GET /v1/groups/shop', { name: 'shop' })
       .json(deployments, {}, 202, accepted)
       .operation(OP, [deployOf([step(0, 'auction'), step(1, 'auction')]), deployOf(done, { state: 'succeeded' })]);
-    const words = [
+    const args = [
       'deploy',
       'shop/web',
       '--image',
@@ -174,7 +176,7 @@ describe('deploy', () => {
       '-c',
       'x --y',
     ];
-    const { exitCode, stdout } = await shoal(api.url, words);
+    const { exitCode, stdout } = await shoal(api.url, args);
     expect(exitCode).toBe(0);
     expect(api.asked(deployments)[0]?.body).toEqual({
       cluster: 'default',
@@ -190,20 +192,20 @@ describe('deploy', () => {
     expect(stdout).toContain('shop/web/1 on h2 healthy\n');
   });
 
-  test('keeps the number of replicas that runs when none is given', async () => {
+  test('keeps the current replica count by default', async () => {
     api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     const { exitCode, stdout } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--detach']);
     expect([exitCode, stdout]).toEqual([0, `${OP}\n`]);
     expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', replicas: 4, version: 2 });
   });
 
-  test('takes the place of what is under way, unless it is told not to', async () => {
+  test('refuses to supersede a running operation with --no-supersede', async () => {
     api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '-d', '--no-supersede']);
     expect(api.asked(deployments)[0]?.body).toMatchObject({ ifRunning: 'refuse' });
   });
 
-  test('changes one thing of the latest version with --from', async () => {
+  test('changes one field of the latest version with --from', async () => {
     api
       .json('GET /v1/groups/shop/apps/web', anApp)
       .list('GET /v1/groups/shop/apps/web/versions', [
@@ -215,22 +217,22 @@ describe('deploy', () => {
     expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'nginx:3', env: { A: '1' } } });
   });
 
-  test('into a group that is not there names the command that makes it, or makes it when told to', async () => {
-    const words = ['deploy', 'shop/web', '--image', 'nginx', '-d'];
-    const { exitCode, stderr } = await shoal(api.url, words);
+  test('suggests creating a missing group, or creates it with --create-group', async () => {
+    const args = ['deploy', 'shop/web', '--image', 'nginx', '-d'];
+    const { exitCode, stderr } = await shoal(api.url, args);
     expect(exitCode).toBe(3);
     expect(stderr).toContain('shoal group create shop');
     expect(api.asked(deployments)).toHaveLength(0);
     api.json('PUT /v1/groups/shop', {}, 201).json(deployments, {}, 202, accepted);
-    expect((await shoal(api.url, [...words, '--create-group'])).exitCode).toBe(0);
+    expect((await shoal(api.url, [...args, '--create-group'])).exitCode).toBe(0);
     expect(api.asked('PUT /v1/groups/shop')).toHaveLength(1);
   });
 
-  test('that is refused takes the group away again that was made for it', async () => {
+  test('removes the group it created if the deploy is rejected', async () => {
     api.json('PUT /v1/groups/shop', {}, 201).json('DELETE /v1/groups/shop', {});
     api.problem(deployments, 404, 'image-not-found', 'no such image');
-    const words = ['deploy', 'shop/web', '--image', 'ngnix', '--no-init', '-d', '--create-group'];
-    expect((await shoal(api.url, words)).exitCode).not.toBe(0);
+    const args = ['deploy', 'shop/web', '--image', 'ngnix', '--no-init', '-d', '--create-group'];
+    expect((await shoal(api.url, args)).exitCode).not.toBe(0);
     expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'ngnix', init: false } });
     expect(api.asked('DELETE /v1/groups/shop')).toHaveLength(1);
   });
@@ -268,19 +270,16 @@ describe('deploy', () => {
 
   test.each([
     ['container-exited', 'shoal logs shop/web --previous'],
-    [
-      'image-not-found',
-      'mend what the pull failed at, or name another image: shoal deploy shop/web --from 3 --image IMAGE',
-    ],
+    ['image-not-found', 'fix the pull error, or use another image: shoal deploy shop/web --from 3 --image IMAGE'],
     ['create-failed', 'shoal version show shop/web 3'],
-  ])('that failed with %s says how to learn more', async (code, next) => {
+  ])('that failed with %s suggests a next step', async (code, next) => {
     api.operation(OP, [deployOf([], { state: 'failed', problem: { code, title: 'No', detail: 'why' } as never })]);
     expect((await shoal(api.url, ['op', 'watch', OP])).stderr).toContain(`next: ${next}\n`);
   });
 });
 
 describe('watching', () => {
-  test('goes on at another member when the stream breaks', async () => {
+  test('continues on another member when the stream breaks', async () => {
     const other = await FakeApi.start();
     api.on(`GET /v1/operations/${OP}/events`, (response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' });
@@ -306,26 +305,26 @@ describe('watching', () => {
       response.write(`event: operation\ndata: ${JSON.stringify(deployOf([step(0, 'auction')]))}\n\n`);
     });
 
-  test('Ctrl-C leaves the operation running and says how to watch again', async () => {
+  test('Ctrl-C leaves the operation running and shows how to watch it again', async () => {
     endless();
     const { exitCode, stderr } = await shoal(api.url, ['op', 'watch', OP], {
-      onOutput: (text, outside) => text.includes('auction') && outside.interrupt(),
+      onOutput: (text, io) => text.includes('auction') && io.interrupt(),
     });
     expect(exitCode).toBe(130);
     expect(stderr).toContain(`shoal op watch ${OP}`);
     expect(api.seen.map(({ method }) => method)).toEqual(['GET']);
   });
 
-  test('--timeout ends it with 7', async () => {
+  test('--timeout exits with 7', async () => {
     endless();
     expect((await shoal(api.url, ['op', 'watch', OP, '--timeout', '50ms'])).exitCode).toBe(7);
   });
 
-  test('--timeout ends any command with 7, whoever is silent', async () => {
+  test('--timeout ends any command with 7 when the member does not respond', async () => {
     const silent = () => {};
     api.on('GET /v1/hosts', silent).on('GET /v1/groups/shop/apps/web/logs', silent);
     const { exitCode, stderr } = await shoal(api.url, ['host', 'ls', '--timeout', '50ms']);
-    expect([exitCode, stderr]).toEqual([7, expect.stringContaining('not done within --timeout')]);
+    expect([exitCode, stderr]).toEqual([7, expect.stringContaining('--timeout expired')]);
     expect((await shoal(api.url, ['logs', '-f', 'shop/web', '--timeout', '50ms'])).exitCode).toBe(7);
     expect(api.seen).toHaveLength(2);
   });
@@ -335,13 +334,13 @@ describe('watching', () => {
     ['not with --no-color', ['--no-color'], { isTty: true }, 'red\n'],
     ['not with NO_COLOR', [], { isTty: true, env: { NO_COLOR: '1' } }, 'red\n'],
     ['not in a pipe', [], {}, 'red\n'],
-  ])('a log keeps its colours %s', async (_, flags, options, expected) => {
+  ])('a log keeps its colors %s', async (_, flags, options, expected) => {
     const entry = { type: 'line', containerId: 'ct_1', container: 'shop-web-0', text: '\u001b[31mred\u001b[0m' };
     api.json('GET /v1/groups/shop/apps/web/logs', entry);
     expect((await shoal(api.url, ['logs', '-q', 'shop/web', ...flags], options)).stdout).toBe(expected);
   });
 
-  test('--json prints one operation a line', async () => {
+  test('--json prints one operation per line', async () => {
     const states = [deployOf([step(0, 'auction')]), deployOf([step(0, 'healthy')], { state: 'succeeded' })];
     api.operation(OP, states);
     const { stdout, stderr } = await shoal(api.url, ['op', 'watch', OP, '--json']);
@@ -354,7 +353,7 @@ describe('watching', () => {
     expect(stderr).toBe('');
   });
 
-  test('on a terminal it draws in place', async () => {
+  test('redraws in place on a terminal', async () => {
     api.operation(OP, [deployOf([step(0, 'auction')]), deployOf([step(0, 'healthy')], { state: 'succeeded' })]);
     const { stdout } = await shoal(api.url, ['op', 'watch', OP, '--no-color'], { isTty: true });
     expect(stdout).toContain('\u001b[3A');
@@ -372,14 +371,14 @@ describe('exit codes', () => {
     [504, 'timeout', 7],
     [500, 'internal', 1],
     [409, 'a-code-of-a-later-version', 4],
-  ])('an answer %d %s ends with %d', async (status, code, expected) => {
+  ])('the response %d %s exits with %d', async (status, code, expected) => {
     api.problem('GET /v1/groups', status, code, 'because');
     const { exitCode, stderr } = await shoal(api.url, ['group', 'ls']);
     expect(exitCode).toBe(expected);
     expect(stderr).toContain('because');
   });
 
-  test('nobody there ends with 5 and names who was asked', async () => {
+  test('exits with 5 and lists the addresses if no member is reachable', async () => {
     const port = await closedPort();
     const { exitCode, stderr } = await shoal(`http://127.0.0.1:${port}`, ['ps']);
     expect(exitCode).toBe(5);
@@ -389,12 +388,12 @@ describe('exit codes', () => {
     expect(JSON.parse(stdout)).toMatchObject({ code: 'host-unreachable', detail: expect.stringContaining('refused') });
   });
 
-  test('an answer that is none of a member says so', async () => {
+  test('reports a response that is not from a Shoal API', async () => {
     api.on('GET /v1/hosts', (response) => response.end('<h1>It works</h1>')).json('GET /v1/groups', {});
     for (const noun of ['host', 'group']) {
       expect(await shoal(api.url, [noun, 'ls'])).toMatchObject({
         exitCode: 1,
-        stderr: expect.stringContaining('next: name the address of a Shoal API'),
+        stderr: expect.stringContaining('next: check that the address is a Shoal API'),
       });
     }
   });
@@ -404,12 +403,12 @@ describe('exit codes', () => {
     [['ps', '--nonsense']],
     [['app', 'scale', 'shop/web']],
     [['deploy', 'shop/web', '-m', 'lots']],
-  ])('wrong usage %j ends with 2 and asks nobody', async (words) => {
-    expect((await shoal(api.url, words)).exitCode).toBe(2);
+  ])('invalid usage %j exits with 2 and sends no request', async (args) => {
+    expect((await shoal(api.url, args)).exitCode).toBe(2);
     expect(api.seen).toHaveLength(0);
   });
 
-  test('some done and some not ends with 8', async () => {
+  test('a partial failure exits with 8', async () => {
     api.json('POST /v1/containers/a/stop', {}).problem('POST /v1/containers/b/stop', 404, 'not-found', 'no \u001b[2Jb');
     const { exitCode, stdout, stderr } = await shoal(api.url, ['container', 'stop', 'a', 'b']);
     expect([exitCode, stdout]).toEqual([8, 'a\n']);
@@ -419,14 +418,14 @@ describe('exit codes', () => {
   test.each([
     [['host', 'show', 'h9'], 'GET /v1/hosts/h9', 'not-found', 'shoal host ls'],
     [['app', 'show', 'shop/web'], 'GET /v1/groups/shop/apps/web', 'not-found', 'shoal app ls'],
-    [['container', 'start', 'x'], 'POST /v1/containers/x/start', 'conflict', 'shoal ps   (how it is now)'],
+    [['container', 'start', 'x'], 'POST /v1/containers/x/start', 'conflict', 'shoal ps   (check the current state)'],
     [['credential', 'create', 'ann'], 'POST /v1/credentials', 'already-exists', 'shoal credential ls   (then choose'],
-  ])('%j that is refused names what to look at', async (words, route, code, next) => {
+  ])('a rejected %j suggests a list command', async (args, route, code, next) => {
     api.problem(route, 404, code, 'no');
-    expect((await shoal(api.url, words)).stderr).toContain(`next: ${next}`);
+    expect((await shoal(api.url, args)).stderr).toContain(`next: ${next}`);
   });
 
-  test('what a fault points at says more about where to look than the path', async () => {
+  test('the suggested list command follows the field error rather than the path', async () => {
     api
       .json('GET /v1/groups/shop/apps/web', anApp)
       .problem(deployments, 404, 'not-found', 'no edge', [{ pointer: '/cluster', detail: 'no cluster "edge"' }]);
@@ -434,7 +433,7 @@ describe('exit codes', () => {
     expect(stderr).toContain('next: shoal cluster ls\n');
   });
 
-  test('a problem shows the fields at fault', async () => {
+  test('field errors are printed', async () => {
     api
       .json('GET /v1/groups/shop/apps/web', anApp)
       .problem(deployments, 400, 'invalid-request', 'bad', [{ pointer: '/spec/typo', detail: 'is not known' }]);
@@ -443,10 +442,34 @@ describe('exit codes', () => {
   });
 
   test.each([
+    [['-p', '80:80'], '/spec/ports/0/host', 'error: No: Invalid spec. --publish: is wrong.'],
+    [['--health-interval', '1s', '--health-tcp', '80'], '/spec/health/intervalMs', ' --health-interval: is wrong.'],
+    [['--max-surge', '0'], '/rollout/maxSurge', ' --max-surge: is wrong.'],
+    [['-m', '64m'], '/spec/memoryBytes', ' --memory: is wrong.'],
+    [[], '/spec/memoryBytes', 'error: --memory is required'],
+    [['-f', '-'], '/spec/memoryBytes', ' /spec/memoryBytes: is wrong.'],
+  ])('a field error after %j names the flag that set %s, if any', async (flags, pointer, expected) => {
+    const errors = [{ pointer, detail: 'is wrong' }];
+    api
+      .json('GET /v1/groups/shop/apps/web', anApp)
+      .problem(deployments, 400, 'invalid-request', `Invalid spec. ${pointer}: is wrong.`, errors);
+    const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags], { input: '{}' });
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(expected)]);
+  });
+
+  test.each([
+    [['-m', 'lots'], "error: --memory: invalid size 'lots'"],
+    [['-p', 'http'], "error: --publish: invalid port 'http'"],
+  ])('an invalid value in %j names its flag', async (flags, expected) => {
+    const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(expected)]);
+  });
+
+  test.each([
     { name: 'a page', body: '<h1>Bad Gateway</h1>' },
     { name: 'another shape', body: '{"title": 7, "code": null, "errors": "many"}' },
     { name: 'no object', body: 'null' },
-  ])("a proxy's answer that is no problem document ($name) is told by its status", async ({ body }) => {
+  ])("a proxy's response that is not a problem document ($name) is reported by its status", async ({ body }) => {
     api.on('GET /v1/hosts', (response) => response.writeHead(502).end(body));
     const { exitCode, stderr } = await shoal(api.url, ['host', 'ls']);
     expect(exitCode).toBe(1);
@@ -463,7 +486,7 @@ async function closedPort(): Promise<number> {
 }
 
 describe('requests', () => {
-  test('go to the next member when one does not answer, with the same idempotency key and the token', async () => {
+  test('fail over to the next member with the same idempotency key', async () => {
     const keys: unknown[] = [];
     const broken = await FakeApi.start();
     broken.on('POST /v1/tokens', (response, seen) => {
@@ -485,14 +508,14 @@ describe('requests', () => {
     }
   });
 
-  test('that start a process go to the next member only when nobody got them', async () => {
+  test('that start a process fail over only if they were never sent', async () => {
     const path = 'POST /v1/containers/ct_1/shells';
     const broken = await FakeApi.start();
     broken.on(path, (response) => response.destroy());
     try {
       const urls = `http://127.0.0.1:${await closedPort()},${broken.url},${api.url}`;
       const { exitCode, stderr } = await shoal(urls, ['exec', 'ct_1', 'date']);
-      expect([exitCode, stderr]).toEqual([5, expect.stringContaining('it may have been done')]);
+      expect([exitCode, stderr]).toEqual([5, expect.stringContaining('may have been executed')]);
       expect([broken.asked(path).length, api.asked(path).length]).toEqual([1, 0]);
     } finally {
       await broken.stop();
@@ -508,19 +531,19 @@ describe('requests', () => {
     expect((await shoal(api.url, ['group', 'ls', '-q'])).stdout).toBe('a\nx\n');
   });
 
-  test('escape what a person typed into a path', async () => {
+  test('escape user input in paths', async () => {
     await shoal(api.url, ['container', 'show', '../tokens?x']);
     expect(api.seen[0]?.path).toBe('/v1/containers/..%2Ftokens%3Fx');
   });
 
-  test('label changes set and take away', async () => {
+  test('set and remove host labels', async () => {
     api.json('GET /v1/hosts/h1', { id: HOST, name: 'h1', labels: { old: '1' } }).json(`PATCH /v1/hosts/${HOST}`, {});
     expect((await shoal(api.url, ['host', 'label', 'h1', 'disk=ssd', 'old-'])).exitCode).toBe(0);
     expect(api.asked(`PATCH /v1/hosts/${HOST}`)[0]?.body).toEqual({ labels: { disk: 'ssd', old: null } });
   });
 });
 
-describe('severe acts', () => {
+describe('destructive commands', () => {
   const path = 'DELETE /v1/groups/shop';
   beforeEach(() => api.json(path, {}));
 
@@ -537,7 +560,7 @@ describe('severe acts', () => {
   test.each([
     ['shop\n', 0, 1],
     ['y\n', 2, 0],
-  ])('ask a person to type the name: %j', async (input, expected, times) => {
+  ])('ask the user to type the name: %j', async (input, expected, times) => {
     const { exitCode } = await shoal(api.url, ['group', 'rm', 'shop'], { input, isTty: true });
     expect(exitCode).toBe(expected);
     expect(api.asked(path)).toHaveLength(times);
@@ -547,29 +570,29 @@ describe('severe acts', () => {
 test.each([
   [['group', 'rm', 'shop'], 'DELETE /v1/groups/shop'],
   [['token', 'revoke', 'tk_1'], 'DELETE /v1/tokens/tk_1'],
-])('%j prints JSON too when it is asked for', async (words, route) => {
+])('%j prints JSON with --json', async (args, route) => {
   api.on(route, (response) => response.writeHead(204).end());
-  const { exitCode, stdout, stderr } = await shoal(api.url, [...words, '--yes', '--json']);
+  const { exitCode, stdout, stderr } = await shoal(api.url, [...args, '--yes', '--json']);
   expect([exitCode, stdout, stderr]).toEqual([0, '{}\n', '']);
 });
 
-test('status says when the member that answers seems to be cut off', async () => {
+test('status reports that the connected member is isolated', async () => {
   for (const list of ['hosts', 'apps', 'containers', 'operations']) api.list(`GET /v1/${list}`, []);
   api.json('GET /v1', { isolated: true });
-  expect((await shoal(api.url, ['status'])).stdout).toMatch(/^cut off +it seems so/m);
+  expect((await shoal(api.url, ['status'])).stdout).toMatch(/^isolated +this member lost contact/m);
   expect(JSON.parse((await shoal(api.url, ['status', '--json'])).stdout)).toMatchObject({ isolated: true });
   api.json('GET /v1', { isolated: false });
-  expect((await shoal(api.url, ['status'])).stdout).not.toContain('cut off');
+  expect((await shoal(api.url, ['status'])).stdout).not.toContain('isolated');
 });
 
-test('operations are listed by their state; unless told otherwise those that run', async () => {
+test('op ls filters by state, and lists running operations by default', async () => {
   api.list('GET /v1/operations', []);
   for (const flags of [[], ['--state', 'failed'], ['--all']]) await shoal(api.url, ['op', 'ls', ...flags]);
   const states = api.asked('GET /v1/operations').map(({ query }) => query.get('state'));
   expect(states).toEqual(['running', 'failed', null]);
 });
 
-test('events are found by a name, and by the id of what is gone', async () => {
+test('events can be filtered by name, or by the id of a removed resource', async () => {
   const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo';
   const container = `ct_${'0'.repeat(26)}`;
   api.list('GET /v1/events', []).json('GET /v1/hosts/h1', { id: hostId });
@@ -583,23 +606,23 @@ test('events are found by a name, and by the id of what is gone', async () => {
   expect(await shoal(api.url, ['event', 'ls', '--host', 'h9'])).toMatchObject({ exitCode: 3 });
 });
 
-test('a group takes its default memory back', async () => {
+test('the default memory of a group can be set and removed', async () => {
   api.json('PUT /v1/groups/shop', {});
   for (const size of ['64m', 'none']) await shoal(api.url, ['group', 'create', 'shop', '--default-memory', size]);
   const bodies = api.asked('PUT /v1/groups/shop').map(({ body }) => body);
   expect(bodies).toEqual([{ defaultMemoryBytes: 64 * 1024 ** 2 }, { defaultMemoryBytes: null }]);
 });
 
-test('a new token that cannot be written is printed, and nothing leads to making another', async () => {
+test('a new token is printed if its file cannot be written, with no suggestion to retry', async () => {
   api.json('POST /v1/tokens', { id: 'tk_1', token: 'secret-of-token' });
-  const words = ['token', 'create', '--out', '/dev/null/token'];
-  const { exitCode, stdout, stderr } = await shoal(api.url, words);
+  const args = ['token', 'create', '--out', '/dev/null/token'];
+  const { exitCode, stdout, stderr } = await shoal(api.url, args);
   expect([exitCode, stdout]).toEqual([1, 'secret-of-token\n']);
   expect(stderr).toBe('error: could not write /dev/null/token: file already exists; the token is printed above\n');
-  expect(JSON.parse((await shoal(api.url, [...words, '--json'])).stdout)).toEqual({ token: 'secret-of-token' });
+  expect(JSON.parse((await shoal(api.url, [...args, '--json'])).stdout)).toEqual({ token: 'secret-of-token' });
 });
 
-test('an eviction carries its reason to the member that is asked', async () => {
+test('member evict sends the reason', async () => {
   const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo';
   api.list('GET /v1/members', [
     { hostId, name: 'h9', status: 'alive', addresses: [], joinedAt: '2026-01-01T00:00:00Z' },
@@ -610,14 +633,12 @@ test('an eviction carries its reason to the member that is asked', async () => {
   expect(api.asked(`DELETE /v1/members/${hostId}`)).toMatchObject([{ body: { reason: 'worn out' } }]);
 });
 
-test('the words of the agent go to the agent as they are', async () => {
-  const seen: string[][] = [];
-  const agent = (words: string[]) => {
-    seen.push(words);
-    return Promise.resolve(4);
-  };
-  expect(await run(['agent', 'init', '--data-dir', '/x', '--help'], fakeOutside(), agent)).toBe(4);
-  expect(seen).toEqual([['init', '--data-dir', '/x', '--help']]);
+test('passes the arguments of shoal agent on unchanged', async () => {
+  const io = fakeIo();
+  expect(await run(['agent', 'init', '--data-dir', '/x', '--help'], io)).toBe(0);
+  expect(io.stdout()).toContain('Usage: shoal agent COMMAND');
+  expect(await run(['agent', 'init', '--nonsense'], io)).toBe(2);
+  expect(io.stderr()).toContain("Unknown option '--nonsense'");
 });
 
 test.each(['bash', 'zsh', 'fish'])('completion for %s knows every command and global flag', async (shell) => {
@@ -626,7 +647,7 @@ test.each(['bash', 'zsh', 'fish'])('completion for %s knows every command and gl
   for (const word of ['deploy', 'evict', 'cordon', 'max-per-host', 'token-file']) expect(stdout).toContain(word);
 });
 
-/** Names of files are offered as well; here they are numbers. */
+/** A directory whose file names are all numbers, because completion also offers file names. */
 const FEW_FILES = '/proc/self/task';
 
 test.each([
@@ -635,9 +656,9 @@ test.each([
   { typed: ['host', 'drain', '--dead'], offered: '--deadline' },
 ])('bash completes "shoal $typed" to $offered', async ({ typed, offered }) => {
   const { stdout } = await shoal('http://unused', ['completion', 'bash']);
-  const words = ['shoal', ...typed].map((word) => `'${word}'`).join(' ');
+  const args = ['shoal', ...typed].map((word) => `'${word}'`).join(' ');
   const script = `${stdout}
 shoal() { [[ "$*" != *'host ls' ]] || printf 'HOST  STATE\\nh1 *  alive\\nh2    alive\\n'; }
-COMP_WORDS=(${words}); COMP_CWORD=${typed.length}; _shoal; echo "\${COMPREPLY[@]}"`;
+COMP_WORDS=(${args}); COMP_CWORD=${typed.length}; _shoal; echo "\${COMPREPLY[@]}"`;
   expect(execFileSync('bash', ['-c', script], { cwd: FEW_FILES, encoding: 'utf8' }).trim()).toBe(offered);
 });

@@ -8,9 +8,9 @@ import { openApi } from '../../framework/api-fixture.ts';
 import { ADMIN_TOKEN } from '../../framework/fake-platform.ts';
 import { shellsOfHost } from '../../framework/memory-shells.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { fakeOutside } from './fake-outside.ts';
+import { fakeIo } from './io-fake.ts';
 
-// Each has an API of its own, and waits for retries.
+// Each test starts its own API and waits for retries.
 vi.setConfig({ testTimeout: 30_000 });
 
 let folder: string;
@@ -20,25 +20,25 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** A mesh of one member with one container, and its command line. */
+/** Starts one member with one container, and returns a function that runs the CLI against it. */
 async function meshOfOne() {
   const { app, platform } = await openApi();
   const host = shellsOfHost();
   platform.shells = host.platform;
   platform.allContainers.push(host.container);
   const env = { SHOAL_API: await app.listen({ port: 0, host: '127.0.0.1' }), SHOAL_TOKEN_FILE: join(folder, 'token') };
-  const shoal = (...words: string[]) => {
-    // A terminal at which somebody types Ctrl-\\, which only shell attach takes as its own.
-    const outside = fakeOutside({ env, isTty: true, input: '\u001c' });
-    return { outside, exit: run(words, outside, () => Promise.resolve(1)) };
+  const shoal = (...args: string[]) => {
+    // The user types Ctrl-\, which only `shell attach` treats as the detach key.
+    const io = fakeIo({ env, isTty: true, input: '\u001c' });
+    return { io, exit: run(args, io) };
   };
   const sessions = () => host.shells.list('ct_1');
-  const watched = () => waitFor('somebody to look', () => sessions().find(({ viewers }) => viewers === 1));
+  const watched = () => waitFor('a viewer', () => sessions().find(({ viewers }) => viewers === 1));
   return { app, platform, host, shoal, sessions, watched };
 }
 
 describe('shoal exec', () => {
-  test('comes back to its shell when the only member was away for longer than a request waits', async () => {
+  test('reconnects after the only member was down for longer than the request retries last', async () => {
     const { app, host, shoal, watched } = await meshOfOne();
     const { exit } = shoal('exec', '-t', 'ct_1', 'sh');
     const { id } = await watched();
@@ -57,27 +57,27 @@ describe('shoal exec', () => {
     expect(await exit).toBe(129);
   });
 
-  test('ends with 7 when --timeout is over, wherever it is by then', async () => {
+  test('exits with 7 when --timeout expires', async () => {
     const { shoal } = await meshOfOne();
     expect(await shoal('--timeout', '1s', 'exec', '-t', 'ct_1', 'sh').exit).toBe(7);
   });
 
-  test('ends what it runs with Ctrl-C', async () => {
+  test('closes the shell on Ctrl-C', async () => {
     const { shoal, sessions, watched } = await meshOfOne();
-    const { exit, outside } = shoal('exec', '-t', 'ct_1', 'sh');
+    const { exit, io } = shoal('exec', '-t', 'ct_1', 'sh');
     await watched();
-    outside.interrupt();
+    io.interrupt();
     expect(await exit).toBe(129);
     expect(sessions()).toMatchObject([{ state: 'ended' }]);
   });
 });
 
 describe('shoal shell', () => {
-  test('lists, shows and ends the shells of a container; who leaves one lets it go on', async () => {
+  test('lists, attaches to and ends shells; detaching leaves the shell running', async () => {
     const { host, shoal, sessions } = await meshOfOne();
     const { id } = await host.open();
     const list = shoal('shell', 'ls', 'ct_1');
-    expect([await list.exit, list.outside.stdout()]).toEqual([0, expect.stringContaining(id)]);
+    expect([await list.exit, list.io.stdout()]).toEqual([0, expect.stringContaining(id)]);
     expect(await shoal('shell', 'attach', 'ct_1', id).exit).toBe(0);
     expect(sessions()).toMatchObject([{ id, state: 'open' }]);
     expect(await shoal('shell', 'end', 'ct_1', id).exit).toBe(0);
@@ -86,7 +86,7 @@ describe('shoal shell', () => {
   });
 });
 
-test('what a host has used is a line for each moment, or JSON', async () => {
+test('host usage prints one line per sample, or JSON', async () => {
   const { platform, shoal } = await meshOfOne();
   const [cpuMilli, memoryBytes, rate] = [
     [1_500, 250],
@@ -98,10 +98,10 @@ test('what a host has used is a line for each moment, or JSON', async () => {
     ...{ stepMs: 300_000, atMs: [0, 300_000], cpuMilli, memoryBytes },
     ...{ receivedBytesPerS: rate, sentBytesPerS: rate, readBytesPerS: rate, writtenBytesPerS: rate },
   });
-  const { exit, outside } = shoal('host', 'usage', 'h1', '--since', '10m');
+  const { exit, io } = shoal('host', 'usage', 'h1', '--since', '10m');
   expect(await exit).toBe(0);
-  expect(outside.stdout()).toMatch(/1970-01-01T00:05:00.000Z +0.25 +1/);
+  expect(io.stdout()).toMatch(/1970-01-01T00:05:00.000Z +0.25 +1/);
   const json = shoal('host', 'usage', 'h1', '--json');
   await json.exit;
-  expect(JSON.parse(json.outside.stdout())).toMatchObject([{ cpuMilli: 1_500 }, { cpuMilli: 250 }]);
+  expect(JSON.parse(json.io.stdout())).toMatchObject([{ cpuMilli: 1_500 }, { cpuMilli: 250 }]);
 });

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Api } from '../../../agent/cli/client/api.ts';
-import { Terminal } from '../../../agent/cli/commands/exec.ts';
 import { Session } from '../../../agent/cli/session.ts';
+import { Terminal } from '../../../agent/cli/terminal.ts';
 import type { ShellTicket } from '../../../protocol/schemas/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
-import { fakeOutside } from './fake-outside.ts';
+import { fakeIo } from './io-fake.ts';
 
-/** A connection to a member that loses its power when it is told to. */
+/** A fake WebSocket that the test opens and breaks. */
 class Socket extends EventTarget {
   static readonly OPEN = 1;
   static last: Socket;
@@ -40,21 +40,24 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** A terminal in a shell whose member answers no request. */
-function terminal(flags: { readonly interactive?: boolean; readonly canLeave?: boolean }, isTty = true) {
-  const outside = fakeOutside({ isTty });
-  const input = Object.assign(outside.in, { isTTY: true });
-  const session = new Session(outside, { color: false });
-  const api = { send: () => new Promise(() => {}), socketUrl: () => new URL('ws://h1/') } as unknown as Api;
-  const exit = new Terminal(session, api, '/v1/containers/ct_1/shells', { tty: true, ...flags })
+/** Attaches a terminal to a shell on a member that never responds to requests. */
+function terminal(flags: { readonly interactive?: boolean; readonly canDetach?: boolean }, isTty = true) {
+  const io = fakeIo({ isTty });
+  const input = Object.assign(io.in, { isTTY: true });
+  const session = new Session(io, { color: false }, []);
+  const api = {
+    call: () => new Promise(() => {}),
+    transport: { socketUrl: () => new URL('ws://h1/') },
+  } as unknown as Api;
+  const exit = new Terminal(session, api, 'ct_1', { tty: true, ...flags })
     .run({ sessionId: 'sh_1', url: '/' } as ShellTicket)
     .catch(({ exitCode }: { exitCode: number }) => exitCode)
     .finally(() => session.end());
   return { exit, type: (text: string) => input.emit('data', text) };
 }
 
-describe('a terminal whose only member loses its power', () => {
-  it('is given back after half a minute, though the member never says no', async () => {
+describe('a terminal whose only member loses power', () => {
+  it('exits after 30 seconds, even though no request fails', async () => {
     const { exit } = terminal({});
     Socket.last.open();
     await vi.advanceTimersByTimeAsync(40_000);
@@ -64,10 +67,10 @@ describe('a terminal whose only member loses its power', () => {
   });
 
   it.each([
-    { name: 'Ctrl-C', key: '\u0003', canLeave: false, exitCode: 130 },
-    { name: 'Ctrl-\\ in a shell that is looked at', key: '\u001c', canLeave: true, exitCode: 0 },
-  ])('is given back at once for $name', async ({ key, canLeave, exitCode }) => {
-    const { exit, type } = terminal({ interactive: true, canLeave });
+    { name: 'Ctrl-C', key: '\u0003', canDetach: false, exitCode: 130 },
+    { name: 'Ctrl-\\ in an attached shell', key: '\u001c', canDetach: true, exitCode: 0 },
+  ])('exits immediately on $name', async ({ key, canDetach, exitCode }) => {
+    const { exit, type } = terminal({ interactive: true, canDetach });
     Socket.last.open();
     Socket.last.dispatchEvent(new Event('close'));
     await vi.advanceTimersByTimeAsync(1_000);
@@ -77,10 +80,10 @@ describe('a terminal whose only member loses its power', () => {
 });
 
 it.each([
-  { name: 'a terminal says its size', isTty: true, sizes: [{ type: 'resize', cols: 100, rows: 24 }] },
-  { name: 'a pipe has none, which would shrink the shell for everybody', isTty: false, sizes: [] },
+  { name: 'a terminal reports its size', isTty: true, sizes: [{ type: 'resize', cols: 100, rows: 24 }] },
+  { name: 'a pipe reports no size, which would shrink the shell for all viewers', isTty: false, sizes: [] },
 ])('$name', async ({ isTty, sizes }) => {
-  const { exit, type } = terminal({ interactive: true, canLeave: true }, isTty);
+  const { exit, type } = terminal({ interactive: true, canDetach: true }, isTty);
   Socket.last.open();
   await vi.advanceTimersByTimeAsync(0);
   expect(Socket.last.sent).toEqual(sizes);

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { FakeApi } from './fake-api.ts';
-import { shoal } from './fake-outside.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
 
 const app = '/v1/groups/shop/apps/web';
 const digest = (digit: string) => digit.repeat(64);
@@ -45,7 +45,7 @@ describe('versions of an app', () => {
       .json(`GET ${app}/versions/1`, first);
   });
 
-  test('are listed with who, what for, the digest of their image, and where they are deployed', async () => {
+  test('are listed with author, description, image digest and clusters', async () => {
     const { stdout } = await shoal(api.url, ['version', 'ls', 'shop/web']);
     const [head, ...rows] = stdout.trimEnd().split('\n');
     expect(head?.split(/ {2,}/).map((title) => title.trim())).toEqual([
@@ -68,7 +68,7 @@ describe('versions of an app', () => {
     ]);
   });
 
-  test('are shown as the file that makes them anew, also where a terminal would not get all of it', async () => {
+  test('are printed as a spec file that recreates them, unsanitized in a pipe', async () => {
     const spec = {
       ...second.spec,
       env: { PORT: '8080', SCRIPT: 'a\tb\u001b[0m\n  c: #d\n', LONG: 'word '.repeat(40) },
@@ -90,10 +90,10 @@ describe('versions of an app', () => {
     expect((await shoal(api.url, ['version', 'files', 'shop/web', '1'])).stderr).toContain('no files');
   });
 
-  test('print a file as it is; what is not text goes into a file', async () => {
+  test('print a text file verbatim, and write a binary file only with --output', async () => {
     content('a', 'port = 80\n');
     content('b', Buffer.from([0, 255]));
-    const print = (...words: string[]) => shoal(api.url, ['version', 'file', 'shop/web', ...words]);
+    const print = (...args: string[]) => shoal(api.url, ['version', 'file', 'shop/web', ...args]);
     expect(await print('/etc/app.conf', '2')).toMatchObject({ exitCode: 3 });
     expect(await print('/etc/app.conf')).toMatchObject({ exitCode: 0, stdout: 'port = 80\n' });
     expect(await print('/srv/logo')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--output') });
@@ -104,10 +104,10 @@ describe('versions of an app', () => {
     expect(await print('/none')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('shoal version files') });
   });
 
-  test('never steer a terminal', async () => {
+  test('never send control characters to a terminal', async () => {
     content('a', 'a\u001b[2Jb\n');
-    const words = ['version', 'file', 'shop/web', '/etc/app.conf'];
-    expect((await shoal(api.url, words, { isTty: true })).stdout).toBe('a[2Jb\n');
+    const args = ['version', 'file', 'shop/web', '/etc/app.conf'];
+    expect((await shoal(api.url, args, { isTty: true })).stdout).toBe('a[2Jb\n');
   });
 });
 
@@ -125,7 +125,7 @@ describe('the difference between two versions', () => {
   ];
   const diff = { group: 'shop', app: 'web', from: 1, to: 2, changes };
 
-  test('is shown line by line, text files with the lines that differ', async () => {
+  test('lists changed fields, and changed lines of text files', async () => {
     api.json(`GET ${app}/versions/1/diff/2`, diff);
     content('a', 'one\nport = 80\n');
     content('b', Buffer.from([0, 255]));
@@ -155,15 +155,15 @@ describe('the difference between two versions', () => {
     ]);
   });
 
-  test('is JSON with --json, and said to be none when there is none', async () => {
+  test('is JSON with --json, and reports identical versions', async () => {
     api.json(`GET ${app}/versions/1/diff/2`, diff).json(`GET ${app}/versions/1/diff/1`, { ...diff, changes: [] });
-    const words = ['version', 'diff', 'shop/web', '1'];
-    expect(JSON.parse((await shoal(api.url, [...words, '2', '--json'])).stdout)).toEqual(diff);
-    expect((await shoal(api.url, [...words, '1'])).stderr).toContain('are the same');
-    expect((await shoal(api.url, [...words, 'x'])).exitCode).toBe(2);
+    const args = ['version', 'diff', 'shop/web', '1'];
+    expect(JSON.parse((await shoal(api.url, [...args, '2', '--json'])).stdout)).toEqual(diff);
+    expect((await shoal(api.url, [...args, '1'])).stderr).toContain('are identical');
+    expect((await shoal(api.url, [...args, 'x'])).exitCode).toBe(2);
   });
 
-  test('is shown without the lines of a content that the member does not have', async () => {
+  test('omits the line diff if the member does not have the content', async () => {
     api.json(`GET ${app}/versions/1/diff/2`, { ...diff, changes: changes.slice(1, 3) });
     content('a', 'one\n');
     const { exitCode, stdout } = await shoal(api.url, ['version', 'diff', 'shop/web', '1', '2']);
@@ -171,7 +171,7 @@ describe('the difference between two versions', () => {
     expect(stdout).toBe('+ env NEW: x\n~ /etc/app.conf: aaaaaaaaaaaa 0444 -> cccccccccccc 0400\n');
   });
 
-  test('of files that have nothing in common ends as well', async () => {
+  test('terminates for files that have nothing in common', async () => {
     api.json(`GET ${app}/versions/1/diff/2`, { ...diff, changes: changes.slice(2, 3) });
     const lines = (word: string) => Array.from({ length: 20_000 }, (_, line) => `${word}${line}`).join('\n');
     content('a', lines('a'));
@@ -182,14 +182,14 @@ describe('the difference between two versions', () => {
 });
 
 describe('a spec file with files', () => {
-  test('names them from where it is', async () => {
+  test('resolves their paths relative to itself', async () => {
     mkdirSync(join(folder, 'conf'));
     writeFileSync(join(folder, 'conf', 'app.conf'), 'port = 80\n');
     const spec = join(folder, 'web.yaml');
     writeFileSync(spec, 'image: x\nfiles:\n- path: /etc/app.conf\n  source: conf/app.conf\n');
     const versions = `POST ${app}/versions`;
     api.json(versions, { number: 1 }, 201);
-    const create = (...words: string[]) => shoal(api.url, ['version', 'create', 'shop/web', ...words]);
+    const create = (...args: string[]) => shoal(api.url, ['version', 'create', 'shop/web', ...args]);
     expect((await create('-f', spec)).exitCode).toBe(0);
     expect(api.asked(versions)[0]?.body).toEqual({
       spec: { image: 'x', files: [{ path: '/etc/app.conf', content: 'port = 80\n' }] },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Screen } from '../../../agent/cli/outside.ts';
+import type { OutputStream } from '../../../agent/cli/io.ts';
 import { decisionLines } from '../../../agent/cli/view/decision.ts';
 import { formatBytes, formatDuration, printable, printableJson, printableLog } from '../../../agent/cli/view/format.ts';
 import { fitLine, LiveArea } from '../../../agent/cli/view/live-area.ts';
@@ -13,7 +13,7 @@ const plain: Paint = (_tone, text) => text;
 const frame = { nowMs: Date.parse('2025-01-01T00:00:12Z'), height: 20, paint: plain, isUnicode: false };
 
 describe('the live view of an operation', () => {
-  test('shows one line for each replica with what it does', () => {
+  test('shows one line per replica with its step', () => {
     const steps = [
       step(2, 'auction'),
       step(0, 'healthy', { hostName: 'h2' }),
@@ -28,7 +28,7 @@ describe('the live view of an operation', () => {
     ]);
   });
 
-  test('when they do not all fit, shows those that need eyes and counts the others', () => {
+  test('shows the most urgent steps and counts the rest if not all fit', () => {
     const steps = Array.from({ length: 50 }, (_, at) => step(at, at === 40 ? 'failed' : 'healthy', { hostName: 'h1' }));
     const lines = operationFrame(deployOf(steps), { ...frame, height: 8 });
     expect(lines).toHaveLength(8);
@@ -36,7 +36,7 @@ describe('the live view of an operation', () => {
     expect(lines).toContain('  and 45 more');
   });
 
-  test('as plain lines, says each change once and a pull at every quarter', () => {
+  test('as plain lines, prints each change once and a pull at every quarter', () => {
     const lines = new OperationLines();
     const at = (bytes: number) =>
       deployOf([step(0, 'pulling', { hostName: 'h1', pull: { bytes, totalBytes: 100_000_000 } })]);
@@ -50,7 +50,7 @@ describe('the live view of an operation', () => {
   });
 });
 
-describe('the live view of work on images', () => {
+describe('the live view of an image operation', () => {
   const progress = { bytes: 34_000_000, totalBytes: 120_000_000 };
 
   test('shows one line for each host', () => {
@@ -68,7 +68,7 @@ describe('the live view of work on images', () => {
     ]);
   });
 
-  test('as plain lines, says each change once', () => {
+  test('as plain lines, prints each change once', () => {
     const lines = new OperationLines();
     const at = (...steps: Parameters<typeof preheatOf>[0]) => lines.next(preheatOf(steps, { kind: 'verify' }));
     expect(at(hostStep('h1', 'waiting'))).toEqual([`verify team/app:1 on 1 host  ${OP}`, 'h1 waiting']);
@@ -81,7 +81,7 @@ describe('the live view of work on images', () => {
 describe('the live area', () => {
   function terminal() {
     let written = '';
-    const screen: Screen = {
+    const screen: OutputStream = {
       write: (text) => {
         written += text;
       },
@@ -99,7 +99,7 @@ describe('the live area', () => {
     };
   }
 
-  test('goes back up and writes only the lines that changed', () => {
+  test('rewrites only the lines that changed', () => {
     const { screen, take } = terminal();
     const area = new LiveArea(screen);
     area.draw(['one', 'two']);
@@ -108,7 +108,7 @@ describe('the live area', () => {
     expect(take()).toBe('\u001b[2A\r\n\r\u001b[2KTWO\r\n');
   });
 
-  test('erases lines that are no more, and never draws more than fit', () => {
+  test('erases leftover lines, and never draws more than fit', () => {
     const { screen, take } = terminal();
     const area = new LiveArea(screen);
     area.draw(['1', '2', '3', '4', '5', '6']);
@@ -117,14 +117,14 @@ describe('the live area', () => {
     expect(take()).toBe('\u001b[4A\r\n\r\u001b[0J');
   });
 
-  test('cuts a line by what is seen of it, and keeps its colours whole', () => {
+  test('truncates a line by visible width, and keeps its color sequences', () => {
     expect(fitLine('\u001b[31mabcdef\u001b[39m', 3)).toBe('\u001b[31mabc\u001b[39m');
     expect(fitLine('äöü', 2)).toBe('äö');
   });
 });
 
-describe('tables and words', () => {
-  test('align columns, numbers to the right, and leave out those without any value', () => {
+describe('tables and text', () => {
+  test('align columns, right-align numbers, and omit empty columns', () => {
     const rows = [
       { name: 'a', size: 5, note: undefined },
       { name: 'long', size: 1_000, note: undefined },
@@ -141,22 +141,22 @@ describe('tables and words', () => {
     expect(lines).toEqual(['NAME  SIZE', 'a        5', 'long  1000']);
   });
 
-  test('text of the network cannot steer the terminal', () => {
+  test('text from the network cannot control the terminal', () => {
     expect(printable('a\u001b[2Jb\u0007\u009b31m\u202ec\nd\te')).toBe('a[2Jb31mc\nd e');
     const [, line] = tableLines([{ title: 'N', cell: (row: string) => row }], ['x\u001b]0;title\u0007\ny'], plain);
     expect(line).toBe('x]0;title y');
   });
 
   test.each([
-    ['colours end with the line', '\u001b[1;31mred bold', '\u001b[1;31mred bold\u001b[0m', 'red bold'],
+    ['colors end with the line', '\u001b[1;31mred bold', '\u001b[1;31mred bold\u001b[0m', 'red bold'],
     ['no cursor, no keyboard', 'a\u001b[2J\u001b[3;1Hb\u001b[>4;2mc\u001b[?25ld', 'abcd', 'abcd'],
     ['no title and no bell', 'a\u001b]0;owned\u0007b\u0007\u001bPq\u001b\\c\r', 'abc', 'abc'],
     ['what was cut', 'a\u001b[38;5', 'a', 'a'],
-  ])('of a log line only colours reach the terminal: %s', (_, line, colored, plainText) => {
+  ])('only the colors of a log line reach the terminal: %s', (_, line, colored, plainText) => {
     expect([printableLog(line, true), printableLog(line, false)]).toEqual([colored, plainText]);
   });
 
-  test('neither can JSON, and it still says the same', () => {
+  test('JSON cannot control the terminal either, and keeps its value', () => {
     const text = 'a\u001b[2Jb\u0007\u009b31m\u202ec\u007fü\n';
     const json = printableJson(JSON.stringify({ text }));
     expect(json).not.toMatch(/[\p{Cc}\p{Cf}]/u);
@@ -178,7 +178,7 @@ describe('tables and words', () => {
   ])('%d ms are %s', (ms, text) => expect(formatDuration(ms)).toBe(text));
 });
 
-test('a decision says who offered what, who refused why with numbers, and who got what', () => {
+test('a decision shows offers, refusals with their values, and placements', () => {
   const decision = {
     at: '2025-01-01T00:00:00Z',
     auctioneer: HOST,

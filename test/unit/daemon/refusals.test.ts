@@ -4,26 +4,23 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { agentCommand } from '../../../agent/daemon/main.ts';
+import { runAgentCommand } from '../../../agent/cli/commands/agent.ts';
+import { fakeIo } from '../cli/io-fake.ts';
 
 let directory: string;
-let said: string[];
 let other: Server;
 
 /** The agent's command as a person gives it: the exit code, and what it said on standard error. */
 async function agent(...words: string[]): Promise<{ exit: number; error: string }> {
-  said.length = 0;
-  const exit = await agentCommand([...words, '--data-dir', directory, '--name', 'h1']);
-  return { exit, error: said.join('\n') };
+  const io = fakeIo();
+  const exit = await runAgentCommand([...words, '--data-dir', directory, '--name', 'h1'], { ...io, env: process.env });
+  return { exit, error: io.stderr().trimEnd() };
 }
 
 /** Shows that an agent that can't start says why in one line, names what is at fault, and exits with a code. */
 describe('shoal agent refuses', () => {
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'shoal-agent-'));
-    said = [];
-    vi.spyOn(console, 'error').mockImplementation((...words) => void said.push(words.join(' ')));
-    vi.spyOn(console, 'log').mockImplementation(() => undefined);
     other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     vi.stubEnv('SHOAL_API_LISTEN', '127.0.0.1:0');
@@ -32,7 +29,6 @@ describe('shoal agent refuses', () => {
     vi.stubEnv('SHOAL_LOG_LEVEL', 'silent');
   });
   afterEach(async () => {
-    vi.restoreAllMocks();
     vi.unstubAllEnvs();
     other.close();
     await rm(directory, { recursive: true, force: true });
@@ -62,7 +58,7 @@ describe('shoal agent refuses', () => {
     for (const words of [['init'], ['join', '--token-file', 'x']]) {
       const { exit, error } = await agent(...words);
       expect(exit).toBe(4);
-      expect(error).toMatch(/belongs to a mesh already/);
+      expect(error).toMatch(/already belongs to a mesh/);
     }
   });
 

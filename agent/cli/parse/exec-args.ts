@@ -2,10 +2,10 @@ import { parseArgs } from 'node:util';
 import type { Command } from 'commander';
 
 /**
- * Words after the container of `shoal exec` are another program's, flags too: `--` is put before them, as if people had
- * typed it. Other lines stay as they are.
+ * Inserts `--` before the command in `shoal exec CONTAINER COMMAND...`, so that commander leaves that command's flags
+ * alone. Other command lines are returned unchanged.
  */
-export function withCommandApart(program: Command, argv: readonly string[]): string[] {
+export function separateExecCommand(program: Command, argv: readonly string[]): string[] {
   const exec = program.commands.find((command) => command.name() === 'exec');
   const flags = [...program.options, ...(exec?.options ?? [])].map(({ long, short, required }) => [
     (long ?? '').slice(2),

@@ -1,9 +1,9 @@
-import type { Session } from '../session.ts';
+import type { Session } from './session.ts';
 
-/** Does something that goes on until Ctrl-C, which is how it is meant to end. */
+/** Runs a command that the user normally ends with Ctrl-C, and treats that as success. */
 export async function untilInterrupt(session: Session, work: () => Promise<void>): Promise<void> {
   let isStopped = false;
-  const release = session.outside.onInterrupt(() => {
+  const release = session.io.onInterrupt(() => {
     isStopped = true;
     session.end();
   });

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** One request as the fake saw it. */
+/** A request that the fake received. */
 export interface Seen {
   readonly method: string;
   readonly path: string;
@@ -12,7 +12,7 @@ export interface Seen {
 
 type Reply = (response: ServerResponse, seen: Seen) => void;
 
-/** A member's HTTP API that answers what a test tells it to, and remembers what it was asked. */
+/** A fake member API that returns canned responses and records its requests. */
 export class FakeApi {
   readonly seen: Seen[] = [];
   readonly #routes = new Map<string, Reply>();
@@ -25,7 +25,7 @@ export class FakeApi {
   static async start(): Promise<FakeApi> {
     const server = createServer();
     const api = new FakeApi(server);
-    server.on('request', (request, response) => void api.#answer(request, response));
+    server.on('request', (request, response) => void api.#respond(request, response));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return api;
   }
@@ -34,7 +34,7 @@ export class FakeApi {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** `METHOD /path` answered with JSON. */
+  /** Responds to `METHOD /path` with JSON. */
   json(route: string, body: unknown, status = 200, headers: Record<string, string> = {}): this {
     return this.on(route, (response) => {
       response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(body));
@@ -50,7 +50,7 @@ export class FakeApi {
     return this.json(route, body, status, { 'content-type': 'application/problem+json' });
   }
 
-  /** An operation's event stream: each state, then the end. */
+  /** Serves an operation's event stream: one event per state, then `end`. */
   operation(id: string, states: readonly object[]): this {
     return this.on(`GET /v1/operations/${id}/events`, (response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' });
@@ -73,7 +73,7 @@ export class FakeApi {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(request.url ?? '/', 'http://fake');
     let text = '';
     for await (const chunk of request) text += chunk;

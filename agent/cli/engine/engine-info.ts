@@ -1,23 +1,23 @@
 import { get } from 'node:http';
 
-const ANSWER_MS = 5_000;
-const ANSWER_BYTES_MAX = 1024 ** 2;
+const TIMEOUT_MS = 5_000;
+const RESPONSE_BYTES_MAX = 1024 ** 2;
 
-/** What the engine of this machine says of the way it pulls images (Docker Engine API, `GET /info`). */
+/** The local Docker engine's image settings, from `GET /info` of the Docker Engine API. */
 export interface LocalEngine {
   readonly version: string;
-  /** Images are kept by containerd (its default from 29 on); otherwise by a graph driver. */
+  /** Whether containerd stores the images (the default since Docker 29), rather than a graph driver. */
   readonly hasContainerdStore: boolean;
-  /** Mirrors of Docker Hub that are in use, without a slash at the end. */
+  /** The active Docker Hub mirrors, without trailing slashes. */
   readonly mirrors: readonly string[];
-  /** Where `registry-mirrors` is read from. */
+  /** A rootless engine reads `registry-mirrors` from a different file. */
   readonly isRootless: boolean;
 }
 
-/** Asks the engine behind a unix socket. @throws Error when it does not answer, or not as an engine */
-export async function askEngine(socketPath: string): Promise<LocalEngine> {
+/** Queries the engine at a Unix socket. Throws if it does not respond or the response is invalid. */
+export async function readEngineInfo(socketPath: string): Promise<LocalEngine> {
   const info: unknown = JSON.parse(await fetchInfo(socketPath));
-  if (typeof info !== 'object' || info === null) throw new Error('the engine answers with no object');
+  if (typeof info !== 'object' || info === null) throw new Error('the response is not a JSON object');
   const { ServerVersion, DriverStatus, RegistryConfig, SecurityOptions } = info as Record<string, unknown>;
   const mirrors = (RegistryConfig as { Mirrors?: unknown } | undefined)?.Mirrors;
   return {
@@ -30,18 +30,18 @@ export async function askEngine(socketPath: string): Promise<LocalEngine> {
 
 function fetchInfo(socketPath: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    const request = get({ socketPath, path: '/info', timeout: ANSWER_MS, headers: { host: 'engine' } }, (response) => {
+    const request = get({ socketPath, path: '/info', timeout: TIMEOUT_MS, headers: { host: 'engine' } }, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > ANSWER_BYTES_MAX) request.destroy(new Error('the engine answers with too much'));
+        if (size > RESPONSE_BYTES_MAX) request.destroy(new Error('the response is too large'));
         else chunks.push(chunk);
       });
       response.on('end', () => resolve(Buffer.concat(chunks).toString()));
       response.on('error', reject);
     });
-    request.on('timeout', () => request.destroy(new Error(`the engine does not answer within ${ANSWER_MS} ms`)));
+    request.on('timeout', () => request.destroy(new Error(`no response within ${TIMEOUT_MS} ms`)));
     request.on('error', reject);
   });
 }

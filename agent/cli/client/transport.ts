@@ -1,0 +1,165 @@
+import type { IncomingMessage } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { exitCodes } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import type { Problem } from '../../../protocol/schemas/common.ts';
+import { ApiError, CliError } from '../cli-error.ts';
+import type { Listing } from '../command-module.ts';
+import { listHint } from './list-hint.ts';
+import { readProblem } from './read-problem.ts';
+import { NotConnectedError, readBody, sendRequest } from './send-request.ts';
+import type { Target } from './target.ts';
+
+export const BODY_MAX_BYTES = 64 * 1024 * 1024;
+/** How many times every address is tried before a request fails. */
+const ROUNDS = 3;
+const BACKOFF_MS = 150;
+const SSH_TUNNEL = 'ssh -L 7420:127.0.0.1:7420 HOST';
+
+export interface TransportOptions {
+  /** The time limit for one request to one member. For a stream, it covers only the response headers. */
+  readonly requestTimeoutMs: number;
+  /** Receives one line per attempt, for --debug. */
+  readonly trace: (line: string) => void;
+  /** Aborts all requests in flight. */
+  readonly signal: AbortSignal;
+  /** The commands that errors may suggest. */
+  readonly listings: readonly Listing[];
+}
+
+interface Request {
+  readonly method: string;
+  readonly path: string;
+  readonly body?: string | undefined;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Sends HTTP requests to a mesh. Any member can serve any request, so a failed request moves on to the next address. */
+export class Transport {
+  readonly target: Target;
+  readonly #options: TransportOptions;
+  /** The index of the address to try first, which is the one that responded last. */
+  #current = 0;
+
+  constructor(target: Target, options: TransportOptions) {
+    this.target = target;
+    this.#options = options;
+  }
+
+  /**
+   * Returns the first successful response. The caller reads its body.
+   *
+   * @param isSafeToRetry if false, the request is retried only when it certainly had no effect
+   * @throws ApiError for an error response, or CliError with exit code 5 if no member responds
+   */
+  async send(request: Request, isSafeToRetry: boolean): Promise<IncomingMessage> {
+    const { urls } = this.target;
+    const reasons = new Map<string, string>();
+    let notReady: ApiError | undefined;
+    for (let attempt = 0; attempt < urls.length * ROUNDS; attempt++) {
+      const index = this.#current % urls.length;
+      const url = urls[index];
+      if (url === undefined) break;
+      if (attempt > 0 && attempt % urls.length === 0) await this.#backOff(attempt / urls.length);
+      try {
+        const response = await this.#attempt(url, request);
+        if ((response.statusCode ?? 0) < 400) return response;
+        const error = this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
+        if (error.problem.code !== 'not-ready') throw error;
+        notReady = error;
+        reasons.set(url.origin, error.message);
+      } catch (error) {
+        if (error instanceof ApiError || this.#options.signal.aborted) throw error;
+        if (!isSafeToRetry && !(error instanceof NotConnectedError)) throw outcomeUnknown(url, error);
+        reasons.set(url.origin, connectionReason(error));
+      }
+      this.#current = index + 1;
+    }
+    if (notReady !== undefined && reasons.size === 1) throw notReady;
+    throw unreachable(reasons, this.target);
+  }
+
+  /** Converts the problem that a request to `path` returned into an error with a next step. */
+  errorOf(problem: Problem, path: string): ApiError {
+    return new ApiError(problem, listHint(problem, path, this.#options.listings));
+  }
+
+  /** Returns the WebSocket URL for a path on the member that responded last. */
+  socketUrl(path: string): URL {
+    const { urls } = this.target;
+    const member = urls[this.#current % urls.length];
+    if (member === undefined) throw new CliError(exitCodes.unreachable, 'no API address is configured');
+    const url = resolve(member, path);
+    url.protocol = member.protocol === 'https:' ? 'wss:' : 'ws:';
+    return url;
+  }
+
+  /** Sends one GET request to one address, without failover, and returns the response whatever its status. */
+  async probe(url: URL, path: string): Promise<{ readonly status: number; readonly text: string }> {
+    const response = await this.#attempt(url, { method: 'GET', path, headers: { accept: '*/*' } });
+    return { status: response.statusCode ?? 0, text: await readBody(response, BODY_MAX_BYTES) };
+  }
+
+  async #attempt(member: URL, { method, path, body, headers }: Request): Promise<IncomingMessage> {
+    const isStream = headers.accept !== 'application/json' && headers.accept !== '*/*';
+    const { requestTimeoutMs, signal, trace } = this.#options;
+    const deadline = new AbortController();
+    const expire = () => deadline.abort(new Error(`no response within ${requestTimeoutMs} ms`));
+    const timer = setTimeout(expire, requestTimeoutMs).unref();
+    const url = resolve(member, path);
+    const { token } = this.target;
+    const auth: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
+    try {
+      const response = await sendRequest(url, {
+        method,
+        body,
+        headers: { ...headers, ...auth, 'user-agent': 'shoal-cli' },
+        signal: AbortSignal.any([signal, deadline.signal]),
+        connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
+      });
+      trace(`${method} ${url.href} -> ${response.statusCode}`);
+      if (isStream) clearTimeout(timer);
+      else response.once('close', () => clearTimeout(timer));
+      return response;
+    } catch (error) {
+      clearTimeout(timer);
+      trace(`${method} ${url.href} -> ${connectionReason(error)}`);
+      throw deadline.signal.aborted ? deadline.signal.reason : error;
+    }
+  }
+
+  /** Waits with exponential backoff and full jitter. */
+  async #backOff(round: number): Promise<void> {
+    await sleep(Math.random() * BACKOFF_MS * 2 ** round, undefined, { signal: this.#options.signal });
+  }
+}
+
+/** Appends an API path to a member's address, which may have a path prefix if the member is behind a proxy. */
+const resolve = (member: URL, path: string): URL => new URL(member.pathname.replace(/\/$/, '') + path, member);
+
+function connectionReason(error: unknown): string {
+  if (error instanceof NotConnectedError) return connectionReason(error.cause);
+  if (error instanceof AggregateError) return error.errors.map(connectionReason).join(', ');
+  if (!(error instanceof Error)) return 'failed';
+  const code = 'code' in error ? String(error.code) : '';
+  if (code === 'ECONNREFUSED') return 'connection refused';
+  if (code === 'ECONNRESET') return 'connection reset';
+  return error.message === '' ? code || 'failed' : error.message;
+}
+
+function outcomeUnknown(url: URL, cause: unknown): CliError {
+  const message = `${url.origin} did not respond (${connectionReason(cause)}); the request may have been executed`;
+  return new CliError(exitCodes.unreachable, message, { next: 'check the result before you try again', cause });
+}
+
+function unreachable(reasons: ReadonlyMap<string, string>, target: Target): CliError {
+  const lines = [...reasons].map(([origin, reason]) => `${origin}: ${reason}`);
+  const next =
+    target.source === 'this host'
+      ? `check that the agent is running (systemctl status shoal), or tunnel to another host: ${SSH_TUNNEL}`
+      : `shoal context ls   (agents listen on localhost unless SHOAL_API_LISTEN is set; to tunnel: ${SSH_TUNNEL})`;
+  const message = 'cannot connect to any member of the mesh';
+  const problem = problemOf('host-unreachable', verbatim(`${message}: ${lines.join('; ')}`));
+  return new CliError(exitCodes.unreachable, message, { lines, next, problem });
+}

@@ -1,0 +1,63 @@
+import type { CommandModule } from '../command-module.ts';
+import { agentCommands } from './agent.ts';
+import { appCommands } from './app.ts';
+import { capacityCommands } from './capacity.ts';
+import { changesCommands } from './changes.ts';
+import { clusterCommands } from './cluster.ts';
+import { completionCommands } from './completion.ts';
+import { containerCommands } from './container.ts';
+import { contextCommands } from './context.ts';
+import { credentialCommands } from './credential.ts';
+import { deployCommands } from './deploy.ts';
+import { doctorCommands } from './doctor.ts';
+import { eventCommands } from './event.ts';
+import { execCommands } from './exec.ts';
+import { groupCommands } from './group.ts';
+import { hostCommands } from './host.ts';
+import { imageCommands } from './image.ts';
+import { logForwardCommands } from './log-forward.ts';
+import { logsCommands } from './logs.ts';
+import { memberCommands } from './member.ts';
+import { namespaceCommands } from './namespace.ts';
+import { operationCommands } from './operation.ts';
+import { recordingCommands } from './recording.ts';
+import { rolloutCommands } from './rollout.ts';
+import { shellCommands } from './shell.ts';
+import { statusCommands } from './status.ts';
+import { tokenCommands } from './token.ts';
+import { topCommands } from './top.ts';
+import { upstreamCommands } from './upstream.ts';
+import { versionCommands } from './version.ts';
+
+/** All commands, in the order in which help lists them. */
+export const commandModules: readonly CommandModule[] = [
+  deployCommands,
+  rolloutCommands,
+  containerCommands,
+  logsCommands,
+  logForwardCommands,
+  execCommands,
+  shellCommands,
+  recordingCommands,
+  topCommands,
+  statusCommands,
+  appCommands,
+  versionCommands,
+  groupCommands,
+  operationCommands,
+  eventCommands,
+  changesCommands,
+  imageCommands,
+  namespaceCommands,
+  upstreamCommands,
+  hostCommands,
+  capacityCommands,
+  clusterCommands,
+  memberCommands,
+  tokenCommands,
+  credentialCommands,
+  contextCommands,
+  agentCommands,
+  doctorCommands,
+  completionCommands,
+];

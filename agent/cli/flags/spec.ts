@@ -1,0 +1,131 @@
+import { dirname, resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { limits } from '../../../protocol/limits.ts';
+import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import { forFlag, usageError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
+import { readLocal, readText } from '../local-file.ts';
+import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
+import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
+import { type AppName, parseCpu, parseDuration, parseMemory, parseVersion, wholeNumber } from '../parse/values.ts';
+import type { Session } from '../session.ts';
+import { option, repeatable } from './option.ts';
+
+/** The flags from which a version is created. */
+export interface VersionSource extends SpecFlags {
+  readonly file?: string;
+  readonly from?: string;
+}
+
+/** Adds the flags that describe a version. */
+export function withSpecFlags(command: Command): Command {
+  return command
+    .option('-i, --image <image>', 'Image to run')
+    .addOption(option('-m, --memory <size>', 'Memory limit, such as 256m or 1.5g', parseMemory))
+    .addOption(option('--cpu <cores>', 'CPU limit in cores, such as 0.5 or 500m', parseCpu))
+    .addOption(
+      repeatable('-p, --publish <port>', 'Publish a port: [HOST:]CONTAINER[/udp]; HOST defaults to a free port'),
+    )
+    .addOption(
+      repeatable('-e, --env <variable>', 'Set an environment variable: KEY=VALUE, or KEY to use your own value'),
+    )
+    .addOption(repeatable('--env-file <file>', 'Read environment variables from a file of KEY=VALUE lines'))
+    .addOption(repeatable('-v, --volume <volume>', 'Mount a named volume: NAME:/path[:ro]'))
+    .addOption(repeatable('--config-file <file>', 'Mount a local file read-only: LOCAL:/path/in/container[:MODE]'))
+    .addOption(
+      repeatable('--constraint <rule>', "Require host labels: zone==a, arch!=arm64, 'zone in (a,b)', 'cores>=16'"),
+    )
+    .addOption(
+      repeatable(
+        '--affinity <rule>',
+        'Prefer hosts with or without an app: with=APP, apart=GROUP/APP; add ! to require it',
+      ),
+    )
+    .addOption(repeatable('--spread <label>', 'Spread replicas across a host label: zone, or class:big=3,small=1'))
+    .addOption(
+      option(
+        '--max-per-host <number>',
+        'Maximum number of replicas per host',
+        wholeNumber('number of replicas', 1, limits.replicas),
+      ),
+    )
+    .option('--health-cmd <command>', 'Check health with a shell command in the container; exit code 0 is healthy')
+    .option(
+      '--health-http <port/path>',
+      'Check health with an HTTP request, such as 8080/healthz; status 200-399 is healthy',
+    )
+    .option('--health-tcp <port>', 'Check health with a TCP connection')
+    .option('--no-health', "Disable health checks, including the image's")
+    .addOption(option('--health-interval <duration>', 'Time between health checks', parseDuration))
+    .addOption(option('--health-timeout <duration>', 'Time limit for one health check', parseDuration))
+    .addOption(
+      option(
+        '--health-retries <number>',
+        'Consecutive failures needed to report unhealthy',
+        wholeNumber('number of retries', 1, 100),
+      ),
+    )
+    .addOption(
+      option('--health-start-period <duration>', 'Time after start in which failed checks do not count', parseDuration),
+    )
+    .addOption(new Option('--restart <policy>', 'Restart policy').choices(['always', 'on-failure', 'never']))
+    .option('--no-init', 'Do not run an init process as PID 1; use this if the image has its own, such as s6')
+    .option('--stop-signal <signal>', 'Signal that stops the container, such as SIGTERM')
+    .addOption(option('--stop-grace <duration>', 'Time between the stop signal and SIGKILL', parseDuration))
+    .addOption(repeatable('-l, --label <label>', 'Set a container label: KEY=VALUE'))
+    .option('--entrypoint <program>', "Override the image's entrypoint")
+    .option('--description <text>', 'Description of the version')
+    .option('-f, --file <file>', "Read the spec from a YAML or JSON file ('-' for stdin); flags override it")
+    .option('--from <version>', "Start from an existing version (a number or 'latest'); flags override it");
+}
+
+/** Builds a spec from the flags and --file or --from. `spec` is `undefined` if they describe no new version. */
+export async function readVersionSource(
+  session: Session,
+  api: Api,
+  app: AppName,
+  source: VersionSource,
+  command: readonly string[],
+): Promise<Omit<SpecFile, 'spec'> & { readonly spec: VersionSpec | undefined }> {
+  if (source.file !== undefined && source.from !== undefined)
+    throw usageError('--file and --from cannot be used together');
+  const file = source.file === undefined ? undefined : await readSpecFile(session, source.file);
+  if (file === undefined && source.from === undefined && !describesVersion(source, command)) return { spec: undefined };
+  const base = source.from === undefined ? (file?.spec ?? {}) : await earlierSpec(api, app, source.from);
+  const spec = specFromFlags(base, source, command, { env: session.io.env, readFile: readSmallFile() });
+  if (spec.image === undefined) {
+    throw usageError(
+      '--image is required',
+      `add --image, or start from an existing version: shoal deploy ${app.group}/${app.app} --from latest ...`,
+    );
+  }
+  return { ...file, spec: { ...spec, image: spec.image } };
+}
+
+async function readSpecFile(session: Session, path: string): Promise<SpecFile> {
+  const isInput = path === '-';
+  const text = await readText(session.io.in, path, limits.apiBodyBytes);
+  return parseSpecFile(text, isInput ? 'standard input' : path, readSmallFile(isInput ? '.' : dirname(path)));
+}
+
+/** Returns a reader for files that fit in one request. Relative paths are resolved against `directory`. */
+const readSmallFile =
+  (directory = '.') =>
+  (path: string): Buffer =>
+    readLocal(resolve(directory, path), limits.apiBodyBytes);
+
+/** Fetches a version of an app by its number, or the latest version if `number` is empty. */
+export async function findVersion(api: Api, { group, app }: AppName, number: string): Promise<Version> {
+  if (number !== '') return api.call('getVersion', { params: { group, app, number: parseVersion(number) } });
+  const [latest] = (await api.list('listVersions', { params: { group, app } })).sort((a, b) => b.number - a.number);
+  if (latest === undefined)
+    throw usageError(`${group}/${app} has no versions yet`, `shoal deploy ${group}/${app} --image IMAGE`);
+  return latest;
+}
+
+/** Returns an existing version's spec without its description, which applies only to that version. */
+async function earlierSpec(api: Api, app: AppName, from: string): Promise<DraftSpec> {
+  const number = from === 'latest' ? '' : String(forFlag('--from', parseVersion)(from));
+  const { description: _old, ...spec } = (await findVersion(api, app, number)).spec;
+  return spec;
+}

@@ -1,0 +1,44 @@
+import { type CliError, usageError } from './cli-error.ts';
+import { formatBytes } from './view/format.ts';
+
+/** Standard output or standard error. */
+export interface OutputStream {
+  write(text: string | Uint8Array): void;
+  /** Resolves when the stream's buffer has drained. Commands that stream output wait for it, to apply backpressure. */
+  whenWritable?(): Promise<void>;
+  readonly isTty: boolean;
+  /** Returns the current width in characters. */
+  columns(): number;
+  /** Returns the current height in lines. */
+  rows(): number;
+}
+
+/** The process's environment, streams and signals. They are injected so that tests need no process. */
+export interface Io {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Receives data. */
+  readonly out: OutputStream;
+  /** Receives status messages, hints and errors. */
+  readonly err: OutputStream;
+  readonly in: NodeJS.ReadableStream & { readonly isTTY?: boolean; setRawMode?(isRaw: boolean): unknown };
+  /** Calls back when the terminal is resized, until the returned function is called. */
+  onResize?(callback: () => void): () => void;
+  /** Calls back on Ctrl-C until the returned function is called. */
+  onInterrupt(callback: () => void): () => void;
+}
+
+export const tooLong = (what: string, maxBytes: number): CliError =>
+  usageError(`${what} is larger than the limit of ${formatBytes(maxBytes)}`);
+
+/** Reads all of standard input. Throws a `CliError` if it is larger than `maxBytes`. */
+export async function readInput(input: Io['in'], maxBytes: number): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    const bytes = Buffer.from(chunk);
+    size += bytes.length;
+    if (size > maxBytes) throw tooLong('standard input', maxBytes);
+    chunks.push(bytes);
+  }
+  return Buffer.concat(chunks).toString('utf8');
+}
