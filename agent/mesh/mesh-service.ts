@@ -21,18 +21,20 @@ import type { Identity } from './identity.ts';
 import type { LoadedMesh } from './mesh-disk.ts';
 import type { Transport } from './transport.ts';
 
-/** Told of what the mesh core found out, in order. */
+/** Receives the mesh core's notifications, in order. */
 export interface MeshListener {
   onCatalogChanged(keys: readonly string[]): void;
-  /** @param incarnation of the host when it said so */
+  /** @param incarnation the host's incarnation when it published the record */
   onHostRecord(record: HostRecord, incarnation: number): void;
-  /** `previous` is undefined when this member hears of the other one for the first time since it started. */
+  /** `previous` is undefined the first time that this agent hears about the member. */
   onLiveness(hostId: HostId, status: Liveness, previous: Liveness | undefined): void;
-  /** What others wrongly held this host for; `alive`: in an earlier life. They are told better. */
+  /**
+   * Other members had a wrong status for this host, and it is refuted. `alive` means an incarnation of a previous run.
+   */
   onMistaken(heldFor: Liveness): void;
   onIsolated(isIsolated: boolean): void;
   onConflict(conflict: Conflict): void;
-  /** Another machine publishes records under this one's identity, and goes on doing so. */
+  /** Another machine keeps publishing records under this host's identity. */
   onTwin(): void;
 }
 
@@ -42,7 +44,7 @@ export interface LivenessView {
   isIsolated(): boolean;
 }
 
-export interface MeshServiceParts {
+export interface MeshServiceDeps {
   readonly transport: Transport;
   readonly identity: Identity;
   readonly disk: LoadedMesh;
@@ -50,55 +52,55 @@ export interface MeshServiceParts {
   readonly log: Log;
 }
 
-/** With links to others, but never equal to any of them: after this the catalog counts as caught up all the same. */
+/** This long after the first link comes up, the catalog counts as caught up even if no summary has matched. */
 const CATCH_UP_MS = 10_000;
-/** What was queued for this member while it was away comes right after the link: such a summary is of the past. */
+/** Summaries that arrive this soon after a link comes up are ignored, because they may have been queued long ago. */
 const FRESH_MS = 500;
-/** A start that finds most others silent waits this long for them. */
+/** For this long after startup, a member that has not heard from a majority considers itself isolated. */
 const STARTING_MS = 30_000;
-/** Nobody else answers for this long after the start: this member is on its own. */
+/** If no link comes up for this long after startup, the member stops waiting to catch up. */
 const ALONE_MS = 5_000;
 
-/** A host that was suspected by mistake says its record again within this time. */
-const REPEAT_MS = 10_000;
+/** A wrongly suspected host republishes its record within this time. */
+const REPUBLISH_MS = 10_000;
 
-/** So many records of this host that it did not write, within this time, come from another machine: a disk is lost once. */
-const TWIN_RECORDS = 5;
-const TWIN_MS = 60_000;
-/** It goes on until somebody ends it, so it is told this often. */
-const TWIN_TOLD_MS = 3_600_000;
+/** This many foreign records of this host within the window indicate a duplicate identity. A lost disk causes one. */
+const DUPLICATE_RECORDS = 5;
+const DUPLICATE_WINDOW_MS = 60_000;
+/** A duplicate identity persists until an operator fixes it, so it is reported at most this often. */
+const DUPLICATE_REPORT_MS = 3_600_000;
 
-/** Feeds the pure mesh core with messages, links and time, and carries out what it decides. */
+/** Feeds the pure mesh core with messages, link changes and ticks, and applies its effects. */
 export class MeshService implements LivenessView {
   readonly state: MeshState;
-  /** Records that others sent and that were not taken in, since the start. */
+  /** The number of received records that were rejected since startup. */
   readonly refused = { quarantined: 0, forged: 0 };
-  readonly #parts: MeshServiceParts;
+  readonly #deps: MeshServiceDeps;
   readonly #log: Log;
   readonly #since = new Map<HostId, number>();
   readonly #heard = new Set<HostId>();
-  /** When the link with a peer last came up. Milliseconds of the monotonic clock. */
+  /** When each peer's link last came up, on the monotonic clock. */
   readonly #linkedAtMs = new Map<HostId, number>();
   #listener: MeshListener | undefined;
   #onSwarm: (from: HostId, message: SwarmMessage) => void = () => {};
   #stopTicks: (() => void) | undefined;
   #version: { readonly incarnation: number; readonly sequence: number };
-  /** The last publication of this host's record; they go out in order. */
+  /** The latest publication of this host's record. Publications are chained so that they stay in order. */
   #published: { readonly record: HostRecord; readonly json: string; readonly done: Promise<void> } | undefined;
-  /** Of a record that is to be said again soon, unless there is news before. */
-  #cancelRepeat: (() => void) | undefined;
+  /** Cancels the scheduled republication, which a new record makes unnecessary. */
+  #cancelRepublish: (() => void) | undefined;
   #isStopped = false;
   #startedAtMs = 0;
   #firstLinkAtMs: number | undefined;
   #isCaughtUp = false;
-  /** When others held a later record of this host than it knew of. Milliseconds of the monotonic clock. */
+  /** When peers had a newer record of this host than the host itself, on the monotonic clock. */
   #aheadAtMs: readonly number[] = [];
-  #twinToldAtMs = Number.NEGATIVE_INFINITY;
+  #duplicateReportedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: MeshServiceParts) {
-    const { identity, disk } = parts;
-    this.#parts = parts;
-    this.#log = parts.log.child({ part: 'mesh' });
+  constructor(deps: MeshServiceDeps) {
+    const { identity, disk } = deps;
+    this.#deps = deps;
+    this.#log = deps.log.child({ part: 'mesh' });
     this.#version = { incarnation: disk.startIncarnation, sequence: 0 };
     this.state = createMesh({
       self: identity.hostId,
@@ -106,28 +108,28 @@ export class MeshService implements LivenessView {
       catalog: disk.catalog,
       hosts: disk.hosts,
     });
-    parts.transport.onMessage((from, message) => void this.#receive(from, message));
-    parts.transport.onLink((peer, state) => this.#onLink(peer, state));
+    deps.transport.onMessage((from, message) => void this.#receive(from, message));
+    deps.transport.onLink((peer, state) => this.#onLink(peer, state));
   }
 
   start(listener: MeshListener): void {
     this.#listener = listener;
-    this.#startedAtMs = this.#parts.clock.monotonicMs();
-    this.#stopTicks = this.#parts.clock.every(TICK_MS, () => this.step({ type: 'tick' }));
+    this.#startedAtMs = this.#deps.clock.monotonicMs();
+    this.#stopTicks = this.#deps.clock.every(TICK_MS, () => this.step({ type: 'tick' }));
   }
 
-  /** Rejects when not everything could be written to disk. */
+  /** Stops the service. Rejects if pending changes cannot be written to disk. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#stopTicks?.();
-    this.#cancelRepeat?.();
-    await this.#parts.disk.flushed();
+    this.#cancelRepublish?.();
+    await this.#deps.disk.flushed();
   }
 
-  /** Whether the catalog was compared with another member's, or nobody is there to compare with. */
+  /** Returns whether the catalog has matched a peer's, or there is no reason to wait for that any longer. */
   isCaughtUp(): boolean {
     if (this.#isCaughtUp) return true;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#deps.clock.monotonicMs();
     const isAlone = this.state.membership.members.size === 0;
     const isLeftAlone = this.#firstLinkAtMs === undefined && nowMs - this.#startedAtMs > ALONE_MS;
     const isLate = this.#firstLinkAtMs !== undefined && nowMs - this.#firstLinkAtMs > CATCH_UP_MS;
@@ -137,73 +139,73 @@ export class MeshService implements LivenessView {
 
   status(hostId: HostId) {
     const { membership } = this.state;
-    const sinceMs = this.#since.get(hostId) ?? this.#parts.disk.startedAtMs;
+    const sinceMs = this.#since.get(hostId) ?? this.#deps.disk.startedAtMs;
     if (hostId === membership.self) return { status: 'alive' as const, sinceMs, incarnation: membership.incarnation };
     const member = membership.members.get(hostId);
-    // Admitted but never heard of since this agent started: nobody to count on.
+    // A member that has not been seen since this agent started counts as dead.
     if (member === undefined || member.incarnation === 0) return { status: 'dead' as const, sinceMs, incarnation: 0 };
     return { status: member.status, sinceMs, incarnation: member.incarnation };
   }
 
-  /** Also after a start that finds most others silent: they are more likely to be cut off from this member than dead. */
+  /** Also true shortly after startup if most members are silent, because a partition is likelier than their failure. */
   isIsolated(): boolean {
     const { membership } = this.state;
     if (membership.isIsolated) return true;
-    if (this.#parts.clock.monotonicMs() - this.#startedAtMs > STARTING_MS) return false;
+    if (this.#deps.clock.monotonicMs() - this.#startedAtMs > STARTING_MS) return false;
     const heard = [...membership.members.values()].filter(({ incarnation }) => incarnation > 0).length;
     return (heard + 1) * 2 <= membership.members.size + 1 && membership.members.size > 0;
   }
 
-  /** Whether the record of every running member is here; without one, what runs there can't be told from what is missing. */
+  /** Returns whether all running members' records have arrived. Until then, their containers would look missing. */
   hasEveryRecord(): boolean {
     const { membership, hosts } = this.state;
-    // A host that starts knows its own containers only once it has looked at its engine.
+    // A starting host knows its own containers only after it has inspected its engine.
     if (hosts.get(membership.self) === undefined) return false;
     return [...membership.members.values()].every(
       ({ hostId, status, incarnation }) => incarnation === 0 || status !== 'alive' || hosts.get(hostId) !== undefined,
     );
   }
 
-  /** Whether this member's disk takes nothing: full, broken or read-only. */
+  /** Returns whether this member's disk rejects writes because it is full, broken or read-only. */
   isDiskFailing(): boolean {
-    return this.#parts.disk.isFailing();
+    return this.#deps.disk.isFailing();
   }
 
-  /** Merges records, spreads them, and resolves when they are on this member's disk. */
+  /** Merges and broadcasts records. Resolves when they are on this member's disk. */
   async commit(records: readonly CatalogRecord[]): Promise<void> {
     const isKnown = (record: CatalogRecord) => this.state.catalog.records.get(record.key)?.hlc === record.hlc;
-    if (records.every(isKnown)) return this.#parts.disk.flushed();
+    if (records.every(isKnown)) return this.#deps.disk.flushed();
     this.step({ type: 'publish-catalog', records });
-    await this.#parts.disk.flushed();
+    await this.#deps.disk.flushed();
   }
 
-  /** Signs and spreads a new record of this host. `json` is its canonical form. */
+  /** Signs and broadcasts a new record of this host. `json` is its canonical JSON. */
   publishHost(record: HostRecord, json: string): Promise<void> {
     const before = this.#published?.done ?? Promise.resolve();
-    const done = before.then(() => this.#signAndSpread(record, json));
+    const done = before.then(() => this.#signAndBroadcast(record, json));
     this.#published = { record, json, done };
     return done;
   }
 
-  async #signAndSpread(record: HostRecord, json: string): Promise<void> {
+  async #signAndBroadcast(record: HostRecord, json: string): Promise<void> {
     this.#version = { ...this.#version, sequence: this.#version.sequence + 1 };
-    this.#cancelRepeat?.();
-    this.#cancelRepeat = undefined;
+    this.#cancelRepublish?.();
+    this.#cancelRepublish = undefined;
     const { incarnation, sequence } = this.#version;
     const payload = new TextEncoder().encode(json);
-    const signature = await this.#parts.identity.sign(signedBytes({ incarnation, sequence, payload }));
+    const signature = await this.#deps.identity.sign(signedBytes({ incarnation, sequence, payload }));
     if (this.#isStopped) return;
     this.step({ type: 'publish-host', record: { hostId: record.hostId, incarnation, sequence, payload, signature } });
     this.#listener?.onHostRecord(record, incarnation);
   }
 
   step(event: MeshEvent): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const effects = meshStep(this.state, event, { nowMs: clock.nowMs(), rng: () => clock.random() });
-    for (const effect of effects) this.#carryOut(effect);
+    for (const effect of effects) this.#apply(effect);
   }
 
-  /** Who gets what members say about pieces of blobs; the mesh itself has no use for it. Without one it is dropped. */
+  /** Sets the handler for image transfer messages, which the mesh only carries. Without a handler they are dropped. */
   onSwarm(handler: (from: HostId, message: SwarmMessage) => void): void {
     this.#onSwarm = handler;
   }
@@ -218,18 +220,18 @@ export class MeshService implements LivenessView {
     if (valid !== undefined && !this.#isStopped) this.step({ type: 'message', from, message: valid });
   }
 
-  /** Checks signatures of host records that would replace what is held; the core ignores the others anyway. */
+  /** Verifies the signatures of host records that are newer than the stored ones. The core ignores the rest. */
   async #verified(from: HostId, message: GossipMessage): Promise<GossipMessage | undefined> {
-    const { identity } = this.#parts;
-    const news = hostRecordsIn(message).filter((record) => {
+    const { identity } = this.#deps;
+    const newer = hostRecordsIn(message).filter((record) => {
       const held = this.state.hosts.get(record.hostId)?.signed;
       return held === undefined || compareVersions(record, held) > 0;
     });
-    if (news.length === 0) return message;
+    if (newer.length === 0) return message;
     const checks = await Promise.all(
-      news.map((record) => identity.verify(record.hostId, signedBytes(record), record.signature)),
+      newer.map((record) => identity.verify(record.hostId, signedBytes(record), record.signature)),
     );
-    const invalid = new Set(news.filter((_, index) => checks[index] !== true));
+    const invalid = new Set(newer.filter((_, index) => checks[index] !== true));
     this.refused.forged += invalid.size;
     if (invalid.size > 0)
       this.#log.warn({ from, count: invalid.size }, 'host records with a wrong signature were dropped');
@@ -238,11 +240,11 @@ export class MeshService implements LivenessView {
 
   #onLink(peer: HostId, state: 'up' | 'down'): void {
     if (state === 'up') {
-      const nowMs = this.#parts.clock.monotonicMs();
+      const nowMs = this.#deps.clock.monotonicMs();
       this.#firstLinkAtMs ??= nowMs;
       this.#linkedAtMs.set(peer, nowMs);
-      // Don't wait for the next round of comparisons to learn what happened meanwhile.
-      if (!this.#isCaughtUp) this.#parts.transport.send(peer, summaryOf(this.state.view, false));
+      // Start anti-entropy now instead of waiting for the next round.
+      if (!this.#isCaughtUp) this.#deps.transport.send(peer, summaryOf(this.state.view, false));
     }
     this.step({ type: 'link', peer, state });
   }
@@ -250,54 +252,55 @@ export class MeshService implements LivenessView {
   #compare(from: HostId, theirCatalog: string, theirHosts: string): void {
     const { catalog, hosts } = this.state;
     const linkedAtMs = this.#linkedAtMs.get(from) ?? Number.POSITIVE_INFINITY;
-    if (this.#parts.clock.monotonicMs() < linkedAtMs + FRESH_MS) return;
+    if (this.#deps.clock.monotonicMs() < linkedAtMs + FRESH_MS) return;
     if (theirCatalog === catalogSummary(catalog) && theirHosts === hosts.summary()) this.#isCaughtUp = true;
   }
 
   /**
-   * Others hold a later record than this agent knows of: its disk was lost, or a clock set back. What it said so far since
-   * its start reached nobody.
+   * Handles a peer having a newer record of this host than the host itself, after a lost disk or a clock that was set
+   * back. Peers have ignored everything that this agent has published since it started.
    */
   #onOwnRecordAhead({ incarnation, sequence }: { readonly incarnation: number; readonly sequence: number }): void {
     if (compareVersions({ incarnation, sequence }, this.#version) <= 0) return;
-    this.#watchForTwin();
-    this.#speakAnew(incarnation + 1);
+    this.#detectDuplicateIdentity();
+    this.#startIncarnation(incarnation + 1);
   }
 
-  /** From now on its records are of this incarnation. What it said last is said again. */
-  #speakAnew(incarnation: number): void {
+  /** Switches to a new incarnation and republishes the latest record. */
+  #startIncarnation(incarnation: number): void {
     this.#version = { incarnation, sequence: 0 };
-    this.#repeat();
+    this.#republish();
   }
 
-  #repeat(): void {
-    this.#cancelRepeat?.();
-    this.#cancelRepeat = undefined;
+  #republish(): void {
+    this.#cancelRepublish?.();
+    this.#cancelRepublish = undefined;
     if (this.#published !== undefined) void this.publishHost(this.#published.record, this.#published.json);
   }
 
   /**
-   * Who took this host for dead takes what ran here for lost until it hears a record of a later incarnation. Of one that is only
-   * suspected nobody does, unless the refutation was late: there the next record is soon enough. Among busy hosts suspicions are many.
+   * Republishes this host's record after a refutation. Members that saw this host as dead consider its containers lost
+   * until they get a record with a higher incarnation, so that case is urgent. Suspicions are frequent on busy hosts
+   * and matter only if the refutation was late, so the record can wait.
    */
   #onMistaken({ previous: heldFor, incarnation }: LivenessChange): void {
     if (incarnation > this.#version.incarnation) this.#version = { incarnation, sequence: 0 };
-    // Who says late that it was dead may have heard its newest record before that: then the next one counts, and one is enough for all.
-    if (heldFor !== 'suspect' && this.#version.sequence === 0) this.#repeat();
-    else this.#cancelRepeat ??= this.#parts.clock.after(REPEAT_MS, () => this.#repeat());
+    // A late death report may follow the newest record. One delayed republication then covers all such reports.
+    if (heldFor !== 'suspect' && this.#version.sequence === 0) this.#republish();
+    else this.#cancelRepublish ??= this.#deps.clock.after(REPUBLISH_MS, () => this.#republish());
     this.#listener?.onMistaken(heldFor);
   }
 
-  #watchForTwin(): void {
-    const nowMs = this.#parts.clock.monotonicMs();
-    this.#aheadAtMs = [...this.#aheadAtMs, nowMs].filter((atMs) => nowMs - atMs < TWIN_MS);
-    if (this.#aheadAtMs.length < TWIN_RECORDS || nowMs - this.#twinToldAtMs < TWIN_TOLD_MS) return;
-    this.#twinToldAtMs = nowMs;
+  #detectDuplicateIdentity(): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    this.#aheadAtMs = [...this.#aheadAtMs, nowMs].filter((atMs) => nowMs - atMs < DUPLICATE_WINDOW_MS);
+    if (this.#aheadAtMs.length < DUPLICATE_RECORDS || nowMs - this.#duplicateReportedAtMs < DUPLICATE_REPORT_MS) return;
+    this.#duplicateReportedAtMs = nowMs;
     this.#listener?.onTwin();
   }
 
-  #carryOut(effect: MeshEffect): void {
-    const { transport, disk, clock } = this.#parts;
+  #apply(effect: MeshEffect): void {
+    const { transport, disk, clock } = this.#deps;
     switch (effect.type) {
       case 'send':
         transport.send(effect.to, effect.message);
@@ -350,7 +353,7 @@ export class MeshService implements LivenessView {
   }
 }
 
-/** What a host signs: its version and the payload, so that neither can be swapped. */
+/** Returns the bytes that a host signs. They cover both the version and the payload, so neither can be replaced. */
 function signedBytes(record: Pick<SignedHostRecord, 'incarnation' | 'sequence' | 'payload'>): Uint8Array {
   const head = new TextEncoder().encode(`shoal-host-record\n${record.incarnation}\n${record.sequence}\n`);
   const bytes = new Uint8Array(head.length + record.payload.length);

@@ -4,22 +4,22 @@ import type { SignedHostRecord } from './records/host-record.ts';
 import type { CatalogRecord, Hlc } from './records/record.ts';
 import type { SwarmMessage } from './swarm-messages.ts';
 
-/** Liveness of one member as gossiped. A later incarnation wins; within one: left > dead > suspect > alive. */
+/** A gossiped member status. The higher incarnation wins, then left > dead > suspect > alive. */
 export interface LivenessUpdate {
   readonly hostId: HostId;
   readonly status: Liveness;
   readonly incarnation: number;
-  /** Who says so; suspicions are confirmed by different accusers. */
+  /** The reporting member. A suspicion is confirmed only by different accusers. */
   readonly by: HostId;
 }
 
-/** One change that every member should learn of. */
+/** One change that is broadcast to all members. */
 export type Delta =
   | { readonly kind: 'liveness'; readonly update: LivenessUpdate }
   | { readonly kind: 'host'; readonly record: SignedHostRecord }
   | { readonly kind: 'catalog'; readonly records: readonly CatalogRecord[] };
 
-/** What members say to each other on their gossip links. Encoded by `protocol/proto/gossip.proto`. */
+/** The messages on gossip links. `protocol/proto/gossip.proto` defines their encoding. */
 export type GossipMessage =
   // SWIM
   | { readonly type: 'ping'; readonly seq: number; readonly incarnation: number }
@@ -50,7 +50,7 @@ export type GossipMessage =
       readonly isReply: boolean;
     }
   | { readonly type: 'host-records'; readonly records: readonly SignedHostRecord[] }
-  /** Hashes of the tree's buckets, `bucket` ascending; only those that may differ. */
+  /** Hashes of the hash tree buckets that may differ, in ascending bucket order. */
   | { readonly type: 'catalog-buckets'; readonly hashes: readonly { readonly bucket: number; readonly hash: string }[] }
   | {
       readonly type: 'catalog-keys';
@@ -60,5 +60,5 @@ export type GossipMessage =
     }
   | { readonly type: 'catalog-want'; readonly keys: readonly string[] }
   | { readonly type: 'catalog-records'; readonly records: readonly CatalogRecord[] }
-  // Pieces of images
+  // Peer-to-peer image transfer
   | SwarmMessage;

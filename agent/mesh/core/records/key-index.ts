@@ -1,4 +1,4 @@
-/** First part of a key: `apps` of `apps/shop/web`. */
+/** Returns the record kind, which is the first segment of a key: `apps` for `apps/shop/web`. */
 export const familyOf = (key: string): string => {
   const slash = key.indexOf('/');
   return slash < 0 ? key : key.slice(0, slash);
@@ -6,12 +6,12 @@ export const familyOf = (key: string): string => {
 
 interface Family {
   readonly present: Set<string>;
-  /** Sorted when last read; since then added keys are at its end and removed ones still in it. */
+  /** Sorted as of the last read. Keys added since are at the end, and keys removed since are still present. */
   sorted: string[];
   isStale: boolean;
 }
 
-/** Keys in order, one array per family, brought up to date when next read: a bulk load sorts once. */
+/** A sorted index of keys, with one array per record kind. It sorts on the next read, so a bulk load sorts once. */
 export class KeyIndex {
   readonly #families = new Map<string, Family>();
 
@@ -34,7 +34,9 @@ export class KeyIndex {
     if (family?.present.delete(key)) family.isStale = true;
   }
 
-  /** Keys that start with `prefix`, ascending. The prefix must contain the whole family (`apps/`, `apps/shop/`). */
+  /**
+   * Returns the keys under `prefix` in order. The prefix must include the record kind, as in `apps/` or `apps/shop/`.
+   */
   scan(prefix: string): readonly string[] {
     const family = this.#families.get(familyOf(prefix));
     if (family === undefined) return [];
@@ -45,25 +47,25 @@ export class KeyIndex {
     return family.sorted.slice(start, end);
   }
 
-  /** How many keys there are. */
+  /** The total number of keys. */
   get total(): number {
     return [...this.#families.values()].reduce((sum, { present }) => sum + present.size, 0);
   }
 
-  /** How many keys a family has. */
+  /** Returns the number of keys of one record kind. */
   size(family: string): number {
     return this.#families.get(family)?.present.size ?? 0;
   }
 }
 
-/** Sorting what was sorted but for its end takes linear time (TimSort). A key removed and added again is there twice. */
+/** Sorts a nearly sorted array in linear time (TimSort). Also drops removed keys and duplicates of re-added ones. */
 function refresh(family: Family): void {
   family.sorted.sort();
   family.sorted = family.sorted.filter((key, i, all) => key !== all[i - 1] && family.present.has(key));
   family.isStale = false;
 }
 
-/** Index of the first key that is not below `prefix`. */
+/** Returns the index of the first key that is not less than `prefix`. */
 function lowerBound(keys: readonly string[], prefix: string): number {
   let low = 0;
   let high = keys.length;

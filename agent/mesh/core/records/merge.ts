@@ -8,22 +8,22 @@ import type { Quarantined } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 import { isExpired, isKeyExpired, retentionOf } from './retention.ts';
 
-/** Two versions of a key of which neither was made from the other. The later stamp won; the loser is in the key's history. */
+/** Two concurrent versions of a key. The later timestamp wins, and the loser is kept in the key's history. */
 export interface Conflict {
   readonly winner: CatalogRecord;
   readonly loser: CatalogRecord;
 }
 
-/** What a merge did; `changed` and `removed` are to be written to disk in one batch. */
+/** The result of a merge. Write `changed` and `removed` to disk in one batch. */
 export interface MergeOutcome {
-  /** Records now held that were not before, history among them. One per key. */
+  /** The newly stored records, including history records, at most one per key. */
   readonly changed: readonly CatalogRecord[];
-  /** History keys no longer held, because somebody has since built on that version. */
+  /** The keys to delete, such as history records whose version turned out to have a successor. */
   readonly removed: readonly string[];
-  /** Found by this merge, also by others' word; each once per member. */
+  /** The conflicts found locally or learned from history records. Each is reported once per member. */
   readonly conflicts: readonly Conflict[];
   readonly quarantined: readonly Quarantined[];
-  /** Records that `expire` would remove again. */
+  /** The number of records that were skipped because they have expired. */
   readonly expired: number;
 }
 
@@ -43,12 +43,12 @@ class Outcome implements MergeOutcome {
   }
 }
 
-/** Whose records they are: a peer's stamps may be from a wrong clock, the own disk's were checked when they came in. */
+/** The origin of records. A peer's timestamps are checked against the clock. Those on disk were checked earlier. */
 export type MergeSource = 'peer' | 'disk';
 
 /**
- * Takes records in. Commutative, associative and idempotent: members that were given the same records hold the same,
- * whatever the order and however often. A record that can't be taken in is quarantined by itself. Never throws.
+ * Merges records into the catalog. The operation is commutative, associative and idempotent, so members that receive
+ * the same records converge. An invalid record is quarantined without affecting the others. Never throws.
  */
 export function merge(
   state: CatalogState,
@@ -73,7 +73,7 @@ export function merge(
   return outcome;
 }
 
-/** Whether to ask a peer for this version of a key: it is news, and `merge` is not known to refuse it. */
+/** Returns whether to request this version from a peer: it is newer, and `merge` is not known to reject it. */
 export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number): boolean {
   const stamp = parseHlc(hlc);
   if (stamp === undefined || !isKey(key)) return false;
@@ -87,7 +87,7 @@ export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number)
 
 const quarantineName = (key: string, hlc: Hlc): string => `${key} ${hlc}`;
 
-/** An operation on the own disk is taken in all the same: `expire` leaves a tombstone of it. */
+/** An expired operation from the local disk is still loaded, so that `expire` replaces it with a tombstone. */
 function isTooOld(state: CatalogState, record: CatalogRecord, nowMs: number, source: MergeSource): boolean {
   if (source === 'disk' && !record.deleted && retentionOf(state, record.key)?.finished !== undefined) return false;
   return isExpired(state, record, nowMs) || isBelowFloor(state, record.key, record.hlc);
@@ -98,7 +98,7 @@ function isBelowFloor({ countFloors }: CatalogState, key: string, hlc: Hlc): boo
   return false;
 }
 
-/** What depends on this member: its clock, and whether there is room. */
+/** Runs the checks that depend on local state: the clock and the catalog size limit. */
 function admit(
   state: CatalogState,
   record: CatalogRecord,
@@ -140,7 +140,7 @@ function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome
   if (isNews && state.records.has(kept.key)) outcome.conflicts.push({ winner, loser });
 }
 
-/** Brings the history of a key in line with the versions now known of it. */
+/** Updates a key's history to match its known versions. */
 function keepLosers(state: CatalogState, key: string, added: readonly CatalogRecord[], outcome: Outcome): void {
   const before = state.losers.get(key) ?? [];
   if (before.length + added.length === 0) return;
