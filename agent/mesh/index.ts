@@ -14,7 +14,7 @@ export class MeshEvents {
   readonly misjudged: EmitterOf<'onMistaken'> = new Emitter();
   readonly isolated: EmitterOf<'onIsolated'> = new Emitter();
   readonly conflict: EmitterOf<'onConflict'> = new Emitter();
-  readonly duplicateIdentity: EmitterOf<'onTwin'> = new Emitter();
+  readonly duplicateIdentity: EmitterOf<'onDuplicateIdentity'> = new Emitter();
 }
 
 /** Creates this member's side of the mesh. The `hosts` module starts the transport, because it knows who may connect. */
@@ -57,7 +57,7 @@ export function createMeshModule(deps: MeshModuleDeps) {
         onMistaken: (...args) => events.misjudged.emit(...args),
         onIsolated: (...args) => events.isolated.emit(...args),
         onConflict: (...args) => events.conflict.emit(...args),
-        onTwin: () => events.duplicateIdentity.emit(),
+        onDuplicateIdentity: () => events.duplicateIdentity.emit(),
       }),
     async stop() {
       try {

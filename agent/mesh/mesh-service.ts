@@ -35,7 +35,7 @@ export interface MeshListener {
   onIsolated(isIsolated: boolean): void;
   onConflict(conflict: Conflict): void;
   /** Another machine keeps publishing records under this host's identity. */
-  onTwin(): void;
+  onDuplicateIdentity(): void;
 }
 
 /** Liveness of the admitted members, as the membership core sees it. */
@@ -296,7 +296,7 @@ export class MeshService implements LivenessView {
     this.#aheadAtMs = [...this.#aheadAtMs, nowMs].filter((atMs) => nowMs - atMs < DUPLICATE_WINDOW_MS);
     if (this.#aheadAtMs.length < DUPLICATE_RECORDS || nowMs - this.#duplicateReportedAtMs < DUPLICATE_REPORT_MS) return;
     this.#duplicateReportedAtMs = nowMs;
-    this.#listener?.onTwin();
+    this.#listener?.onDuplicateIdentity();
   }
 
   #apply(effect: MeshEffect): void {

@@ -25,8 +25,9 @@ export function applyHostRecord(state: MeshState, record: SignedHostRecord, ctx:
   const outcome = state.hosts.put(record, ctx.nowMs);
   const what = `host ${hostId} ${incarnation}/${sequence}`;
   if (outcome.ok) {
-    const { fault } = outcome.held;
-    const quarantined: MeshEffect[] = fault === undefined ? [] : [{ type: 'quarantined', what, reason: fault }];
+    const { decodeError } = outcome.held;
+    const quarantined: MeshEffect[] =
+      decodeError === undefined ? [] : [{ type: 'quarantined', what, reason: decodeError }];
     return { isCurrent: true, effects: [{ type: 'deliver-host', record }, ...quarantined] };
   }
   if (outcome.reason !== 'not-newer') {

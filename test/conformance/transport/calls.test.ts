@@ -26,8 +26,8 @@ describe.each([
 
   it('returns the result of the handler, and passes it the id of the caller', async () => {
     b.transport.handle('whoami', async (from, body) => Buffer.concat([Buffer.from(from), body]));
-    const answer = await a.transport.call(b.hostId, 'whoami', Buffer.from('!'), options);
-    expect(Buffer.from(answer).toString()).toBe(`${a.hostId}!`);
+    const response = await a.transport.call(b.hostId, 'whoami', Buffer.from('!'), options);
+    expect(Buffer.from(response).toString()).toBe(`${a.hostId}!`);
   });
 
   it.each([
@@ -89,7 +89,7 @@ describe.each([
     await expect(a.transport.call(b.hostId, 'hang', empty, { timeoutMs: 200 })).rejects.toMatchObject({
       code: 'timeout',
     });
-    await eventually(() => signals[0]?.aborted === true, 'the handler is told');
+    await eventually(() => signals[0]?.aborted === true, 'the handler is aborted');
   });
 
   it('can be cancelled, which aborts the handler', async () => {
@@ -100,7 +100,7 @@ describe.each([
     await eventually(() => signals.length === 1, 'the handler runs');
     cancel.abort();
     await outcome;
-    await eventually(() => signals[0]?.aborted === true, 'the handler is told');
+    await eventually(() => signals[0]?.aborted === true, 'the handler is aborted');
   });
 
   it('fails when the peer disconnects before it responds', async () => {
@@ -134,10 +134,10 @@ describe.each([
     });
     for (let first = 0; first < 100; first += 10) {
       const numbers = Array.from({ length: 10 }, (_, index) => first + index);
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         numbers.map((number) => a.transport.call(b.hostId, 'double', Uint8Array.of(number), options)),
       );
-      expect(answers.map(([answer]) => answer)).toEqual(numbers.map((number) => 2 * number));
+      expect(responses.map(([response]) => response)).toEqual(numbers.map((number) => 2 * number));
     }
     expect(seen.sort((x, y) => x - y)).toEqual(Array.from({ length: 100 }, (_, index) => index));
   });

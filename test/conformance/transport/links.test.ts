@@ -113,7 +113,7 @@ describe.each([
     nonMember.transport.keep([a.hostId]);
     nonMember.transport.send(a.hostId, ping(1));
     a.transport.send(nonMember.hostId, ping(2));
-    await eventually(() => a.transport.stats().rejectedPeers > 0, 'the stranger is refused');
+    await eventually(() => a.transport.stats().rejectedPeers > 0, 'the non-member is rejected');
     expect(a.transport.stats().droppedMessages).toBe(1);
     expect([a.received, a.links, nonMember.received, nonMember.links]).toEqual([[], [], [], []]);
   });
@@ -123,7 +123,7 @@ describe.each([
     mesh.evictionNotices.set(evicted.hostId, ping(7));
     evicted.transport.keep([a.hostId]);
     evicted.transport.send(a.hostId, ping(1));
-    await eventually(() => seqsFrom(evicted, a.hostId).includes(7), 'the evicted host is told');
+    await eventually(() => seqsFrom(evicted, a.hostId).includes(7), 'the evicted host gets the notice');
     await expect(evicted.transport.call(a.hostId, 'any', new Uint8Array(), { timeoutMs: 2_000 })).rejects.toMatchObject(
       { code: 'host-unreachable' },
     );

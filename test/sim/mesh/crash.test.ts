@@ -76,7 +76,7 @@ scenario(32, {
     mesh.crash(evicted);
     const isKnown = (): boolean =>
       mesh.running.every(({ mesh: state }) => state.catalog.records.has(evictionRecords.key(evicted)));
-    invariant(isKnown(), 'the eviction reached everybody', () => evicted);
+    invariant(isKnown(), 'the eviction reached all members', () => evicted);
     for (const member of mesh.running) checkEviction(member, evicted);
     expectAgreement(mesh);
   },

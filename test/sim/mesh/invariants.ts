@@ -21,7 +21,11 @@ export function watchInvariants(mesh: MeshWorld): void {
     records.see(`${owner} at ${hostId} in life ${disk.starts}`, version);
     const { disk: ownerDisk, sequence: newest } = mesh.member(owner);
     const isFromFuture = version > versionNumber(ownerDisk.incarnation, newest);
-    invariant(!isFromFuture, 'nobody holds a record newer than its owner', () => `${hostId} of ${owner}: ${version}`);
+    invariant(
+      !isFromFuture,
+      'no member holds a record newer than its owner',
+      () => `${hostId} of ${owner}: ${version}`,
+    );
   };
   mesh.world.onEvent = (id) => {
     const member = mesh.member(id as HostId);

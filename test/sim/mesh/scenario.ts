@@ -43,7 +43,7 @@ export function scenario(
 /** Picks a random member. */
 export function anyOf(mesh: MeshWorld, ids: readonly HostId[]): HostId {
   const id = ids[intBetween(mesh.world.rng, 0, ids.length - 1)];
-  if (id === undefined) throw new Error('nobody to choose from');
+  if (id === undefined) throw new Error('no member to choose from');
   return id;
 }
 

@@ -27,7 +27,7 @@ class Node {
   readonly records: HostRecord[] = [];
   readonly liveness: [HostId, Liveness, Liveness | undefined][] = [];
   readonly keys: string[] = [];
-  twins = 0;
+  duplicateReports = 0;
   readonly #world: World;
   mesh: MeshService | undefined;
 
@@ -49,8 +49,8 @@ class Node {
       onMistaken: () => {},
       onIsolated: () => {},
       onConflict: () => {},
-      onTwin: () => {
-        this.twins += 1;
+      onDuplicateIdentity: () => {
+        this.duplicateReports += 1;
       },
     };
     mesh.start(listener);
@@ -284,9 +284,9 @@ describe('a duplicate host identity from a copied disk', () => {
       await world.clock.advance(1_000);
     };
     for (let time = 1; time <= 4; time++) await copySays(time);
-    expect(world.node(0).twins).toBe(0);
+    expect(world.node(0).duplicateReports).toBe(0);
     for (let time = 5; time <= 20; time++) await copySays(time);
-    expect(world.node(0).twins).toBe(1);
+    expect(world.node(0).duplicateReports).toBe(1);
   });
 });
 
@@ -400,7 +400,7 @@ describe('a swarm message', () => {
     const heard: HostId[] = [];
     mesh.onSwarm((from) => heard.push(from));
     const member = world.node(1).identity.hostId;
-    for (const hostId of [new FakeIdentity('stranger').hostId, member]) {
+    for (const hostId of [new FakeIdentity('non-member').hostId, member]) {
       const transport = world.network.transport(hostId);
       await transport.start({ isMember: () => true, isJoinOpen: () => false, addressesOf: () => [] });
       transport.send(world.node(0).identity.hostId, {

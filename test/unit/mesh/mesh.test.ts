@@ -97,7 +97,7 @@ describe('host records', () => {
 
   it('of non-members and evicted hosts are not stored', () => {
     const { state, admit, hear } = bench();
-    hear(a, hostPacket(recordOf('stranger' as HostId, 1)));
+    hear(a, hostPacket(recordOf('non-member' as HostId, 1)));
     hear(a, hostPacket(recordOf(b, 1)));
     admit([a, c]);
     hear(a, hostPacket(recordOf(b, 2)));

@@ -138,7 +138,7 @@ describe('responses', () => {
 });
 
 describe('hostile peers', () => {
-  const stranger = (i: number) => `groups/g${i}`;
+  const groupKey = (i: number) => `groups/g${i}`;
   const hostile: { name: string; message: SyncMessage }[] = [
     {
       name: 'buckets that do not exist',
@@ -175,7 +175,7 @@ describe('hostile peers', () => {
 
   it('requests at most one message of keys when a peer lists a million', () => {
     const { receive } = newMember();
-    const keys = Array.from({ length: 1_000_000 }, (_, i) => ({ key: stranger(i), hlc: stamp(START_MS) }));
+    const keys = Array.from({ length: 1_000_000 }, (_, i) => ({ key: groupKey(i), hlc: stamp(START_MS) }));
     const effects = sent(receive({ type: 'catalog-keys', buckets: [], keys, isReply: false }));
     expect(effects.length).toBe(1);
     const wanted = effects[0]?.message.type === 'catalog-want' ? effects[0].message.keys.length : 0;
@@ -185,11 +185,11 @@ describe('hostile peers', () => {
 
   it('lists each leaf once when a peer repeats its buckets', () => {
     const { member, receive } = newMember();
-    for (let i = 0; i < 50; i++) member.write(stranger(i), {}, START_MS);
-    const bucket = leafOf(stranger(7));
+    for (let i = 0; i < 50; i++) member.write(groupKey(i), {}, START_MS);
+    const bucket = leafOf(groupKey(7));
     const hashes = Array.from({ length: 100_000 }, () => ({ bucket, hash: 'x' }));
-    const [answer] = sent(receive({ type: 'catalog-buckets', hashes }));
-    expect(answer?.message).toMatchObject({ type: 'catalog-keys', buckets: [bucket] });
+    const [response] = sent(receive({ type: 'catalog-buckets', hashes }));
+    expect(response?.message).toMatchObject({ type: 'catalog-keys', buckets: [bucket] });
   });
 
   it('accepts no more host records and liveness entries than the maximum number of members', () => {
@@ -204,9 +204,9 @@ describe('hostile peers', () => {
 
   it('limits the responses to a greedy peer with a budget that refills', () => {
     const { member, receive } = newMember();
-    for (let i = 0; i < 100; i++) member.write(stranger(i), { text: 'x'.repeat(100_000) }, START_MS);
-    const wish: SyncMessage = { type: 'catalog-want', keys: Array.from({ length: 100 }, (_, i) => stranger(i)) };
-    const bytes = (nowMs: number) => JSON.stringify(sent(receive(wish, nowMs))).length;
+    for (let i = 0; i < 100; i++) member.write(groupKey(i), { text: 'x'.repeat(100_000) }, START_MS);
+    const request: SyncMessage = { type: 'catalog-want', keys: Array.from({ length: 100 }, (_, i) => groupKey(i)) };
+    const bytes = (nowMs: number) => JSON.stringify(sent(receive(request, nowMs))).length;
     let first = 0;
     for (let i = 0; i < 100; i++) first += bytes(START_MS);
     expect(first).toBeGreaterThan(syncLimits.budgetBytes / 2);

@@ -7,7 +7,7 @@ import type { CatalogRecord } from './record.ts';
 export const ANCESTORS_MAX = 8;
 
 /** The reasons for rejecting a record. */
-export type RecordFault =
+export type RejectReason =
   | 'bad-key'
   | 'bad-stamp'
   | 'wrong-author'
@@ -19,7 +19,7 @@ export type RecordFault =
   | 'full';
 
 /** Validates a record on its own. Returns the first problem found, or undefined if it is valid. Never throws. */
-export function faultOf(record: CatalogRecord): RecordFault | undefined {
+export function validateRecord(record: CatalogRecord): RejectReason | undefined {
   if (!isKey(record.key)) return 'bad-key';
   const stamp = parseHlc(record.hlc);
   if (stamp === undefined) return 'bad-stamp';

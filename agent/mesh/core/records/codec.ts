@@ -4,13 +4,13 @@ import { merge } from './merge.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
 /** The version of the on-disk format. */
-const FORM = 1;
+const FORMAT_VERSION = 1;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Encodes a record for the disk as a JSON array whose first element is the format version. */
 export const encodeRecord = ({ key, hlc, author, deleted, value, ancestors }: CatalogRecord): Uint8Array =>
-  encoder.encode(JSON.stringify([FORM, key, hlc, author, deleted, value, ancestors]));
+  encoder.encode(JSON.stringify([FORMAT_VERSION, key, hlc, author, deleted, value, ancestors]));
 
 /** Decodes a stored record. It checks only the structure, and `merge` validates the content. */
 export function decodeRecord(
@@ -19,7 +19,7 @@ export function decodeRecord(
   const undecodable = { ok: false, reason: 'undecodable' } as const;
   try {
     const fields: unknown = JSON.parse(decoder.decode(bytes));
-    if (!Array.isArray(fields) || fields.length !== 7 || fields[0] !== FORM) return undecodable;
+    if (!Array.isArray(fields) || fields.length !== 7 || fields[0] !== FORMAT_VERSION) return undecodable;
     const [, key, hlc, author, deleted, value, ancestors] = fields as unknown[];
     if (typeof key !== 'string' || typeof hlc !== 'string' || typeof author !== 'string') return undecodable;
     if (typeof deleted !== 'boolean' || typeof value !== 'string') return undecodable;

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { CatalogState } from './catalog.ts';
-import { ANCESTORS_MAX, faultOf, type RecordFault } from './check-record.ts';
+import { ANCESTORS_MAX, type RejectReason, validateRecord } from './check-record.ts';
 import { following, parseHlc, tick } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 import { retentionOf } from './retention.ts';
@@ -24,7 +24,7 @@ export type DraftOutcome =
   | { readonly ok: true; readonly records: readonly CatalogRecord[] }
   | {
       readonly ok: false;
-      readonly reason: 'precondition-failed' | RecordFault;
+      readonly reason: 'precondition-failed' | RejectReason;
       readonly key: string;
       /** The timestamp of the live record, if there is one. */
       readonly actual: Hlc | undefined;
@@ -62,8 +62,8 @@ export function draft(
       value: write.value ?? '',
       ancestors: before === undefined ? [] : [before.hlc, ...before.ancestors].slice(0, ANCESTORS_MAX),
     };
-    const fault = faultOf(record);
-    if (fault !== undefined) return { ok: false, reason: fault, key: write.key, actual };
+    const reason = validateRecord(record);
+    if (reason !== undefined) return { ok: false, reason, key: write.key, actual };
     drafted.set(write.key, record);
   }
   return { ok: true, records: [...drafted.values()] };

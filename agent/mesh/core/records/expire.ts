@@ -1,7 +1,7 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
 import { compareHlc } from './hlc.ts';
-import { familyOf } from './key-index.ts';
+import { kindOf } from './key-index.ts';
 import type { CatalogRecord } from './record.ts';
 import {
   floorOfTombstones,
@@ -48,7 +48,7 @@ function expireByAge(state: CatalogState, nowMs: number): Expired {
 }
 
 function expireByCount(state: CatalogState, { prefix, maxCount }: RetentionRule): readonly string[] {
-  if (maxCount === undefined || state.index.size(familyOf(prefix)) <= maxCount) return [];
+  if (maxCount === undefined || state.index.size(kindOf(prefix)) <= maxCount) return [];
   const records = state.index.scan(prefix).flatMap((key) => state.records.get(key) ?? []);
   const oldestKept = records.sort((a, b) => compareHlc(b.hlc, a.hlc))[maxCount - 1];
   if (oldestKept !== undefined) state.countFloors.set(prefix, oldestKept.hlc);

@@ -22,7 +22,7 @@ export interface HeldHostRecord {
   /** The content of the newest record that could be decoded, or undefined if there was none. */
   readonly value: HostRecord | undefined;
   /** Why the newest record cannot be decoded. The record is still stored and forwarded. */
-  readonly fault: string | undefined;
+  readonly decodeError: string | undefined;
   readonly receivedAtMs: number;
 }
 
@@ -58,7 +58,7 @@ export class HostRecordStore {
     const held: HeldHostRecord = {
       signed,
       value: read.ok ? read.value : before?.value,
-      fault: read.ok ? undefined : read.reason,
+      decodeError: read.ok ? undefined : read.reason,
       receivedAtMs: nowMs,
     };
     if (before !== undefined) this.#toggle(before.signed);

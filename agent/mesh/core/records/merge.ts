@@ -1,6 +1,6 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
-import { faultOf, type RecordFault } from './check-record.ts';
+import { type RejectReason, validateRecord } from './check-record.ts';
 import { asHistory, losersToKeep } from './history.ts';
 import { advance, hlcMs, parseHlc, receive } from './hlc.ts';
 import { isKey, parseHistoryKey } from './keys.ts';
@@ -59,9 +59,9 @@ export function merge(
   const outcome = new Outcome();
   for (const record of records) {
     if (state.records.get(record.key)?.hlc === record.hlc) continue;
-    const fault = faultOf(record) ?? admit(state, record, nowMs, source);
-    if (fault !== undefined) {
-      outcome.quarantined.push(state.quarantine.add(quarantineName(record.key, record.hlc), fault, nowMs));
+    const reason = validateRecord(record) ?? admit(state, record, nowMs, source);
+    if (reason !== undefined) {
+      outcome.quarantined.push(state.quarantine.add(quarantineName(record.key, record.hlc), reason, nowMs));
     } else if (isTooOld(state, record, nowMs, source)) {
       outcome.expired += 1;
       if (source === 'disk') outcome.removals.add(record.key);
@@ -87,7 +87,7 @@ export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number)
 
 const quarantineName = (key: string, hlc: Hlc): string => `${key} ${hlc}`;
 
-/** An expired operation from the local disk is still loaded, so that `expire` replaces it with a tombstone. */
+/** An expired record with a `finished` rule is still loaded from disk, so that `expire` leaves a tombstone. */
 function isTooOld(state: CatalogState, record: CatalogRecord, nowMs: number, source: MergeSource): boolean {
   if (source === 'disk' && !record.deleted && retentionOf(state, record.key)?.finished !== undefined) return false;
   return isExpired(state, record, nowMs) || isBelowFloor(state, record.key, record.hlc);
@@ -104,7 +104,7 @@ function admit(
   record: CatalogRecord,
   nowMs: number,
   source: MergeSource,
-): RecordFault | undefined {
+): RejectReason | undefined {
   if (state.records.size >= limits.catalogRecords && !state.records.has(record.key)) return 'full';
   const stamp = parseHlc(record.hlc);
   if (stamp === undefined) return 'bad-stamp';
@@ -135,9 +135,9 @@ function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome
     return;
   }
   const kept = asHistory(loser);
-  const isNews = !state.records.has(kept.key);
+  const isNew = !state.records.has(kept.key);
   keepLosers(state, record.key, isExpired(state, kept, nowMs) ? [] : [kept], outcome);
-  if (isNews && state.records.has(kept.key)) outcome.conflicts.push({ winner, loser });
+  if (isNew && state.records.has(kept.key)) outcome.conflicts.push({ winner, loser });
 }
 
 /** Updates a key's history to match its known versions. */

@@ -77,7 +77,7 @@ describe('a hostile gossip message', () => {
 describe('a record that the catalog will reject', () => {
   it.each([
     ['an invalid timestamp', { hlc: 'now' }],
-    ['an author that differs from its timestamp', { author: 'somebody' }],
+    ['an author that differs from its timestamp', { author: 'other' }],
     ['a value that is too large', { value: 'x'.repeat(limits.recordBytes + 1) }],
   ])('for %s does not cause its message to be dropped', (_, change) => {
     const message = records(change);

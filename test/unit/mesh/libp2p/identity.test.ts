@@ -33,6 +33,6 @@ describe('the identity of a host', () => {
     expect(await b.verify(b.hostId, bytes, signature)).toBe(false);
     expect(await b.verify(a.hostId, Buffer.from('recorD'), signature)).toBe(false);
     expect(await b.verify(a.hostId, bytes, new Uint8Array(3))).toBe(false);
-    expect(await b.verify('nobody' as HostId, bytes, signature)).toBe(false);
+    expect(await b.verify('invalid' as HostId, bytes, signature)).toBe(false);
   });
 });

@@ -35,14 +35,14 @@ function manualClock() {
 
 function scene(self: HostId) {
   const time = manualClock();
-  const state = { isConnected: false, dials: 0, answers: false };
+  const state = { isConnected: false, dials: 0, isReachable: false };
   const reconnector = new Reconnector({
     self,
     clock: time.clock,
     isConnected: () => state.isConnected,
     connect: async () => {
       state.dials++;
-      if (!state.answers) throw new Error('no answer');
+      if (!state.isReachable) throw new Error('unreachable');
       state.isConnected = true;
     },
   });
@@ -98,7 +98,7 @@ describe('the reconnector', () => {
 
   it('backs off from a peer that accepts connections and then closes them', async () => {
     const { reconnector, state, advance, nextMs } = scene(low);
-    state.answers = true;
+    state.isReachable = true;
     reconnector.keep([high]);
     const delays: (number | undefined)[] = [];
     for (let round = 0; round < 4; round++) {

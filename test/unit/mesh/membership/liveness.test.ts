@@ -89,11 +89,11 @@ describe('applying a broadcast update', () => {
 
   it('ignores updates about non-members', () => {
     const state = knowing();
-    expect(receiveUpdate(state, said('stranger' as HostId, 'alive', 1), ctx)).toEqual({
+    expect(receiveUpdate(state, said('non-member' as HostId, 'alive', 1), ctx)).toEqual({
       isCurrent: false,
       effects: [],
     });
-    expect(state.members.has('stranger' as HostId)).toBe(false);
+    expect(state.members.has('non-member' as HostId)).toBe(false);
   });
 });
 

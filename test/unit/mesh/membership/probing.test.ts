@@ -173,9 +173,9 @@ describe('probing', () => {
   it('notifies a suspect until it refutes', () => {
     const bench = new Bench([a, b, c, d]);
     bench.run(4_000, ackUnless(a));
-    const told = bench.sent('liveness-list');
-    expect(told.length).toBeGreaterThan(2);
-    expect(new Set(told)).toEqual(new Set([a]));
+    const notified = bench.sent('liveness-list');
+    expect(notified.length).toBeGreaterThan(2);
+    expect(new Set(notified)).toEqual(new Set([a]));
     bench.hear(a, { type: 'ping', seq: 1, incarnation: 2 });
     expect(bench.statusOf(a)).toBe('alive');
   });

@@ -48,14 +48,14 @@ describe('host records', () => {
   });
 
   it.each([
-    { name: 'cannot be decoded', payload: 'nonsense', fault: 'no zone' },
-    { name: 'names another host', payload: `${bert} zone`, fault: 'names another host' },
-  ])('keep the last valid value when the newest $name, and still forward the newest', ({ payload, fault }) => {
+    { name: 'cannot be decoded', payload: 'nonsense', decodeError: 'no zone' },
+    { name: 'names another host', payload: `${bert} zone`, decodeError: 'names another host' },
+  ])('keep the last valid value when the newest $name, and still forward the newest', ({ payload, decodeError }) => {
     const store = newStore();
     store.put(signed(1, 1, `${anna} good`), NOW_MS);
     const newest = signed(1, 2, payload);
     expect(store.put(newest, NOW_MS).ok).toBe(true);
-    expect(store.get(anna)).toMatchObject({ signed: newest, value: { zone: 'good' }, fault });
+    expect(store.get(anna)).toMatchObject({ signed: newest, value: { zone: 'good' }, decodeError });
     expect(store.versions()).toEqual([{ hostId: anna, incarnation: 1, sequence: 2 }]);
   });
 
