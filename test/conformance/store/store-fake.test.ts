@@ -1,7 +1,7 @@
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { storeSuite } from './store.suite.ts';
 
-storeSuite('MemoryStore', async () => {
+storeSuite('FakeStore', async () => {
   const store = new FakeStore();
   return { store, dispose: () => store.close() };
 });
