@@ -4,7 +4,7 @@ import { createApi } from '../agent/daemon/api.ts';
 import { readConsoleFiles } from '../agent/daemon/console-files.ts';
 import { silentLog } from '../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../test/framework/browser.ts';
-import { ADMIN_TOKEN } from '../test/framework/fake-platform.ts';
+import { ADMIN_TOKEN } from '../test/framework/platform-fake.ts';
 import { addSampleData, rollOut } from '../test/framework/synthetic-data.ts';
 import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
 

@@ -13,17 +13,17 @@ import { credentialRecords } from './records.ts';
 /** Whom a token stood for, and which credential it was of. */
 export type Holder = Pick<Actor, 'id' | 'revision'>;
 
-export interface CredentialsParts {
+export interface CredentialsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly runner: Pick<CommandRunner, 'submit'>;
 }
 
 /** Whom API tokens stand for. */
 export class Credentials {
-  readonly #parts: CredentialsParts;
+  readonly #deps: CredentialsDeps;
 
-  constructor(parts: CredentialsParts) {
-    this.#parts = parts;
+  constructor(deps: CredentialsDeps) {
+    this.#deps = deps;
   }
 
   list(): readonly Credential[] {
@@ -44,16 +44,16 @@ export class Credentials {
 
   /** Also when another was made under the same name since. A member that has not heard of the credential yet does not know. */
   isRevoked({ id, revision }: Holder): boolean {
-    const known = this.#parts.catalog.record(credentialRecords.key(id))?.hlc;
+    const known = this.#deps.catalog.record(credentialRecords.key(id))?.hlc;
     return known !== undefined && revision !== undefined && known > revision;
   }
 
   /** Makes a token, which is shown once. */
   async create(command: CommandOf<'credential.create'>, context: CommandContext): Promise<CommandResult> {
     const { token, secretHash } = newApiToken();
-    const result = await this.#parts.runner.submit(command, { ...context, tokenSecretHash: secretHash });
+    const result = await this.#deps.runner.submit(command, { ...context, tokenSecretHash: secretHash });
     // A try of ours that was stored although no answer came counts as this one.
-    const stored = this.#parts.catalog.get(credentialRecords.key(command.credential))?.value;
+    const stored = this.#deps.catalog.get(credentialRecords.key(command.credential))?.value;
     if (result.replayed && stored?.secretHash !== secretHash) {
       const detail = `"${command.credential}" was made by an earlier try; its token is shown only once. Revoke it and make another.`;
       throw new ShoalError('conflict', detail);
@@ -62,6 +62,6 @@ export class Credentials {
   }
 
   #all(): readonly Stored<CredentialRecord>[] {
-    return this.#parts.catalog.list(credentialRecords.prefix());
+    return this.#deps.catalog.list(credentialRecords.prefix());
   }
 }

@@ -5,7 +5,7 @@ import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { AccessApi } from './api.ts';
 import { actionsOf } from './core/access.ts';
 
@@ -22,7 +22,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
         operationId: 'getMe',
         description: 'Whom the token of this request stands for, and what that allows.',
         tags,
-        response: answers({ 200: ref(Me) }),
+        response: responses({ 200: ref(Me) }),
       },
     },
     (request): Me => {
@@ -39,7 +39,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
         operationId: 'listCredentials',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Credential) }),
+        response: responses({ 200: pageOf(Credential) }),
       },
     },
     (request) => pageOfItems(platform.credentials(), ({ id }) => id, request.query),
@@ -54,7 +54,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
         description: 'The answer holds the API token itself, this once.',
         tags,
         body: ref(CredentialRequest),
-        response: answers({ 201: ref(CreatedCredential) }),
+        response: responses({ 201: ref(CreatedCredential) }),
       },
     },
     async (request, reply) => {
@@ -74,7 +74,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
           'Its token is refused from then on; what was opened with it ends. The last admin cannot be revoked.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

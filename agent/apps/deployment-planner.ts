@@ -6,10 +6,10 @@ import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
-import { type Catalog, modelViewOf } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
 import { overlay } from '../catalog/core/overlay.ts';
-import type { Accepted, ModelContext, ModelView } from '../catalog/core/verdict.ts';
+import type { Accepted, CatalogView, DecideContext } from '../catalog/core/verdict.ts';
 import { isSettled, type PlacedContainer } from '../hosts/core/actual.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
@@ -89,15 +89,15 @@ export class DeploymentPlanner {
   }
 
   /** The catalog as this member has it; with the group that people make first, if they say so. */
-  #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): ModelView {
-    const view = modelViewOf(this.#parts.catalog);
+  #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): CatalogView {
+    const view = catalogViewOf(this.#parts.catalog);
     if (!context.withGroup || view.get(groupRecords.key(group)) !== undefined) return view;
     return overlay(view, this.#decide({ kind: 'group.put', group }, view, context).writes);
   }
 
-  #decide(command: AnyCommand, view: ModelView, { actor }: PlanContext): Accepted {
+  #decide(command: AnyCommand, view: CatalogView, { actor }: PlanContext): Accepted {
     const { clock, hostId } = this.#parts;
-    const context: ModelContext = {
+    const context: DecideContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
       actorId: actor.id,
@@ -109,7 +109,7 @@ export class DeploymentPlanner {
     return verdict;
   }
 
-  #shareOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: ModelView): Share {
+  #shareOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: CatalogView): Share {
     const { view } = this.#parts;
     const { group, app: name, cluster } = command;
     const app = after.get(appRecords.key(group, name));
@@ -125,7 +125,7 @@ export class DeploymentPlanner {
     };
   }
 
-  #next(share: Share, after: ModelView): Plan {
+  #next(share: Share, after: CatalogView): Plan {
     const { app, deployment, operation } = share;
     const { rollout } = deployment;
     const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
@@ -140,7 +140,7 @@ export class DeploymentPlanner {
     });
   }
 
-  async #dryRun(share: Share, action: PlaceAction, after: ModelView, signal: AbortSignal): Promise<PlannedAuction> {
+  async #dryRun(share: Share, action: PlaceAction, after: CatalogView, signal: AbortSignal): Promise<PlannedAuction> {
     const { app, deployment } = share;
     const { replicas, home, avoid, leaving } = action;
     const version = after.get(versionRecords.key(app.group, app.name, action.version));
@@ -164,7 +164,7 @@ export class DeploymentPlanner {
   /** What is under way for it, and what the command would make of that. */
   #runningBefore(
     { group, app, cluster }: CommandOf<'app.deploy'>,
-    before: ModelView,
+    before: CatalogView,
     { writes, operation }: Accepted,
   ): Pick<DeploymentPlan, 'joins' | 'supersedes'> {
     const current = before.get(appRecords.key(group, app))?.deployments.find((one) => one.cluster === cluster);

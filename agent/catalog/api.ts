@@ -21,7 +21,7 @@ export interface CommandContext {
    * The request as the client sent it, used to distinguish a retry from a different request with the same idempotency key.
    * Default: the command itself, which may contain looked-up values such as a digest.
    */
-  readonly asked?: unknown;
+  readonly originalRequest?: unknown;
   /** The revision that the changed object must have. */
   readonly ifMatch?: string;
   /** SHA-256 of a new token's secret, in hex. The secret itself never leaves the member that took the request. */

@@ -1,6 +1,6 @@
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
-import type { ModelView, Write } from './core/verdict.ts';
+import type { CatalogView, Write } from './core/verdict.ts';
 
 /** A record as services read it: parsed, with its stamp as revision. */
 export interface Stored<T> {
@@ -25,7 +25,7 @@ export interface Catalog {
 }
 
 /** Presents a catalog in the form that pure decisions read. */
-export const modelViewOf = (catalog: Pick<Catalog, 'get' | 'list'>): ModelView => ({
+export const catalogViewOf = (catalog: Pick<Catalog, 'get' | 'list'>): CatalogView => ({
   get: (key) => catalog.get(key)?.value,
   list: (prefix) => catalog.list(prefix),
 });

@@ -8,8 +8,8 @@ import type { CommandContext, CommandResult } from './api.ts';
 import type { Catalog } from './catalog.ts';
 import type { AnyCommand, CommandTable } from './core/command.ts';
 import { encodeJson } from './record-body.ts';
-import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, memoryKeyOf } from './request.ts';
-import { Slots } from './slots.ts';
+import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, responseKeyOf } from './request.ts';
+import { RetrySlots } from './retry-slots.ts';
 import type { Steward } from './steward.ts';
 
 /** A lost steward is known dead within this; a request waits that long for the next one. */
@@ -25,7 +25,7 @@ const RETRY_PAUSE_MS = 250;
  */
 const worthAnotherTry: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'not-replicated'];
 
-export interface CommandParts {
+export interface CommandServiceDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
   readonly catalog: Pick<Catalog, 'record' | 'commit'>;
   readonly commandTable: CommandTable;
@@ -36,21 +36,21 @@ export interface CommandParts {
 
 /** Takes a request on any member and has it decided by the steward of what it changes. */
 export class CommandService {
-  readonly #parts: CommandParts;
-  readonly #slots: Slots;
+  readonly #deps: CommandServiceDeps;
+  readonly #slots: RetrySlots;
 
-  constructor(parts: CommandParts) {
-    this.#parts = parts;
-    this.#slots = new Slots(parts.catalog, parts.clock);
-    parts.transport.handle('command', async (from, body) => {
+  constructor(deps: CommandServiceDeps) {
+    this.#deps = deps;
+    this.#slots = new RetrySlots(deps.catalog, deps.clock);
+    deps.transport.handle('command', async (from, body) => {
       const request = decodeRequest(body);
       if (request.acceptedBy !== from) throw new ShoalError('invalid-request', 'A member asks in its own name only.');
-      return encodeJson(await parts.steward.execute(request, { answersRemotely: true }));
+      return encodeJson(await deps.steward.execute(request, { isForwarded: true }));
     });
-    parts.transport.handle('command.relay', async (from, body, signal) => {
+    deps.transport.handle('command.relay', async (from, body, signal) => {
       const request = decodeRequest(body);
       if (request.acceptedBy !== from) throw new ShoalError('invalid-request', 'A member asks in its own name only.');
-      return encodeJson(await this.#direct({ ...request, acceptedBy: parts.transport.hostId }, signal));
+      return encodeJson(await this.#direct({ ...request, acceptedBy: deps.transport.hostId }, signal));
     });
   }
 
@@ -68,13 +68,13 @@ export class CommandService {
   }
 
   #requestOf(command: AnyCommand, context: CommandContext): CommandRequest {
-    const { catalog, transport } = this.#parts;
+    const { catalog, transport } = this.#deps;
     const actor = { id: context.actor.id, role: context.actor.role };
     const identity = this.#identityOf(command, context);
     // Also an answer given before: the steward that gave it may be gone.
     const known = [
-      memoryKeyOf({ actor, ...identity }),
-      ...this.#parts.commandTable.rulesOf(command).references(command),
+      responseKeyOf({ actor, ...identity }),
+      ...this.#deps.commandTable.rulesOf(command).references(command),
     ];
     return {
       command,
@@ -90,18 +90,18 @@ export class CommandService {
   /** By what a steward knows the request again. */
   #identityOf(
     command: AnyCommand,
-    { idempotencyKey, asked }: CommandContext,
+    { idempotencyKey, originalRequest }: CommandContext,
   ): Pick<CommandRequest, 'idempotencyKey' | 'requestHash' | 'slot'> {
     if (idempotencyKey === undefined) {
       const made = randomBytes(16).toString('hex');
       return { idempotencyKey: made, requestHash: made, slot: this.#slots.take() };
     }
-    const sent = canonicalJson(asked ?? command);
+    const sent = canonicalJson(originalRequest ?? command);
     return { idempotencyKey, requestHash: createHash('sha256').update(sent).digest('hex') };
   }
 
   async #throughSteward(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + STEWARD_BUDGET_MS;
     for (let isFirst = true; ; isFirst = false) {
       try {
@@ -132,14 +132,14 @@ export class CommandService {
   }
 
   async #direct(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
-    const { transport, steward } = this.#parts;
+    const { transport, steward } = this.#deps;
     const target = this.#stewardOf(request);
-    if (target === transport.hostId) return steward.execute(request, { answersRemotely: false });
+    if (target === transport.hostId) return steward.execute(request, { isForwarded: false });
     return this.#ask(target, 'command', request, signal);
   }
 
   async #throughOthers(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome | undefined> {
-    const { transport, view, clock } = this.#parts;
+    const { transport, view, clock } = this.#deps;
     const target = this.#stewardOf(request);
     const others = view.aliveIds().filter((hostId) => hostId !== transport.hostId && hostId !== target);
     const first = Math.floor(clock.random() * others.length);
@@ -160,7 +160,7 @@ export class CommandService {
     request: CommandRequest,
     signal: AbortSignal,
   ): Promise<CommandOutcome> {
-    const { transport, catalog } = this.#parts;
+    const { transport, catalog } = this.#deps;
     const timeoutMs = method === 'command' ? STEWARD_CALL_MS : RELAY_CALL_MS;
     const outcome = decodeOutcome(await transport.call(hostId, method, encodeJson(request), { timeoutMs, signal }));
     // The steward has it on disk; this is the second copy, and what makes the client read its own write here.
@@ -169,7 +169,7 @@ export class CommandService {
   }
 
   #stewardOf(request: CommandRequest): HostId {
-    const { transport, view, commandTable } = this.#parts;
+    const { transport, view, commandTable } = this.#deps;
     return view.stewardOf(commandTable.rulesOf(request.command).stewardKey(request.command)) ?? transport.hostId;
   }
 }

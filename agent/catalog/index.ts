@@ -12,7 +12,7 @@ import type { AnyRecordKind } from './core/record-kind.ts';
 import { LocalCatalog } from './local-catalog.ts';
 import { idempotencyRecords, operationRecords, retrySlotRecords } from './records.ts';
 import { Replicator } from './replicator.ts';
-import { Sealing } from './sealing.ts';
+import { SecretCipher } from './secret-cipher.ts';
 import { Steward } from './steward.ts';
 import { Watchers } from './watchers.ts';
 
@@ -80,7 +80,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   });
 
   return {
-    services: { catalog, steward, commands, runner, watchers, isReady, sealing: new Sealing(deps.meshKey) },
+    services: { catalog, steward, commands, runner, watchers, isReady, cipher: new SecretCipher(deps.meshKey) },
     api,
     metrics: [
       gauge('shoal_catalog_records', 'Catalog records on this member, including tombstones', () => catalog.size),

@@ -10,7 +10,7 @@ import type { AnyRecordKind, KeyPrefix, RecordKey } from './core/record-kind.ts'
 import type { Write } from './core/verdict.ts';
 import { createRecordValidator, type RecordValidator } from './record-validator.ts';
 
-export interface LocalCatalogParts {
+export interface LocalCatalogDeps {
   readonly mesh: Pick<MeshService, 'state' | 'commit'>;
   readonly recordKinds: readonly AnyRecordKind[];
   readonly clock: Clock;
@@ -25,14 +25,14 @@ const values = new WeakMap<CatalogRecord, object | undefined>();
  * version, so each is checked once; one that does not fit is kept and passed on, but nobody here gets to see it.
  */
 export class LocalCatalog implements Catalog {
-  readonly #parts: LocalCatalogParts;
+  readonly #deps: LocalCatalogDeps;
   readonly #handlers = new Set<(keys: readonly string[]) => void>();
   readonly #validate: RecordValidator;
   #unreadable = 0;
 
-  constructor(parts: LocalCatalogParts) {
-    this.#parts = parts;
-    this.#validate = createRecordValidator(parts.recordKinds);
+  constructor(deps: LocalCatalogDeps) {
+    this.#deps = deps;
+    this.#validate = createRecordValidator(deps.recordKinds);
   }
 
   /** Versions of records met since the start whose value does not fit. */
@@ -67,7 +67,7 @@ export class LocalCatalog implements Catalog {
       ...{ key, isFollowUp },
       value: value === undefined ? undefined : JSON.stringify(value),
     }));
-    const drafted = draft(this.#state, texts, this.#parts.mesh.state.self, this.#parts.clock.nowMs());
+    const drafted = draft(this.#state, texts, this.#deps.mesh.state.self, this.#deps.clock.nowMs());
     if (!drafted.ok) {
       if (drafted.reason === 'full') throw new ShoalError('catalog-full', FULL);
       throw unstorable(drafted.reason === 'too-large' ? 'too-large' : 'invalid-request', drafted.key, drafted.reason);
@@ -76,7 +76,7 @@ export class LocalCatalog implements Catalog {
   }
 
   async commit(records: readonly CatalogRecord[]): Promise<void> {
-    await this.#parts.mesh.commit(records);
+    await this.#deps.mesh.commit(records);
     const refused = records.find(({ key, hlc, deleted }) => {
       const held = this.record(key);
       // The deletion of what is not here may have been forgotten here.
@@ -97,7 +97,7 @@ export class LocalCatalog implements Catalog {
   }
 
   get #state(): CatalogState {
-    return this.#parts.mesh.state.catalog;
+    return this.#deps.mesh.state.catalog;
   }
 
   #stored<T>(record: CatalogRecord): Stored<T> | undefined {
@@ -112,8 +112,8 @@ export class LocalCatalog implements Catalog {
     const fault = this.#validate(record.key, value);
     if (fault !== undefined) {
       this.#unreadable += 1;
-      this.#parts.log.warn({ key: record.key, author: record.author }, 'a catalog record does not fit and is ignored');
-      this.#parts.log.debug({ key: record.key, fault }, 'what is wrong with the record');
+      this.#deps.log.warn({ key: record.key, author: record.author }, 'a catalog record does not fit and is ignored');
+      this.#deps.log.debug({ key: record.key, fault }, 'what is wrong with the record');
     }
     const read = fault === undefined ? value : undefined;
     values.set(record, read);

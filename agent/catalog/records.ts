@@ -34,7 +34,7 @@ export const idempotencyRecords = defineRecordKind({
   retention: { maxAgeMs: limits.idempotencyMs },
 });
 
-/** Responses to requests without an `Idempotency-Key`, which only the forwarding member can retry. See `slots.ts`. */
+/** Responses to requests without an `Idempotency-Key`, which only the forwarding member can retry. See `retry-slots.ts`. */
 export const retrySlotRecords = defineRecordKind({
   name: 'idempotency/once',
   schema: IdempotencyRecord,

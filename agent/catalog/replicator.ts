@@ -11,7 +11,7 @@ const WRITE_COPIES = 2;
 const STORE_TIMEOUT_MS = 1_500;
 const TRIES_MAX = 4;
 
-export interface ReplicatorParts {
+export interface ReplicatorDeps {
   readonly transport: Pick<Transport, 'call' | 'handle'>;
   readonly catalog: Pick<Catalog, 'commit'>;
   /** Other alive members, the best place for a second copy first. */
@@ -29,12 +29,12 @@ export interface CommitOptions {
 
 /** Puts records on the disks of W members before anybody is told that they are safe. */
 export class Replicator {
-  readonly #parts: ReplicatorParts;
+  readonly #deps: ReplicatorDeps;
 
-  constructor(parts: ReplicatorParts) {
-    this.#parts = parts;
-    parts.transport.handle('catalog.store', async (_from, body) => {
-      await parts.catalog.commit(decodeRecords(body));
+  constructor(deps: ReplicatorDeps) {
+    this.#deps = deps;
+    deps.transport.handle('catalog.store', async (_from, body) => {
+      await deps.catalog.commit(decodeRecords(body));
       return new Uint8Array();
     });
   }
@@ -50,7 +50,7 @@ export class Replicator {
     if (records.length === 0) return;
     if (1 + copiesElsewhere < WRITE_COPIES) await this.#storeOnAnother(records, except);
     try {
-      await this.#parts.catalog.commit(records);
+      await this.#deps.catalog.commit(records);
     } catch (error) {
       const isOwnDisk = error instanceof ShoalError && error.code === 'not-stored';
       // All copies anew: whoever asked may be among the others, and counts once only.
@@ -71,7 +71,7 @@ export class Replicator {
     except: HostId | undefined,
     wanted: number,
   ): Promise<{ readonly stored: number; readonly cause: unknown }> {
-    const { transport, log } = this.#parts;
+    const { transport, log } = this.#deps;
     const body = encodeRecords(records);
     let stored = 0;
     let cause: unknown;
@@ -89,6 +89,6 @@ export class Replicator {
   }
 
   #alive(except: HostId | undefined): readonly HostId[] {
-    return this.#parts.others().filter((hostId) => hostId !== except);
+    return this.#deps.others().filter((hostId) => hostId !== except);
   }
 }

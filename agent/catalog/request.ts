@@ -15,7 +15,7 @@ export const CommandRequest = Type.Object({
   actor: Type.Object({ id: Type.String({ maxLength: 128 }), role: Role }),
   /** Scopes the answer to one request: the client's Idempotency-Key, or one made for this request. */
   idempotencyKey: Type.String({ minLength: 1, maxLength: 256 }),
-  /** With a key that was made: where the answer is remembered, in place of that to an earlier request (`slots.ts`). */
+  /** With a key that was made: where the answer is remembered, in place of that to an earlier request (`retry-slots.ts`). */
   slot: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
   /** Tells a retry from another request with the same key or slot: SHA-256 of what the client sent, or the key that was made. */
   requestHash: Type.String({ maxLength: 64 }),
@@ -36,7 +36,7 @@ export const CommandOutcome = Type.Object({
 export type CommandOutcome = Type.Static<typeof CommandOutcome>;
 
 /** Where the answer to a request is remembered. */
-export const memoryKeyOf = (
+export const responseKeyOf = (
   request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'slot'>,
 ): RecordKey<IdempotencyRecord> =>
   request.slot === undefined

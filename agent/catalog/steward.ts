@@ -4,17 +4,17 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { Clock } from '../lib/clock.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import { type Catalog, modelViewOf } from './catalog.ts';
+import { type Catalog, catalogViewOf } from './catalog.ts';
 import type { CommandTable } from './core/command.ts';
 import type { RecordKey } from './core/record-kind.ts';
-import type { ModelContext, Verdict, Write } from './core/verdict.ts';
+import type { DecideContext, Verdict, Write } from './core/verdict.ts';
 import { type IdempotencyRecord, operationRecords } from './records.ts';
 import type { CommitOptions, Replicator } from './replicator.ts';
-import { type CommandOutcome, type CommandRequest, memoryKeyOf } from './request.ts';
+import { type CommandOutcome, type CommandRequest, responseKeyOf } from './request.ts';
 
 const MAX_WAITING_PER_KEY = 256;
 
-export interface StewardParts {
+export interface StewardDeps {
   readonly catalog: Catalog;
   readonly replicator: Pick<Replicator, 'commit'>;
   readonly commandTable: CommandTable;
@@ -29,26 +29,26 @@ export interface StewardParts {
  * sorted out by the catalog's clock and by the hosts' own checks.
  */
 export class Steward {
-  readonly #parts: StewardParts;
+  readonly #deps: StewardDeps;
   readonly #queue = new KeyedQueue(MAX_WAITING_PER_KEY);
 
-  constructor(parts: StewardParts) {
-    this.#parts = parts;
+  constructor(deps: StewardDeps) {
+    this.#deps = deps;
   }
 
   /**
    * @param options whether the asking member is another one, which stores the records before it answers its client
    * @throws ShoalError with the code of the refusal; nothing is changed then
    */
-  async execute(request: CommandRequest, options: { answersRemotely: boolean }): Promise<CommandOutcome> {
+  async execute(request: CommandRequest, options: { isForwarded: boolean }): Promise<CommandOutcome> {
     const { command } = request;
-    const rules = this.#parts.commandTable.definitionOf(command).steward;
+    const rules = this.#deps.commandTable.definitionOf(command).steward;
     if (rules === undefined)
       throw new ShoalError('invalid-request', `The command ${command.kind} is not decided by a steward.`);
     return this.#queue.run(rules.stewardKey(command), async () => {
-      if (!this.#parts.isReady()) throw new ShoalError('not-ready', 'This member has not caught up with the mesh yet');
+      if (!this.#deps.isReady()) throw new ShoalError('not-ready', 'This member has not caught up with the mesh yet');
       await this.#learn(request.known);
-      const copies = copiesOf(request, options.answersRemotely, rules.excludedMember?.(command));
+      const copies = copiesOf(request, options.isForwarded, rules.excludedMember?.(command));
       return (await this.#replay(request, copies)) ?? this.#decideAndStore(request, copies);
     });
   }
@@ -61,14 +61,14 @@ export class Steward {
   change(stewardKey: string, draw: () => readonly Write[]): Promise<void> {
     return this.#queue.run(stewardKey, async () => {
       const writes = draw().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
-      if (writes.length > 0) await this.#parts.replicator.commit(this.#parts.catalog.draft(writes));
+      if (writes.length > 0) await this.#deps.replicator.commit(this.#deps.catalog.draft(writes));
     });
   }
 
   /** Whoever asks has these records on its disk, so they need not get to this one's. */
   async #learn(records: readonly CatalogRecord[]): Promise<void> {
     try {
-      await this.#parts.catalog.commit(records);
+      await this.#deps.catalog.commit(records);
     } catch (error) {
       if (!(error instanceof ShoalError && error.code === 'not-stored')) throw error;
     }
@@ -76,8 +76,8 @@ export class Steward {
 
   /** The first answer to this Idempotency-Key again. It is stored again too: the first try may have died half way. */
   async #replay(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome | undefined> {
-    const { catalog, replicator } = this.#parts;
-    const key = memoryKeyOf(request);
+    const { catalog, replicator } = this.#deps;
+    const key = responseKeyOf(request);
     const known = catalog.get(key)?.value;
     if (known === undefined) return undefined;
     if (known.requestHash !== request.requestHash) {
@@ -91,7 +91,7 @@ export class Steward {
   }
 
   async #decideAndStore(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome> {
-    const { catalog, replicator, commandTable } = this.#parts;
+    const { catalog, replicator, commandTable } = this.#deps;
     const verdict = this.#decide(request);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     const before = catalog.get(verdict.primaryKey as RecordKey<unknown>);
@@ -120,18 +120,18 @@ export class Steward {
       result,
       keys: [...drafts, ...others].map((record) => record.key),
     };
-    const records = [...drafts, ...others, ...catalog.draft([{ key: memoryKeyOf(request), value: memory }])];
+    const records = [...drafts, ...others, ...catalog.draft([{ key: responseKeyOf(request), value: memory }])];
     await replicator.commit(records, copies);
     return { result, records };
   }
 
   #held(recordKeys: readonly string[]): CatalogRecord[] {
-    return recordKeys.flatMap((key) => this.#parts.catalog.record(key) ?? []);
+    return recordKeys.flatMap((key) => this.#deps.catalog.record(key) ?? []);
   }
 
   #decide(request: CommandRequest): Verdict {
-    const { catalog, clock, commandTable } = this.#parts;
-    const context: ModelContext = {
+    const { catalog, clock, commandTable } = this.#deps;
+    const context: DecideContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
       actorId: request.actor.id,
@@ -139,13 +139,13 @@ export class Steward {
       hash: sha256,
       ...(request.tokenSecretHash === undefined ? {} : { tokenSecretHash: request.tokenSecretHash }),
     };
-    return commandTable.decide(request.command, modelViewOf(catalog), context);
+    return commandTable.decide(request.command, catalogViewOf(catalog), context);
   }
 }
 
 /** @param except a member whose copy does not count */
-function copiesOf({ acceptedBy }: CommandRequest, answersRemotely: boolean, except: HostId | undefined): CommitOptions {
-  return { copiesElsewhere: answersRemotely && acceptedBy !== except ? 1 : 0, except };
+function copiesOf({ acceptedBy }: CommandRequest, isForwarded: boolean, except: HostId | undefined): CommitOptions {
+  return { copiesElsewhere: isForwarded && acceptedBy !== except ? 1 : 0, except };
 }
 
 const sha256 = (content: string | Uint8Array): string => createHash('sha256').update(content).digest('hex');

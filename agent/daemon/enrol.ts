@@ -7,7 +7,7 @@ import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { credentialRecords } from '../access/records.ts';
-import { MESH_KEY_BYTES } from '../catalog/sealing.ts';
+import { MESH_KEY_BYTES } from '../catalog/secret-cipher.ts';
 import { memberRecords } from '../hosts/records.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import { systemClock } from '../lib/system-clock.ts';

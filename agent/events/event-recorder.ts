@@ -13,11 +13,11 @@ const MAX_PER_APP_AND_MINUTE = 60;
 const MESSAGE_LENGTH_MAX = 2_048;
 
 /** What happened; the recorder adds id, time and source. */
-export type Happening = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
+export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
   readonly message: MessageOrText;
 };
 
-export interface EventRecorderParts {
+export interface EventRecorderDeps {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -26,7 +26,7 @@ export interface EventRecorderParts {
 
 /** Appends to the timeline. Events are not worth a wait: they are written in batches and reach others by gossip. */
 export class EventRecorder {
-  readonly #parts: EventRecorderParts;
+  readonly #deps: EventRecorderDeps;
   /** At most a minute's events: they are flushed far more often. */
   #queue: Event[] = [];
   #cancelFlush: (() => void) | undefined;
@@ -36,22 +36,22 @@ export class EventRecorder {
   /** Time in the last event's id: each is later than the one before, so that their order is that of their ids. */
   #lastIdMs = 0;
 
-  constructor(parts: EventRecorderParts) {
-    this.#parts = parts;
+  constructor(deps: EventRecorderDeps) {
+    this.#deps = deps;
   }
 
-  record(happening: Happening): void {
-    if (this.#isStopped || !this.#isWithinRate(happening)) return;
-    this.#add(happening);
+  record(event: NewEvent): void {
+    if (this.#isStopped || !this.#isWithinRate(event)) return;
+    this.#add(event);
   }
 
-  #add(happening: Happening): void {
-    const { clock, hostId } = this.#parts;
+  #add(event: NewEvent): void {
+    const { clock, hostId } = this.#deps;
     const nowMs = clock.nowMs();
     this.#lastIdMs = Math.max(nowMs, this.#lastIdMs + 1);
-    const { detail, codedDetail } = toDetail(happening.message, MESSAGE_LENGTH_MAX);
+    const { detail, codedDetail } = toDetail(event.message, MESSAGE_LENGTH_MAX);
     this.#queue.push({
-      ...happening,
+      ...event,
       message: detail,
       ...(codedDetail === undefined ? {} : { codedMessage: codedDetail }),
       id: newId('event', this.#lastIdMs, () => clock.random()),
@@ -69,7 +69,7 @@ export class EventRecorder {
   }
 
   async #flush(): Promise<void> {
-    const { catalog, log } = this.#parts;
+    const { catalog, log } = this.#deps;
     this.#cancelFlush = undefined;
     const batch = this.#queue;
     this.#queue = [];
@@ -81,9 +81,9 @@ export class EventRecorder {
     }
   }
 
-  #isWithinRate({ group = '', app = '', actor }: Happening): boolean {
+  #isWithinRate({ group = '', app = '', actor }: NewEvent): boolean {
     const kind = actor === undefined ? 'notes' : 'acts';
-    const index = Math.floor(this.#parts.clock.monotonicMs() / 60_000);
+    const index = Math.floor(this.#deps.clock.monotonicMs() / 60_000);
     if (index !== this.#minutes[kind].index) {
       const { dropped } = this.#minutes[kind];
       this.#minutes[kind] = newMinute(index);

@@ -4,11 +4,11 @@ import { ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../..
 import { Event } from '../../protocol/schemas/event.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { EventStream } from '../http/event-stream.ts';
-import { momentOf } from '../http/moment.ts';
 import type { Page } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
+import { resolveTime } from '../http/resolve-time.ts';
 import type { Routes } from '../http/route-context.ts';
-import { answers, eventStream, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { EventsApi } from './api.ts';
 
 const time = (description: string) =>
@@ -51,7 +51,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
           after: Type.Optional(EventIdSchema),
           before: Type.Optional(EventIdSchema),
         }),
-        response: answers({ 200: pageOf(Event) }),
+        response: responses({ 200: pageOf(Event) }),
       },
     },
     (request): Page<Event> => {
@@ -79,21 +79,21 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
         tags,
         querystring: query({ ...filters, after: Type.Optional(EventIdSchema) }),
         headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
-        response: answers({ 200: eventStream({ event: ref(Event) }) }),
+        response: responses({ 200: eventStream({ event: ref(Event) }) }),
       },
     },
     (request, reply) => {
       const { after, ...asked } = request.query;
       const from = request.headers['last-event-id'] ?? after;
-      return streams.answer(reply, (stream) => follow(platform, filterOf(asked), from, stream));
+      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(asked), from, stream));
     },
   );
 };
 
 const filterOf = ({ since, until, ...filter }: NonNullable<Filter>): Filter => ({
   ...filter,
-  ...(since === undefined ? {} : { since: momentOf(since, Date.now()) }),
-  ...(until === undefined ? {} : { until: momentOf(until, Date.now()) }),
+  ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
+  ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
 });
 
 /** Events from hosts whose clocks differ arrive out of order; one may be late by this many others and is still sent. */

@@ -6,7 +6,7 @@ import { topics } from '../catalog/core/topics.ts';
 import type { EventStream } from './event-stream.ts';
 import { requires } from './permission.ts';
 import type { RouteContext, Routes, ServingMember } from './route-context.ts';
-import { answers, eventStream } from './schemas.ts';
+import { eventStream, responses } from './schemas.ts';
 
 const { protocolVersion: _unused, ...meshProperties } = Mesh.properties;
 const Changes = Type.Object({ topics: Type.Array(Type.String()), ...meshProperties });
@@ -22,10 +22,10 @@ export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (
           'Server-sent events named `changes`: `topics`, what may look different now, and this member with how many ' +
           'members it sees. All topics at first, then at most 20 events a second. Readers read again what they show.',
         tags: ['mesh'],
-        response: answers({ 200: eventStream({ changes: Changes }) }),
+        response: responses({ 200: eventStream({ changes: Changes }) }),
       },
     },
-    (_request, reply) => context.streams.answer(reply, (stream) => follow(context, stream)),
+    (_request, reply) => context.streams.sendEvents(reply, (stream) => follow(context, stream)),
   );
 };
 

@@ -1,6 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import type { MessageOrText } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
@@ -19,7 +20,9 @@ export async function run(
   const result = await platform.run(command, {
     actor,
     signal: AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]),
-    ...(idempotencyKey === undefined ? {} : { idempotencyKey, asked: { url: request.url, body: request.body } }),
+    ...(idempotencyKey === undefined
+      ? {}
+      : { idempotencyKey, originalRequest: { url: request.url, body: request.body } }),
     ...(ifMatch === undefined ? {} : { ifMatch }),
   });
   if (result.replayed) reply.header('idempotency-replayed', 'true');
@@ -34,12 +37,14 @@ export function actorOf(request: FastifyRequest): Actor {
 }
 
 /** Answers with one thing and its revision, or 404. */
-export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefined, what: string): FastifyReply {
+export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefined, what: MessageOrText): FastifyReply {
   if (found === undefined) throw noSuch(what);
   return reply.header('etag', `"${found.revision}"`).send(found.item);
 }
 
-export const noSuch = (what: string): ShoalError => new ShoalError('not-found', `There is no ${what}.`);
+/** Creates a `not-found` error from a complete message, or from the English name of the missing object. */
+export const noSuch = (what: MessageOrText): ShoalError =>
+  new ShoalError('not-found', typeof what === 'string' ? `There is no ${what}.` : what);
 
 function idempotencyKeyOf(request: FastifyRequest): string | undefined {
   const key = request.headers['idempotency-key'];

@@ -90,10 +90,10 @@ export class EventStreams {
    *
    * @param begin sends the first events and returns what to do when the stream is over
    */
-  answer(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
-    this.#checkRoom(reply.request.actor);
+  sendEvents(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
+    this.#checkCanOpen(reply.request.actor);
     const stream = new EventStream();
-    this.#hold(stream, reply);
+    this.#track(stream, reply);
     stream.once('close', begin(stream));
     return reply.type('text/event-stream').header('cache-control', 'no-store').send(stream);
   }
@@ -103,11 +103,11 @@ export class EventStreams {
    *
    * @param make is told by its signal when nobody reads any more
    */
-  answerText(reply: FastifyReply, type: string, make: (signal: AbortSignal) => AsyncIterable<string>): FastifyReply {
-    this.#checkRoom(reply.request.actor);
+  sendText(reply: FastifyReply, type: string, make: (signal: AbortSignal) => AsyncIterable<string>): FastifyReply {
+    this.#checkCanOpen(reply.request.actor);
     const gone = new AbortController();
     const stream = Readable.from(make(gone.signal), { objectMode: false, highWaterMark: TEXT_BUFFER_BYTES });
-    this.#hold(stream, reply);
+    this.#track(stream, reply);
     stream.once('close', () => gone.abort());
     return reply.type(type).header('cache-control', 'no-store').send(stream);
   }
@@ -118,7 +118,7 @@ export class EventStreams {
   }
 
   /** Until it closes; it ends with its answer (that to a HEAD has no body) and when the token that it was asked for with is revoked. */
-  #hold(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
+  #track(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
     this.#open.set(stream, request.actor);
     raw.once('close', () => stream.destroy());
     this.#unwatch ??= this.#platform.watch((topics) => {
@@ -134,7 +134,7 @@ export class EventStreams {
   }
 
   /** Guests can't take all of them. A token may have been revoked while its request was under way. */
-  #checkRoom(actor: Actor | undefined): void {
+  #checkCanOpen(actor: Actor | undefined): void {
     if (this.#isClosed) throw new ShoalError('not-ready', 'This member is stopping.');
     if (actor !== undefined && this.#platform.isRevoked(actor)) {
       throw new ShoalError('unauthenticated', 'The API token was revoked.');

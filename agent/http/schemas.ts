@@ -90,7 +90,7 @@ const problem = {
 };
 
 /** Answers by status; every route may answer with a problem. */
-export function answers(byStatus: Readonly<Record<number, object>>): Record<string, object> {
+export function responses(byStatus: Readonly<Record<number, object>>): Record<string, object> {
   const described = Object.entries(byStatus).map(([status, schema]) => {
     return [status, { 'x-response-description': STATUS_CODES[status], ...schema }] as const;
   });

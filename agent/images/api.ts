@@ -31,7 +31,7 @@ export interface ImagePlatform extends ImageResolution {
   upstreams(): readonly Upstream[];
   settings(): ImageSettings;
   /** Seals a registry's password for the catalog. */
-  seal(password: string, host: string): string;
+  encrypt(password: string, host: string): string;
 }
 
 /** What routes use of the images module. */

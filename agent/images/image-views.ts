@@ -17,7 +17,7 @@ import type {
 } from '../../protocol/schemas/image.ts';
 import type { ResolvedImage } from '../apps/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import type { Sealing } from '../catalog/sealing.ts';
+import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
@@ -40,7 +40,7 @@ export interface ImageViewsParts {
   readonly images: ImageCatalog;
   readonly replication: Pick<Replication, 'locate'>;
   readonly resolver: ImageResolver;
-  readonly sealing: Sealing;
+  readonly cipher: SecretCipher;
   readonly peers: ImagePeers;
   readonly calls: ImageCalls;
   readonly view: Pick<MeshView, 'hosts'>;
@@ -182,8 +182,8 @@ export class ImageViews implements ImagePlatform {
     return this.#parts.resolver.resolve(image, signal);
   }
 
-  seal(password: string, host: string): string {
-    return this.#parts.sealing.seal(password, host);
+  encrypt(password: string, host: string): string {
+    return this.#parts.cipher.encrypt(password, host);
   }
 
   async #transfersOf(hostId: Transfer['hostId']): Promise<Transfer[]> {

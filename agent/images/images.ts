@@ -8,7 +8,7 @@ import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
-import type { Sealing } from '../catalog/sealing.ts';
+import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Steward } from '../catalog/steward.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
@@ -62,7 +62,7 @@ export interface ImagesParts {
   readonly steward: Steward;
   readonly events: EventRecorder;
   readonly engine: Pick<Engine, 'pull' | 'findImage'>;
-  readonly sealing: Sealing;
+  readonly cipher: SecretCipher;
   readonly clock: Clock;
   readonly log: Log;
   /** `127.0.0.1:5000`: where this host's engine reaches the registry; undefined when it is off. */
@@ -101,14 +101,14 @@ export class Images implements HostImages {
 
   constructor(parts: ImagesParts) {
     this.#usage = new ReportedUsage(parts);
-    const { transport, catalog, view, clock, identity, sealing } = parts;
+    const { transport, catalog, view, clock, identity, cipher } = parts;
     this.#parts = parts;
     const log = parts.log.child({ part: 'images' });
     const images = new ImageCatalog(catalog);
     const peers = new ImagePeers({ hostId: identity.hostId, view, clock });
     const calls = new ImageCalls(transport, clock);
     const common = { ...parts, log, images, peers, calls };
-    const origins = new Origins(catalog, sealing);
+    const origins = new Origins(catalog, cipher);
     const holdings = new Holdings(common);
     const swarm = new Swarm({
       ...common,

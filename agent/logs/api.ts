@@ -15,7 +15,7 @@ export interface ForwardPlatform {
   list(): Promise<readonly LogForward[]>;
   names(): readonly string[];
   /** Encrypts an HTTP header value with the mesh key. @throws ShoalError not-ready */
-  seal(headerValue: string, name: string): string;
+  encrypt(headerValue: string, name: string): string;
 }
 
 /** What routes use of the logs module. */

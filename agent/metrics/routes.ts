@@ -3,7 +3,7 @@ import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/sch
 import { noSuch } from '../http/command.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
-import { answers, containerParams, query, ref } from '../http/schemas.ts';
+import { containerParams, query, ref, responses } from '../http/schemas.ts';
 import type { MetricsPlatform } from './api.ts';
 
 const tags = ['metrics'];
@@ -23,7 +23,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'getMetrics',
         tags: ['mesh'],
-        response: answers({
+        response: responses({
           200: { description: 'Prometheus text', content: { 'text/plain': { schema: Type.String() } } },
         }),
       },
@@ -40,7 +40,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         description:
           'What all hosts and containers use now. Hosts that do not answer within 1.5 s are named as missing.',
         tags,
-        response: answers({ 200: ref(Usage) }),
+        response: responses({ 200: ref(Usage) }),
       },
     },
     () => platform.usage(),
@@ -56,7 +56,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         tags,
         params: hostParams,
         querystring: query(usageQuery),
-        response: answers({ 200: ref(UsageHistory) }),
+        response: responses({ 200: ref(UsageHistory) }),
       },
     },
     (request) => {
@@ -76,7 +76,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         tags,
         params: containerParams,
         querystring: query(usageQuery),
-        response: answers({ 200: ref(UsageHistory) }),
+        response: responses({ 200: ref(UsageHistory) }),
       },
     },
     (request) => {

@@ -18,7 +18,7 @@ import type { EventStream } from '../http/event-stream.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
-import { answers, eventStream, pageOf, pageQuery, query, ref } from '../http/schemas.ts';
+import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { OperationsPlatform } from './api.ts';
 import { runOperation } from './run-operation.ts';
 
@@ -45,7 +45,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
             Type.Union([AppOperation.properties.kind, ImageOperation.properties.kind, MoveOperation.properties.kind]),
           ),
         }),
-        response: answers({ 200: pageOf(Operation) }),
+        response: responses({ 200: pageOf(Operation) }),
       },
     },
     (request) => {
@@ -62,7 +62,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
     '/v1/operations/:operation',
     {
       config: requires('read', 'operation'),
-      schema: { operationId: 'getOperation', tags, params, response: answers({ 200: ref(Operation) }) },
+      schema: { operationId: 'getOperation', tags, params, response: responses({ 200: ref(Operation) }) },
     },
     (request) => find(context, request.params.operation),
   );
@@ -76,7 +76,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
         description: 'Why here and why not there: the offers, refusals and awards of each auction.',
         tags,
         params,
-        response: answers({ 200: pageOf(Decision) }),
+        response: responses({ 200: pageOf(Decision) }),
       },
     },
     (request) => {
@@ -95,12 +95,12 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
           'Server-sent events: `operation` with the whole operation now and at each change, and `end` when it has finished.',
         tags,
         params,
-        response: answers({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
+        response: responses({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
       },
     },
     (request, reply) => {
       const { id } = find(context, request.params.operation);
-      return streams.answer(reply, (stream) => follow(context, id, stream));
+      return streams.sendEvents(reply, (stream) => follow(context, id, stream));
     },
   );
 
@@ -115,7 +115,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
         tags,
         params,
         body: ref(NoRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {

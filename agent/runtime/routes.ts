@@ -11,12 +11,12 @@ import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import {
-  answers,
   pageOrChangesOf,
   pageQuery,
   containerParams as params,
   query,
   ref,
+  responses,
   sinceQuery,
 } from '../http/schemas.ts';
 
@@ -46,7 +46,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
         description: 'With `since` what has changed among all containers, whatever the filters.',
         tags,
         querystring: query({ ...pageQuery, ...filters, ...sinceQuery }),
-        response: answers({ 200: pageOrChangesOf(Container) }),
+        response: responses({ 200: pageOrChangesOf(Container) }),
       },
     },
     (request) => {
@@ -60,7 +60,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
     '/v1/containers/:container',
     {
       config: requires('read', 'container'),
-      schema: { operationId: 'getContainer', tags, params, response: answers({ 200: ref(Container) }) },
+      schema: { operationId: 'getContainer', tags, params, response: responses({ 200: ref(Container) }) },
     },
     (request) => find(context, request.params.container),
   );
@@ -76,7 +76,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
           tags,
           params,
           body: ref(withBody[action]),
-          response: answers({ 200: ref(Container) }),
+          response: responses({ 200: ref(Container) }),
         },
       },
       async (request, reply) => {
@@ -96,7 +96,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
         description: 'The app is brought back to its wanted replicas by another container.',
         tags,
         params,
-        response: answers({ 200: ref(Container) }),
+        response: responses({ 200: ref(Container) }),
       },
     },
     async (request, reply) => {

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { openBrowser, openPage, signIn } from '../../test/framework/browser.ts';
-import { ADMIN_TOKEN } from '../../test/framework/fake-platform.ts';
+import { ADMIN_TOKEN } from '../../test/framework/platform-fake.ts';
 import { cpuMs, memoryOf } from './lib/agent-process.ts';
 import { isQuick, median, round, runs, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 

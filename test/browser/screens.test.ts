@@ -7,7 +7,7 @@ import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../framework/browser.ts';
-import { ADMIN_TOKEN } from '../framework/fake-platform.ts';
+import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
 import { addSampleData, anOperation } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';

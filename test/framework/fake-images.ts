@@ -119,7 +119,7 @@ export class FakeImages implements ImagePlatform {
     return found;
   }
 
-  seal(password: string, host: string): string {
+  encrypt(password: string, host: string): string {
     return Buffer.from(`sealed for ${host}: ${password.length} characters`).toString('base64');
   }
 

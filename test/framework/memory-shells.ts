@@ -1,6 +1,6 @@
 import { duplexPair } from 'node:stream';
 import { FakeExec } from '../../agent/docker/exec-fake.ts';
-import type { Happening } from '../../agent/events/event-recorder.ts';
+import type { NewEvent } from '../../agent/events/event-recorder.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
@@ -38,7 +38,7 @@ export function shellsOfHost() {
     ...{
       clock,
       log: silentLog,
-      events: { record: ({ kind, actor }: Happening) => events.push(`${kind} ${actor}`) },
+      events: { record: ({ kind, actor }: NewEvent) => events.push(`${kind} ${actor}`) },
       hostId,
       hostName: 'h1',
     },

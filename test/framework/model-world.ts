@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { RecordKey } from '../../agent/catalog/core/record-kind.ts';
-import type { Accepted, ModelContext, ModelView, Verdict, Write } from '../../agent/catalog/core/verdict.ts';
+import type { Accepted, CatalogView, DecideContext, Verdict, Write } from '../../agent/catalog/core/verdict.ts';
 import { createRecordValidator } from '../../agent/catalog/record-validator.ts';
 import { commandTable, recordKinds } from '../../agent/daemon/modules.ts';
 import type { HostId } from '../../protocol/ids.ts';
@@ -10,7 +10,7 @@ const hostIds = ['a', 'b', 'c'].map((tail) => `12D3KooWhost${'1'.repeat(30)}${ta
 export const [hostA, hostB, hostC] = hostIds as [HostId, HostId, HostId];
 
 /** A catalog in memory on which commands are decided and carried out, one second apart unless somebody else has the clock. */
-export class World implements ModelView {
+export class World implements CatalogView {
   readonly records = new Map<string, object>();
   #nowMs = Date.parse('2030-01-01T00:00:00Z');
   readonly #clock: (() => number) | undefined;
@@ -31,7 +31,7 @@ export class World implements ModelView {
       .map((key) => ({ key: key as RecordKey<T>, value: this.get<T>(key) as T }));
   }
 
-  context(): ModelContext {
+  context(): DecideContext {
     this.#nowMs = this.#clock?.() ?? this.#nowMs + 1_000;
     return {
       nowMs: this.#nowMs,

@@ -78,7 +78,7 @@ export function addSampleData(mesh: SyntheticMesh): void {
     ],
   });
   mesh.world.do({ kind: 'group.put', group: 'pay', recordShells: 'on' });
-  mesh.forwards = { list: async () => forwardsOf(mesh), names: () => ['shop', 'siem'], seal: () => 'sealed' };
+  mesh.forwards = { list: async () => forwardsOf(mesh), names: () => ['shop', 'siem'], encrypt: () => 'sealed' };
   mesh.world.do({ kind: 'namespace.put', namespace: 'shop', quotaBytes: 20 * GiB });
   mesh.world.do({ kind: 'upstream.put', host: 'registry.example.com', username: 'ci', sealedPassword: 'c2VhbGVk' });
   mesh.world.do({ kind: 'images.set', originBytesPerS: 40 * MiB });

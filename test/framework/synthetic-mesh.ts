@@ -11,7 +11,7 @@ import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { LogEntry, LogLine } from '../../protocol/schemas/logs.ts';
 import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
 import { encodeShellFrame } from '../../protocol/shell-frames.ts';
-import { FakePlatform } from './fake-platform.ts';
+import { FakePlatform } from './platform-fake.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;

@@ -1,7 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Credential, CredentialRecord } from '../../../protocol/schemas/credential.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { credentialRecords } from '../records.ts';
 
 /** What people see of a credential: never its token, not even hashed. */
@@ -10,8 +10,8 @@ export const credentialView = ({ secretHash: _hidden, ...credential }: Credentia
 /** Records whom a new API token stands for. The shell makes the token and adds it to the answer, once. */
 export function createCredential(
   command: CommandOf<'credential.create'>,
-  view: ModelView,
-  context: ModelContext,
+  view: CatalogView,
+  context: DecideContext,
 ): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('credential.create needs tokenSecretHash');
   const { credential: id, role, description } = command;
@@ -37,7 +37,7 @@ export function createCredential(
 }
 
 /** Makes an API token useless. The last admin's stays: nobody could make another. */
-export function revokeCredential({ credential: id }: CommandOf<'credential.revoke'>, view: ModelView): Verdict {
+export function revokeCredential({ credential: id }: CommandOf<'credential.revoke'>, view: CatalogView): Verdict {
   const key = credentialRecords.key(id);
   const before = view.get(key);
   if (before === undefined) return refuse('not-found', `There is no credential "${id}".`);

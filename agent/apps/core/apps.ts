@@ -4,8 +4,8 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -17,7 +17,7 @@ import { appRecords } from '../records.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 
-export const readApp = (view: ModelView, group: string, app: string): App | undefined =>
+export const readApp = (view: CatalogView, group: string, app: string): App | undefined =>
   view.get(appRecords.key(group, app));
 
 const noSuchApp = (group: string, app: string): Refused =>
@@ -32,7 +32,7 @@ const beingDeleted = (app: App): Refused =>
   );
 
 /** The app if it can be changed, or why not. */
-export function activeApp(view: ModelView, group: string, name: string): { ok: true; app: App } | Refused {
+export function activeApp(view: CatalogView, group: string, name: string): { ok: true; app: App } | Refused {
   if (readGroup(view, group) === undefined) return noSuchGroup(group);
   const app = readApp(view, group, name);
   if (app === undefined) return noSuchApp(group, name);
@@ -41,9 +41,9 @@ export function activeApp(view: ModelView, group: string, name: string): { ok: t
 
 /** A new app without versions or deployments, if its group has room. */
 export function createApp(
-  view: ModelView,
+  view: CatalogView,
   names: { readonly group: string; readonly app: string },
-  context: ModelContext,
+  context: DecideContext,
 ): { ok: true; app: App } | Refused {
   if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
   if (view.list(appRecords.prefix(names.group)).length >= limits.appsPerGroup) {
@@ -77,7 +77,7 @@ export function refusePolicy({ maxSurge, maxUnavailable }: RolloutPolicy): Refus
 }
 
 /** Creates an app in a group or changes what the command names; what it leaves out stays as it is. */
-export function putApp(command: CommandOf<'app.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context: DecideContext): Verdict {
   const before = readApp(view, command.group, command.app);
   const found = before === undefined ? createApp(view, command, context) : activeApp(view, command.group, command.app);
   if (!found.ok) return found;
@@ -99,7 +99,7 @@ export function putApp(command: CommandOf<'app.put'>, view: ModelView, context: 
  * controller deletes the app's records. Running operations of the app are superseded. Asked again, the same
  * operation is answered.
  */
-export function deleteApp(command: CommandOf<'app.delete'>, view: ModelView, context: ModelContext): Verdict {
+export function deleteApp(command: CommandOf<'app.delete'>, view: CatalogView, context: DecideContext): Verdict {
   const before = readApp(view, command.group, command.app);
   if (before === undefined) return noSuchApp(command.group, command.app);
   const key = appRecords.key(before.group, before.name);

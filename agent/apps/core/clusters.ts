@@ -1,10 +1,10 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { type ModelView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { deleteCluster } from '../../hosts/core/clusters.ts';
 import { appRecords } from '../records.ts';
 
 /** Deletes a cluster, unless an app is deployed in it. */
-export function deleteUnusedCluster(command: CommandOf<'cluster.delete'>, view: ModelView): Verdict {
+export function deleteUnusedCluster(command: CommandOf<'cluster.delete'>, view: CatalogView): Verdict {
   const verdict = deleteCluster(command, view);
   const user = view
     .list(appRecords.prefix())

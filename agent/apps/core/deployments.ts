@@ -5,8 +5,8 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { RolloutOrigin, RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -28,7 +28,7 @@ import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './v
  * Wants `replicas` of a version in a cluster; makes the app and the version too when a spec is given. Over running replicas
  * of another version it is a rollout.
  */
-export function deploy(command: CommandOf<'app.deploy'>, view: ModelView, context: ModelContext): Verdict {
+export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, context: DecideContext): Verdict {
   const [, second] = (['spec', 'image', 'version'] as const).filter((field) => command[field] !== undefined);
   if (second !== undefined) {
     const fault = { pointer: `/${second}`, detail: 'not together with another of spec, image and version' };
@@ -51,7 +51,7 @@ export function deploy(command: CommandOf<'app.deploy'>, view: ModelView, contex
 }
 
 /** Wants another number of replicas of what is deployed in a cluster. */
-export function scale(command: CommandOf<'app.scale'>, view: ModelView, context: ModelContext): Verdict {
+export function scale(command: CommandOf<'app.scale'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
@@ -64,14 +64,14 @@ export function scale(command: CommandOf<'app.scale'>, view: ModelView, context:
 }
 
 /** Wants an app gone from a cluster; its controller drops the deployment when the last container is removed. */
-export function undeploy(command: CommandOf<'app.undeploy'>, view: ModelView, context: ModelContext): Verdict {
+export function undeploy(command: CommandOf<'app.undeploy'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const target = { ...found.deployment, replicas: 0 };
   return fulfil({ kind: 'undeploy', target, app: found.app }, view, context);
 }
 
-function missingCluster(view: ModelView, cluster: string): Refused | undefined {
+function missingCluster(view: CatalogView, cluster: string): Refused | undefined {
   if (cluster === 'default' || readCluster(view, cluster) !== undefined) return undefined;
   const detail = `There is no cluster "${cluster}". Create it, or use "default", which is all hosts.`;
   return refuse('not-found', detail, [{ pointer: '/cluster', detail: `no cluster "${cluster}"` }]);
@@ -79,9 +79,9 @@ function missingCluster(view: ModelView, cluster: string): Refused | undefined {
 
 function chooseVersion(
   command: CommandOf<'app.deploy'>,
-  view: ModelView,
+  view: CatalogView,
   app: App,
-  context: ModelContext,
+  context: DecideContext,
 ): ChosenVersion | Refused {
   const { spec, image, resolvedImage } = command;
   if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage }, context);
@@ -107,7 +107,7 @@ function chooseVersion(
 /** What an app is deployed as in a cluster, or why it is not. */
 export function deployedIn(
   command: { readonly group: string; readonly app: string; readonly cluster: string },
-  view: ModelView,
+  view: CatalogView,
 ): { ok: true; app: App; deployment: Deployment } | Refused {
   const found = activeApp(view, command.group, command.app);
   if (!found.ok) return found;
@@ -143,7 +143,7 @@ export interface Wish {
  *
  * What is wanted and reached already is answered with an operation that has succeeded.
  */
-export function fulfil(wish: Wish, view: ModelView, context: ModelContext): Verdict {
+export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): Verdict {
   const { kind, target, app } = wish;
   const primaryKey = appRecords.key(app.group, app.name);
   const current = app.deployments.find(({ cluster }) => cluster === target.cluster);
@@ -199,7 +199,7 @@ function rolloutOf(
   { kind, target, app, manner = {} }: Wish,
   current: Deployment | undefined,
   running: AppOperationRecord | undefined,
-  context: ModelContext,
+  context: DecideContext,
 ): Start | undefined {
   if (current === undefined || (kind !== 'deploy' && kind !== 'rollback') || target.replicas === 0) return undefined;
   const wasReached = running === undefined || running.kind === 'scale' || current.rollout !== undefined;
@@ -236,7 +236,7 @@ function refuseWaits({ canary, hold, policy, replicas }: Start): Refused | undef
 }
 
 /** A rollout goes on with another number of replicas, and so does its operation. */
-function resizeRollout(app: App, deployment: Deployment, running: AppOperationRecord, context: ModelContext): Verdict {
+function resizeRollout(app: App, deployment: Deployment, running: AppOperationRecord, context: DecideContext): Verdict {
   const primaryKey = appRecords.key(app.group, app.name);
   const operation: AppOperationRecord = { ...running, replicas: deployment.replicas };
   return {
@@ -249,7 +249,7 @@ function resizeRollout(app: App, deployment: Deployment, running: AppOperationRe
 }
 
 /** The app with another deployment in place of the one in that cluster. */
-export const withDeployment = (app: App, changed: Deployment, context: Pick<ModelContext, 'nowMs'>): Write => ({
+export const withDeployment = (app: App, changed: Deployment, context: Pick<DecideContext, 'nowMs'>): Write => ({
   key: appRecords.key(app.group, app.name),
   value: {
     ...app,
@@ -263,7 +263,7 @@ function operationFor(
   current: Deployment | undefined,
   running: AppOperationRecord | undefined,
   isRollout: boolean,
-  context: ModelContext,
+  context: DecideContext,
 ): AppOperationRecord {
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const changes = wish.kind === 'deploy' || wish.kind === 'rollback';
@@ -289,7 +289,7 @@ const isSameWish = (running: AppOperationRecord, { kind, target }: Wish): boolea
   running.replicas === target.replicas;
 
 /** After a failed or cancelled operation the deployment is tried again even if it is what is written already. */
-function isReached(current: Deployment | undefined, target: Target, view: ModelView): boolean {
+function isReached(current: Deployment | undefined, target: Target, view: CatalogView): boolean {
   if (current?.version !== target.version || current.replicas !== target.replicas || isRolling(current)) return false;
   const last = readOperation(view, current.operationId);
   return last === undefined || last.state === 'succeeded';

@@ -2,7 +2,7 @@ import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import { activeMember } from '../../hosts/core/members.ts';
@@ -12,7 +12,7 @@ import { readOperation } from './operations.ts';
 const DEADLINE_MS = 10 * 60_000;
 
 /** Reads an operation that moves containers. */
-export function readMoveOperation(view: Pick<ModelView, 'get'>, id: string): MoveOperationRecord | undefined {
+export function readMoveOperation(view: Pick<CatalogView, 'get'>, id: string): MoveOperationRecord | undefined {
   const operation = readOperation(view, id);
   return operation !== undefined && isMoveOperation(operation) ? operation : undefined;
 }
@@ -21,7 +21,7 @@ export function readMoveOperation(view: Pick<ModelView, 'get'>, id: string): Mov
  * Empties a host: it gets no new containers, and the stewards of the apps on it replace theirs elsewhere. A drain under way is
  * joined, with the new deadline if one is given.
  */
-export function drainHost(command: CommandOf<'host.drain'>, view: ModelView, context: ModelContext): Verdict {
+export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, context: DecideContext): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
   const key = hostIntentRecords.key(command.hostId);
@@ -57,7 +57,7 @@ export function drainHost(command: CommandOf<'host.drain'>, view: ModelView, con
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }
 
-function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, context: ModelContext): Verdict {
+function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, context: DecideContext): Verdict {
   const primaryKey = hostIntentRecords.key(command.hostId);
   if (command.deadlineMs === undefined) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
@@ -67,11 +67,11 @@ function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, 
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 
-const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, { nowMs }: ModelContext): string =>
+const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, { nowMs }: DecideContext): string =>
   new Date(nowMs + deadlineMs).toISOString();
 
 /** Whether no other host takes containers. One that is drained, or being drained, is cordoned. */
-function isLast(view: ModelView, hostId: string): boolean {
+function isLast(view: CatalogView, hostId: string): boolean {
   return view.list(memberRecords.prefix()).every(({ value: { hostId: id } }) => {
     const member = activeMember(view, id as HostId);
     return id === hostId || !member.ok || intentOf(view, id as HostId).cordoned;
@@ -79,7 +79,7 @@ function isLast(view: ModelView, hostId: string): boolean {
 }
 
 /** The host goes back to what it was; what has moved stays where it is. Asked again, nothing changes. */
-export function cancelDrain(command: CommandOf<'drain.cancel'>, view: ModelView): Verdict {
+export function cancelDrain(command: CommandOf<'drain.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.hostId !== command.hostId) {

@@ -1,7 +1,7 @@
 import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
-import type { ModelContext, ModelView, Write } from '../../catalog/core/verdict.ts';
+import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { fileRecords, versionRecords } from '../records.ts';
 
@@ -25,10 +25,10 @@ export interface KeptFiles {
  * it may just have been deleted, and the later write wins.
  */
 export function keepFiles(
-  view: ModelView,
+  view: CatalogView,
   app: { readonly group: string; readonly name: string },
   specs: readonly FileSpec[] | undefined,
-  context: ModelContext,
+  context: DecideContext,
 ): KeptFiles {
   if (specs === undefined || specs.length === 0) return { files: undefined, writes: [], fieldErrors: [] };
   const files: StoredFile[] = [];
@@ -56,7 +56,7 @@ export function keepFiles(
 
 /** Bytes of all contents of an app once these writes are made. */
 export function appFileBytes(
-  view: ModelView,
+  view: CatalogView,
   app: { readonly group: string; readonly name: string },
   writes: readonly Write[],
 ): number {
@@ -69,7 +69,7 @@ export function appFileBytes(
 
 /** Keys of the contents of an app that no other of its versions names: they go with it. */
 export function keysOnlyOf(
-  view: Pick<ModelView, 'list'>,
+  view: Pick<CatalogView, 'list'>,
   { group, name }: { readonly group: string; readonly name: string },
   number: number,
 ): readonly string[] {
@@ -102,10 +102,10 @@ type Content =
   | { readonly ok: false; readonly field: string; readonly detail: string };
 
 function readContent(
-  view: ModelView,
+  view: CatalogView,
   app: { readonly group: string; readonly name: string },
   spec: FileSpec,
-  context: ModelContext,
+  context: DecideContext,
 ): Content {
   const { content, contentBase64, sha256 } = spec;
   if ([content, contentBase64, sha256].filter((each) => each !== undefined).length !== 1) {

@@ -2,8 +2,8 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -11,7 +11,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { appRecords, groupRecords } from '../records.ts';
 
-export const readGroup = (view: ModelView, name: string): Group | undefined => view.get(groupRecords.key(name));
+export const readGroup = (view: CatalogView, name: string): Group | undefined => view.get(groupRecords.key(name));
 
 export const noSuchGroup = (name: string): Refused =>
   refuse('not-found', `There is no group "${name}". Create it first.`, [
@@ -19,7 +19,7 @@ export const noSuchGroup = (name: string): Refused =>
   ]);
 
 /** Creates a group or changes what the command names; what it leaves out stays as it is. */
-export function putGroup(command: CommandOf<'group.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putGroup(command: CommandOf<'group.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = groupRecords.key(command.group);
   const before = readGroup(view, command.group);
   if (before === undefined && view.list(groupRecords.prefix()).length >= limits.groups) {
@@ -37,7 +37,7 @@ export function putGroup(command: CommandOf<'group.put'>, view: ModelView, conte
 }
 
 /** Deletes an empty group. */
-export function deleteGroup(command: CommandOf<'group.delete'>, view: ModelView): Verdict {
+export function deleteGroup(command: CommandOf<'group.delete'>, view: CatalogView): Verdict {
   const key = groupRecords.key(command.group);
   const group = readGroup(view, command.group);
   if (group === undefined) return noSuchGroup(command.group);

@@ -4,8 +4,8 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   refuse,
   timestamp,
   type Verdict,
@@ -13,16 +13,16 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 
-export const readOperation = (view: Pick<ModelView, 'get'>, id: string): OperationRecord | undefined =>
+export const readOperation = (view: Pick<CatalogView, 'get'>, id: string): OperationRecord | undefined =>
   view.get(operationRecords.key(id as OperationId));
 
-function readAppOperation(view: ModelView, id: string): AppOperationRecord | undefined {
+function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);
   return operation === undefined || !isAppOperation(operation) ? undefined : operation;
 }
 
 /** The operation that is bringing a deployment about, if it has not finished. */
-export function runningOperation(view: ModelView, deployment: Deployment): AppOperationRecord | undefined {
+export function runningOperation(view: CatalogView, deployment: Deployment): AppOperationRecord | undefined {
   const operation = readAppOperation(view, deployment.operationId);
   return operation?.state === 'running' ? operation : undefined;
 }
@@ -31,7 +31,7 @@ type Asked = Pick<AppOperationRecord, 'id' | 'kind'> &
   Partial<Pick<AppOperationRecord, 'cluster' | 'version' | 'replicas' | 'previous' | 'created' | 'toRemove'>>;
 
 /** A running operation of an app that has done nothing yet. */
-export function newOperation(app: App, asked: Asked, context: ModelContext): AppOperationRecord {
+export function newOperation(app: App, asked: Asked, context: DecideContext): AppOperationRecord {
   return {
     ...asked,
     state: 'running',
@@ -47,7 +47,7 @@ export function newOperation(app: App, asked: Asked, context: ModelContext): App
 }
 
 /** Ends a running operation because a later request wants something else of the same app and cluster. */
-export function supersede(operation: AppOperationRecord, by: OperationId, context: ModelContext): Write {
+export function supersede(operation: AppOperationRecord, by: OperationId, context: DecideContext): Write {
   const problem = problemOf('superseded', `Operation ${by} took its place.`, operation.id);
   const value: AppOperationRecord = { ...operation, state: 'failed', finishedAt: timestamp(context), problem };
   return { key: operationRecords.key(operation.id), value };
@@ -57,7 +57,7 @@ export function supersede(operation: AppOperationRecord, by: OperationId, contex
  * Asks for the end of a running operation; the app's controller then restores what was before. Asked again, nothing
  * changes. The removal of an app can't be cancelled: part of it is gone.
  */
-export function cancelOperation(command: CommandOf<'operation.cancel'>, view: ModelView): Verdict {
+export function cancelOperation(command: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readAppOperation(view, command.operationId);
   if (before === undefined || before.group !== command.group || before.app !== command.app) {

@@ -2,13 +2,17 @@ import { newId, type OperationId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { rebalanceRecord } from '../../hosts/records.ts';
 import { cancelMoves, readMoveOperation } from './drains.ts';
 
 /** Moves containers so that hosts are evenly used. One at a time in the mesh; one under way is answered. */
-export function startRebalance(command: CommandOf<'rebalance.start'>, view: ModelView, context: ModelContext): Verdict {
+export function startRebalance(
+  command: CommandOf<'rebalance.start'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
   const current = view.get(rebalanceRecord.key());
   const running = current === undefined ? undefined : readMoveOperation(view, current.operationId);
   if (running?.state === 'running') {
@@ -37,7 +41,7 @@ export function startRebalance(command: CommandOf<'rebalance.start'>, view: Mode
 }
 
 /** Containers that have not moved stay where they are. */
-export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: ModelView): Verdict {
+export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: CatalogView): Verdict {
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.kind !== 'rebalance') {
     return refuse('not-found', `There is no operation ${command.operationId} that evens out hosts.`);

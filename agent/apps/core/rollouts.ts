@@ -4,7 +4,13 @@ import { phaseOf } from '../../../protocol/rollout-phase.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type ModelContext, type ModelView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  type Verdict,
+} from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
 import { deployedIn, fulfil, withDeployment } from './deployments.ts';
@@ -16,7 +22,7 @@ import { readVersion } from './versions.ts';
  * Goes back to an earlier version: a rollout that pauses when it fails, for there is nothing to go back to from there. Where the app
  * goes there already, that goes on.
  */
-export function rollback(command: CommandOf<'app.rollback'>, view: ModelView, context: ModelContext): Verdict {
+export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
@@ -51,7 +57,7 @@ function isOnItsWay(
 }
 
 /** The way back goes on as people's own: it succeeds when it arrives, and what failed before it is superseded. */
-function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, context: ModelContext): Verdict {
+function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, context: DecideContext): Verdict {
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const { cluster, version, replicas } = deployment;
   const { previous } = former;
@@ -72,7 +78,7 @@ function earlierVersion({ rollout, version, reached = [] }: Deployment): number 
 }
 
 /** Continues, pauses, resumes or aborts the rollout of an app in a cluster. Asked again, nothing changes. */
-export function actOnRollout(command: CommandOf<'app.rollout'>, view: ModelView, context: ModelContext): Verdict {
+export function actOnRollout(command: CommandOf<'app.rollout'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
@@ -98,7 +104,7 @@ export function actOnRollout(command: CommandOf<'app.rollout'>, view: ModelView,
 function act(
   action: CommandOf<'app.rollout'>['action'],
   deployment: Rolling,
-  context: ModelContext,
+  context: DecideContext,
 ): Rolling | Refused {
   const { rollout, operationId } = deployment;
   switch (action) {

@@ -4,8 +4,8 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -23,11 +23,11 @@ import { specFaults } from './spec-faults.ts';
 /** Hex digits of a spec's hash; 64 bits tell the versions of one app apart. */
 const SPEC_HASH_DIGITS = 16;
 
-export const readVersion = (view: ModelView, app: App, number: number): Version | undefined =>
+export const readVersion = (view: CatalogView, app: App, number: number): Version | undefined =>
   view.get(versionRecords.key(app.group, app.name, number));
 
 /** The newest version there is. Not always number `latestVersion`: one made by a deploy that failed is gone again. */
-export const latestVersion = (view: ModelView, app: App): Version | undefined =>
+export const latestVersion = (view: CatalogView, app: App): Version | undefined =>
   view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
 
 /** A version to use: an existing one, or a new one with its writes and the app that counts it. */
@@ -46,10 +46,10 @@ export interface Asked {
 
 /** The app's next version, or its latest or a deployed one when the spec, the memory it comes to and the image's digest are the same. */
 export function nextVersion(
-  view: ModelView,
+  view: CatalogView,
   app: App,
   { spec, resolvedImage }: Asked,
-  context: ModelContext,
+  context: DecideContext,
 ): ChosenVersion | Refused {
   const groupMemoryBytes = readGroup(view, app.group)?.defaultMemoryBytes;
   const { files, writes: contents, fieldErrors: fileFaults } = keepFiles(view, app, spec.files, context);
@@ -93,7 +93,11 @@ export function nextVersion(
 }
 
 /** Makes the next version of an app. The latest or a deployed one is answered when nothing differs from it. */
-export function createVersion(command: CommandOf<'version.create'>, view: ModelView, context: ModelContext): Verdict {
+export function createVersion(
+  command: CommandOf<'version.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
   const found = activeApp(view, command.group, command.app);
   if (!found.ok) return found;
   const chosen = nextVersion(view, found.app, command, context);

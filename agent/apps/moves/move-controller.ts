@@ -4,7 +4,7 @@ import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
-import { modelViewOf } from '../../catalog/catalog.ts';
+import { catalogViewOf } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
@@ -103,7 +103,7 @@ export class MoveController {
     const { steward, catalog, clock } = this.#parts;
     let judgement: MoveJudgement = { kind: 'wait' };
     await steward.change(stewardKey, () => {
-      const view = modelViewOf(catalog);
+      const view = catalogViewOf(catalog);
       const record = readMoveOperation(view, operationId);
       // Its record is gone or ended on another side: nothing is under way any more.
       if (record?.state !== 'running') return this.#over(stewardKey, undefined);
@@ -139,7 +139,7 @@ export class MoveController {
     if (stewardKey === rebalanceRecord.key()) return [{ key: stewardKey, value: undefined }];
     const hostId = stewardKey.slice(hostIntentRecords.prefix().length) as HostId;
     const { catalog, clock } = this.#parts;
-    const { drain, ...kept } = intentOf(modelViewOf(catalog), hostId);
+    const { drain, ...kept } = intentOf(catalogViewOf(catalog), hostId);
     if (drain === undefined) return [];
     const isCancelled = end === undefined || end.record.state === 'cancelled';
     const intent: HostIntent = {

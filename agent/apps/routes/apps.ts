@@ -6,7 +6,7 @@ import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
@@ -22,7 +22,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         operationId: 'listApps',
         tags,
         querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
-        response: answers({ 200: pageOf(App) }),
+        response: responses({ 200: pageOf(App) }),
       },
     },
     (request) => {
@@ -35,7 +35,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     '/v1/groups/:group/apps/:app',
     {
       config: requires('read', 'app'),
-      schema: { operationId: 'getApp', tags, params, response: answers({ 200: ref(App) }) },
+      schema: { operationId: 'getApp', tags, params, response: responses({ 200: ref(App) }) },
     },
     (request, reply) => {
       const { group, app: name } = request.params;
@@ -52,7 +52,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(AppChange),
-        response: answers({ 200: ref(App), 201: ref(App) }),
+        response: responses({ 200: ref(App), 201: ref(App) }),
       },
     },
     async (request, reply) => {
@@ -74,7 +74,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         description: 'Removes its containers, then the app with its versions. Named volumes stay on their hosts.',
         tags,
         params,
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => runOperation(platform, request, reply, { kind: 'app.delete', ...request.params }),

@@ -1,7 +1,7 @@
 import { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/capacity.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, ref } from '../../http/schemas.ts';
+import { ref, responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 
 export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
@@ -15,7 +15,7 @@ export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
           'How many more replicas of a size, or of an app, would fit, and what limits each host. Nothing is reserved.',
         tags: ['hosts'],
         querystring: CapacityRequest,
-        response: answers({ 200: ref(CapacityResponse) }),
+        response: responses({ 200: ref(CapacityResponse) }),
       },
     },
     (request) => platform.capacity(request.query),

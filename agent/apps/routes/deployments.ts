@@ -9,7 +9,7 @@ import { actorOf, noSuch } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, flag, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { flag, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
@@ -30,7 +30,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Deployment) }),
+        response: responses({ 200: pageOf(Deployment) }),
       },
     },
     (request) => {
@@ -55,7 +55,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(DeployRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     async (request, reply) => {
@@ -79,7 +79,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
           withGroup: flag('as if the group had been made first, when there is none'),
         }),
         body: ref(DeployRequest),
-        response: answers({ 200: ref(DeploymentPlan) }),
+        response: responses({ 200: ref(DeploymentPlan) }),
       },
     },
     async (request) => {
@@ -98,7 +98,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params: inCluster,
         body: ref(ScaleRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) =>
@@ -109,7 +109,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     `${path}/:cluster`,
     {
       config: requires('app.undeploy', 'app'),
-      schema: { operationId: 'undeploy', tags, params: inCluster, response: answers({ 202: ref(Operation) }) },
+      schema: { operationId: 'undeploy', tags, params: inCluster, response: responses({ 202: ref(Operation) }) },
     },
     (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
   );

@@ -7,7 +7,7 @@ import { Move, Operation } from '../../../protocol/schemas/operation.ts';
 import { noSuch, run } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, force, query, ref } from '../../http/schemas.ts';
+import { force, query, ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
@@ -33,7 +33,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
         tags,
         params,
         body: ref(DrainRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {
@@ -58,7 +58,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
         description: 'The host is as before; what has moved stays where it is.',
         tags,
         params,
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {
@@ -78,7 +78,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
         tags,
         params,
         querystring: query(force),
-        response: answers({ 200: Type.Object({ hostId: Type.String() }) }),
+        response: responses({ 200: Type.Object({ hostId: Type.String() }) }),
       },
     },
     async (request, reply) => {
@@ -98,7 +98,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
         description: 'The moves that would spread apps and use hosts evenly, and why. Nothing is moved.',
         tags,
         querystring: query({ maxMoves: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.moves })) }),
-        response: answers({ 200: Type.Object({ moves: Type.Array(ref(Move)) }) }),
+        response: responses({ 200: Type.Object({ moves: Type.Array(ref(Move)) }) }),
       },
     },
     (request) => ({ moves: [...platform.rebalancePlan(request.query.maxMoves ?? MOVES)] }),
@@ -114,7 +114,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
           'Moves containers as planned, at the pace of their apps, replacements first. One under way is answered.',
         tags,
         body: ref(RebalanceRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {

@@ -5,7 +5,7 @@ import { FileDigest } from '../../../protocol/schemas/file.ts';
 import { noSuch } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers } from '../../http/schemas.ts';
+import { responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 
 /** Whoever made a version chose the bytes: a browser is to save them, and neither guess what they are nor run them. */
@@ -37,7 +37,7 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         description: 'The content of files of versions, by its digest.',
         tags: ['versions'],
         params: Type.Object({ group: Name, app: Name, sha256: FileDigest }),
-        response: answers({ 200: bytes }),
+        response: responses({ 200: bytes }),
       },
     },
     (request, reply) => {

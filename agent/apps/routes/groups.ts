@@ -5,7 +5,7 @@ import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({ group: Name });
@@ -20,7 +20,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         operationId: 'listGroups',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Group) }),
+        response: responses({ 200: pageOf(Group) }),
       },
     },
     (request) =>
@@ -35,7 +35,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     '/v1/groups/:group',
     {
       config: requires('read', 'group'),
-      schema: { operationId: 'getGroup', tags, params, response: answers({ 200: ref(Group) }) },
+      schema: { operationId: 'getGroup', tags, params, response: responses({ 200: ref(Group) }) },
     },
     (request, reply) => sendItem(reply, platform.group(request.params.group), `group "${request.params.group}"`),
   );
@@ -49,7 +49,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(GroupChange),
-        response: answers({ 200: ref(Group), 201: ref(Group) }),
+        response: responses({ 200: ref(Group), 201: ref(Group) }),
       },
     },
     async (request, reply) => {
@@ -71,7 +71,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         description: 'Refused while the group has apps.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

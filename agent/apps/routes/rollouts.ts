@@ -4,7 +4,7 @@ import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, ref } from '../../http/schemas.ts';
+import { ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
@@ -24,7 +24,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(RollbackRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {
@@ -45,7 +45,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params: Type.Object({ ...params.properties, action: RolloutAction }),
         body: ref(RolloutRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {

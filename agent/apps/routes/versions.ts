@@ -8,7 +8,7 @@ import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 import { resolveSpec } from './resolve-image.ts';
 
@@ -33,7 +33,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Version) }),
+        response: responses({ 200: pageOf(Version) }),
       },
     },
     (request) => pageOfItems(versionsOf(request.params), keyOf, request.query, 'descending'),
@@ -47,7 +47,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         operationId: 'getVersion',
         tags,
         params: Type.Object({ ...params.properties, number: numberText }),
-        response: answers({ 200: ref(Version) }),
+        response: responses({ 200: ref(Version) }),
       },
     },
     (request) => {
@@ -67,7 +67,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         description: 'What differs between two versions: variables, labels and files one by one, contents by digest.',
         tags,
         params: Type.Object({ ...params.properties, from: numberText, to: numberText }),
-        response: answers({ 200: ref(VersionDiff) }),
+        response: responses({ 200: ref(VersionDiff) }),
       },
     },
     (request) => {
@@ -92,7 +92,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(VersionRequest),
-        response: answers({ 201: ref(Version) }),
+        response: responses({ 201: ref(Version) }),
       },
     },
     async (request, reply) => {

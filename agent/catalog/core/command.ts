@@ -5,7 +5,7 @@ import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Resource } from './permission.ts';
-import { type Accepted, boundWrites, type ModelContext, type ModelView, type Verdict } from './verdict.ts';
+import { type Accepted, type CatalogView, type DecideContext, refuseOversizedWrites, type Verdict } from './verdict.ts';
 
 /** A command of the API, or one that only members send. */
 export type AnyCommand = Command | AdmitCommand;
@@ -36,7 +36,7 @@ interface StewardRules<C> {
    */
   references(command: C): readonly string[];
   /** Turns the command into catalog writes, or refuses it. Access and `If-Match` are checked by the caller. */
-  decide(command: C, view: ModelView, context: ModelContext): Verdict;
+  decide(command: C, view: CatalogView, context: DecideContext): Verdict;
   /** Returns keys, besides the primary key and the operation, that the response mentions and that must be replicated before it is sent. */
   responseKeys?(accepted: Accepted): readonly string[];
   /** Returns a member whose copy of the writes does not count towards replication. */
@@ -90,8 +90,8 @@ export class CommandTable {
   }
 
   /** Decides a command, and refuses it if one of its writes is too large for the catalog. */
-  decide(command: AnyCommand, view: ModelView, context: ModelContext): Verdict {
-    return boundWrites(this.rulesOf(command).decide(command, view, context));
+  decide(command: AnyCommand, view: CatalogView, context: DecideContext): Verdict {
+    return refuseOversizedWrites(this.rulesOf(command).decide(command, view, context));
   }
 
   eventOf(command: AnyCommand, hostName: HostNames): CommandEvent {

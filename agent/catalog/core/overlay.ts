@@ -1,9 +1,9 @@
 import { compareText } from '../../lib/core/order.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
-import type { ModelView, Write } from './verdict.ts';
+import type { CatalogView, Write } from './verdict.ts';
 
 /** The catalog as it would be after these writes. */
-export function overlay(view: ModelView, writes: readonly Write[]): ModelView {
+export function overlay(view: CatalogView, writes: readonly Write[]): CatalogView {
   const written = new Map(writes.map(({ key, value }) => [key, value]));
   return {
     get: <T>(key: RecordKey<T>) => (written.has(key) ? (written.get(key) as T | undefined) : view.get(key)),

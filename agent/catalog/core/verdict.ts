@@ -7,13 +7,13 @@ import type { Context } from '../../lib/core/context.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 
 /** The steward's copy of the catalog as decisions read it: parsed values, in key order. */
-export interface ModelView {
+export interface CatalogView {
   get<T>(key: RecordKey<T>): T | undefined;
   list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
 }
 
 /** Who asks, through which member, and the parts of a decision that need randomness or cryptography. */
-export interface ModelContext extends Context {
+export interface DecideContext extends Context {
   readonly actorId: string;
   readonly acceptedBy: HostId;
   /** SHA-256 of a text or of bytes, in hex. */
@@ -72,7 +72,7 @@ export const timestamp = (context: Context): string => new Date(context.nowMs).t
 const utf8 = new TextEncoder();
 
 /** A record that the catalog could not carry is refused before anything is written. */
-export function boundWrites(verdict: Verdict): Verdict {
+export function refuseOversizedWrites(verdict: Verdict): Verdict {
   if (!verdict.ok) return verdict;
   for (const { key, value } of verdict.writes) {
     const sizeBytes = value === undefined ? 0 : utf8.encode(JSON.stringify(value)).length;

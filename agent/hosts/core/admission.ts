@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { evictionRecords, memberRecords, tokenRecords } from '../records.ts';
 
 /** A host that shows a join token. `secretHash` is the SHA-256 of the secret it sent. */
@@ -18,7 +18,7 @@ export interface AdmissionRequest {
  * Whether a host may become a member. The token's steward decides, one join at a time, so a token is never used more often
  * than it allows. The same host with the same token costs no second use: its first answer may have been lost.
  */
-export function decideAdmission(request: AdmissionRequest, view: ModelView, context: ModelContext): Verdict {
+export function decideAdmission(request: AdmissionRequest, view: CatalogView, context: DecideContext): Verdict {
   const token = view.get(tokenRecords.key(request.tokenId));
   const isRepeat = token?.usedBy.includes(request.hostId) ?? false;
   const fault = tokenFault(token, request.secretHash, isRepeat, context.nowMs);

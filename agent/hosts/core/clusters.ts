@@ -1,16 +1,16 @@
 import { limits } from '../../../protocol/limits.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../records.ts';
 import { constraintFaults } from './constraints.ts';
 
-export const readCluster = (view: ModelView, name: string): Cluster | undefined => view.get(clusterRecords.key(name));
+export const readCluster = (view: CatalogView, name: string): Cluster | undefined => view.get(clusterRecords.key(name));
 
 const reserved = () => refuse('conflict', 'Cluster "default" is all hosts and can\'t be changed. Use another name.');
 
 /** Creates a cluster or replaces its selector; a description that is left out stays. */
-export function putCluster(command: CommandOf<'cluster.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView, context: DecideContext): Verdict {
   if (command.cluster === 'default') return reserved();
   const fieldErrors = constraintFaults(command.selector, '/selector');
   if (fieldErrors.length > 0) return refuse('invalid-request', "The selector can't be used.", fieldErrors);
@@ -28,7 +28,7 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: ModelView, c
 }
 
 /** Deletes a cluster. The caller checks that it is not in use. */
-export function deleteCluster(command: CommandOf<'cluster.delete'>, view: ModelView): Verdict {
+export function deleteCluster(command: CommandOf<'cluster.delete'>, view: CatalogView): Verdict {
   if (command.cluster === 'default') return reserved();
   const key = clusterRecords.key(command.cluster);
   const cluster = readCluster(view, command.cluster);

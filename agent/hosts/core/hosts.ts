@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
-import { type ModelContext, type ModelView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { hostIntentRecords } from '../records.ts';
 import { activeMember, evictMember } from './members.ts';
@@ -11,7 +11,7 @@ import { activeMember, evictMember } from './members.ts';
 const FACTS: ReadonlySet<string> = new Set('host arch os distro kernel cores memory virtual engine'.split(' '));
 
 /** Merges operators' labels of a host (`null` takes one away) and sets whether it is cordoned. */
-export function setHost(command: CommandOf<'host.set'>, view: ModelView): Verdict {
+export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
   const key = hostIntentRecords.key(command.hostId);
@@ -45,11 +45,11 @@ export function setHost(command: CommandOf<'host.set'>, view: ModelView): Verdic
 }
 
 /** What operators want of a host; nothing special unless they said so. */
-export const intentOf = (view: Pick<ModelView, 'get'>, hostId: HostId): HostIntent =>
+export const intentOf = (view: Pick<CatalogView, 'get'>, hostId: HostId): HostIntent =>
   view.get(hostIntentRecords.key(hostId)) ?? { hostId, labels: {}, cordoned: false };
 
 /** A host leaves the mesh for good. Unless forced, only one that was drained and has got nothing since. */
-export function removeHost(command: CommandOf<'host.remove'>, view: ModelView, context: ModelContext): Verdict {
+export function removeHost(command: CommandOf<'host.remove'>, view: CatalogView, context: DecideContext): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
   if (intentOf(view, command.hostId).drainedAt === undefined && command.force !== true) {

@@ -2,8 +2,8 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Eviction, MemberRecord } from '../../../protocol/schemas/member.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -11,11 +11,11 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { evictionRecords, memberRecords } from '../records.ts';
 
-const isEvicted = (view: ModelView, hostId: string): boolean =>
+const isEvicted = (view: CatalogView, hostId: string): boolean =>
   view.get(evictionRecords.key(hostId as HostId)) !== undefined;
 
 /** The member if it belongs to the mesh, or why it does not. */
-export function activeMember(view: ModelView, hostId: HostId): { ok: true; member: MemberRecord } | Refused {
+export function activeMember(view: CatalogView, hostId: HostId): { ok: true; member: MemberRecord } | Refused {
   const member = view.get(memberRecords.key(hostId));
   const fieldErrors = [{ pointer: '/hostId', detail: 'not a member' }];
   if (member === undefined) return refuse('not-found', `No host ${hostId} has joined this mesh.`, fieldErrors);
@@ -29,8 +29,8 @@ export function activeMember(view: ModelView, hostId: HostId): { ok: true; membe
 /** Shuts a host out of the mesh for good. The last member can't be evicted: nobody would be left to ask. */
 export function evictMember(
   command: Pick<CommandOf<'member.evict'>, 'hostId' | 'reason'>,
-  view: ModelView,
-  context: ModelContext,
+  view: CatalogView,
+  context: DecideContext,
 ): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;

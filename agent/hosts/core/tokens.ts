@@ -3,8 +3,8 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Token, TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   refuse,
   timestamp,
   type Verdict,
@@ -16,7 +16,7 @@ import { tokenRecords } from '../records.ts';
 export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token => token;
 
 /** Records a new join token. The shell makes the secret and adds the full token to the answer, once. */
-export function createToken(command: CommandOf<'token.create'>, view: ModelView, context: ModelContext): Verdict {
+export function createToken(command: CommandOf<'token.create'>, view: CatalogView, context: DecideContext): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
   const stale = staleTokens(view, context.nowMs);
   if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
@@ -38,7 +38,7 @@ export function createToken(command: CommandOf<'token.create'>, view: ModelView,
 }
 
 /** Deletions of tokens that expired long ago: nobody asks about them any more. */
-function staleTokens(view: ModelView, nowMs: number): Write[] {
+function staleTokens(view: CatalogView, nowMs: number): Write[] {
   const expiredBefore = new Date(nowMs - limits.operationRetentionMs).toISOString();
   return view
     .list(tokenRecords.prefix())
@@ -47,7 +47,7 @@ function staleTokens(view: ModelView, nowMs: number): Write[] {
 }
 
 /** Makes a join token useless. Hosts that joined with it stay members. Revoking twice changes nothing. */
-export function revokeToken(command: CommandOf<'token.revoke'>, view: ModelView): Verdict {
+export function revokeToken(command: CommandOf<'token.revoke'>, view: CatalogView): Verdict {
   const key = tokenRecords.key(command.tokenId);
   const before = view.get(key);
   if (before === undefined) return refuse('not-found', `There is no join token ${command.tokenId}.`);

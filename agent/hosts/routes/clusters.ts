@@ -5,7 +5,7 @@ import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ cluster: Name });
@@ -23,7 +23,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
         description: 'Without `default`, which is all hosts and has no record.',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Cluster) }),
+        response: responses({ 200: pageOf(Cluster) }),
       },
     },
     (request) =>
@@ -38,7 +38,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
     '/v1/clusters/:cluster',
     {
       config: requires('read', 'cluster'),
-      schema: { operationId: 'getCluster', tags, params, response: answers({ 200: ref(Cluster) }) },
+      schema: { operationId: 'getCluster', tags, params, response: responses({ 200: ref(Cluster) }) },
     },
     (request, reply) => {
       const { cluster } = request.params;
@@ -55,7 +55,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
         tags,
         params,
         body: ref(ClusterChange),
-        response: answers({ 200: ref(Cluster), 201: ref(Cluster) }),
+        response: responses({ 200: ref(Cluster), 201: ref(Cluster) }),
       },
     },
     async (request, reply) => {
@@ -77,7 +77,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
         description: 'Refused while something is deployed in it.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

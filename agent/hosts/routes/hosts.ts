@@ -5,7 +5,7 @@ import { ListChanges } from '../../http/list-changes.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, pageOrChangesOf, pageQuery, query, ref, sinceQuery } from '../../http/schemas.ts';
+import { pageOrChangesOf, pageQuery, query, ref, responses, sinceQuery } from '../../http/schemas.ts';
 import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({
@@ -31,7 +31,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
         operationId: 'listHosts',
         tags,
         querystring: query({ ...pageQuery, ...sinceQuery }),
-        response: answers({ 200: pageOrChangesOf(Host) }),
+        response: responses({ 200: pageOrChangesOf(Host) }),
       },
     },
     (request) =>
@@ -44,7 +44,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
     '/v1/hosts/:host',
     {
       config: requires('read', 'host'),
-      schema: { operationId: 'getHost', tags, params, response: answers({ 200: ref(Host) }) },
+      schema: { operationId: 'getHost', tags, params, response: responses({ 200: ref(Host) }) },
     },
     (request) => find(context, request.params.host),
   );
@@ -59,7 +59,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
         tags,
         params,
         body: ref(HostChange),
-        response: answers({ 200: ref(Host) }),
+        response: responses({ 200: ref(Host) }),
       },
     },
     async (request, reply) => {

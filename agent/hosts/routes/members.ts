@@ -6,7 +6,7 @@ import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ member: HostIdSchema });
@@ -21,7 +21,7 @@ export const memberRoutes: Routes<HostsPlatform> = (app, { platform }) => {
         operationId: 'listMembers',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Member) }),
+        response: responses({ 200: pageOf(Member) }),
       },
     },
     (request) => pageOfItems(platform.members(), ({ hostId }) => hostId, request.query),
@@ -37,7 +37,7 @@ export const memberRoutes: Routes<HostsPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(EvictRequest),
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

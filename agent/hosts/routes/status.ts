@@ -4,7 +4,7 @@ import { Mesh } from '../../../protocol/schemas/member.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import { publicRoute, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, ref } from '../../http/schemas.ts';
+import { ref, responses } from '../../http/schemas.ts';
 import type { HostsPlatform } from '../api.ts';
 
 const status = Type.Object({ status: Type.Literal('ok') });
@@ -15,7 +15,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/v1',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getMesh', tags: ['mesh'], response: answers({ 200: ref(Mesh) }) },
+      schema: { operationId: 'getMesh', tags: ['mesh'], response: responses({ 200: ref(Mesh) }) },
     },
     (): Mesh => ({
       meshId: platform.meshId,
@@ -31,7 +31,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/livez',
     {
       config: publicRoute,
-      schema: { operationId: 'isLive', tags: ['mesh'], security: [], response: answers({ 200: status }) },
+      schema: { operationId: 'isLive', tags: ['mesh'], security: [], response: responses({ 200: status }) },
     },
     () => ({ status: 'ok' }),
   );
@@ -40,7 +40,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/readyz',
     {
       config: publicRoute,
-      schema: { operationId: 'isReady', tags: ['mesh'], security: [], response: answers({ 200: status }) },
+      schema: { operationId: 'isReady', tags: ['mesh'], security: [], response: responses({ 200: status }) },
     },
     () => {
       const { ready, reason } = platform.readiness();
@@ -53,7 +53,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/v1/openapi.json',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getOpenApi', tags: ['mesh'], response: answers({ 200: {} }) },
+      schema: { operationId: 'getOpenApi', tags: ['mesh'], response: responses({ 200: {} }) },
     },
     () => app.swagger(),
   );

@@ -5,7 +5,7 @@ import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { HostsPlatform } from '../api.ts';
 
 const params = Type.Object({ token: TokenIdSchema });
@@ -21,7 +21,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
         operationId: 'listTokens',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Token) }),
+        response: responses({ 200: pageOf(Token) }),
       },
     },
     (request) => pageOfItems(platform.tokens(), ({ id }) => id, request.query),
@@ -36,7 +36,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
         description: 'The answer holds the token itself, this once.',
         tags,
         body: ref(TokenRequest),
-        response: answers({ 201: ref(CreatedToken) }),
+        response: responses({ 201: ref(CreatedToken) }),
       },
     },
     async (request, reply) => {
@@ -54,7 +54,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
         description: 'Hosts that joined with it stay members.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

@@ -3,14 +3,14 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../../protocol/schemas/operation.ts';
 import { readOperation } from '../../apps/core/operations.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { manifestRecords } from '../records.ts';
 
 /** Brings an image to hosts. */
-export function preheat(command: CommandOf<'image.preheat'>, view: ModelView, context: ModelContext): Verdict {
+export function preheat(command: CommandOf<'image.preheat'>, view: CatalogView, context: DecideContext): Verdict {
   const { repository, digest, image: reference, hosts } = command;
   if (view.get(manifestRecords.key(repository, digest)) === undefined) {
     const fieldErrors = [{ pointer: '/image', detail: 'no such image' }];
@@ -20,15 +20,18 @@ export function preheat(command: CommandOf<'image.preheat'>, view: ModelView, co
 }
 
 /** Has hosts check the blobs they store. */
-export const verify = ({ hosts }: CommandOf<'image.verify'>, view: ModelView, context: ModelContext): Verdict =>
+export const verify = ({ hosts }: CommandOf<'image.verify'>, view: CatalogView, context: DecideContext): Verdict =>
   start({ kind: 'verify', hosts }, view, context);
 
 /** Has hosts drop the blobs that nothing needs. */
-export const collect = ({ hosts, graceMs }: CommandOf<'image.gc'>, view: ModelView, context: ModelContext): Verdict =>
-  start({ kind: 'collect', hosts, ...(graceMs === undefined ? {} : { graceMs }) }, view, context);
+export const collect = (
+  { hosts, graceMs }: CommandOf<'image.gc'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict => start({ kind: 'collect', hosts, ...(graceMs === undefined ? {} : { graceMs }) }, view, context);
 
 /** Asks for the end of a running operation on images. Asked again, nothing changes. */
-export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: ModelView): Verdict {
+export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readOperation(view, command.operationId);
   if (before === undefined || !isImageOperation(before)) {
@@ -43,7 +46,7 @@ export function cancelImageOperation(command: CommandOf<'image-operation.cancel'
 type Asked = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
 
 /** A running operation that does the same is joined: the request is answered with it, and nothing is written. */
-function start(wish: Asked, view: ModelView, context: ModelContext): Verdict {
+function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict {
   const hosts = [...new Set(wish.hosts)].sort(compareText);
   for (const hostId of hosts) {
     const member = activeMember(view, hostId);
@@ -73,7 +76,7 @@ function start(wish: Asked, view: ModelView, context: ModelContext): Verdict {
 }
 
 /** Those that have not ended, oldest first. */
-export const runningImageOperations = (view: Pick<ModelView, 'list'>): readonly ImageOperationRecord[] =>
+export const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonly ImageOperationRecord[] =>
   view
     .list(operationRecords.prefix())
     .flatMap(({ value }) => (isImageOperation(value) && value.state === 'running' ? [value] : []));

@@ -1,10 +1,10 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ImageSettings } from '../../../protocol/schemas/image.ts';
-import { type ModelContext, type ModelView, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { imageSettingsRecord } from '../records.ts';
 
 /** Sets bounds for moving layers; what is left out stays, null lifts a bound. */
-export function setImages(command: CommandOf<'images.set'>, view: ModelView, context: ModelContext): Verdict {
+export function setImages(command: CommandOf<'images.set'>, view: CatalogView, context: DecideContext): Verdict {
   const key = imageSettingsRecord.key();
   const { kind: _kind, ...changes } = command;
   const { updatedAt: _at, ...before } = view.get(key) ?? { updatedAt: '' };

@@ -5,7 +5,7 @@ import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.
 import { isImageOperation } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { appRecords, versionRecords } from '../../apps/records.ts';
-import type { ModelView } from '../../catalog/core/verdict.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { digestsOf } from '../../runtime/core/image-digests.ts';
 
@@ -13,7 +13,7 @@ import { digestsOf } from '../../runtime/core/image-digests.ts';
 const PREHEATED_MS = 24 * 3_600_000;
 
 /** Images that hosts should have at hand: of versions that are deployed, of the one before each, and what was just preheated. */
-export function neededOnHosts(view: Pick<ModelView, 'list'>, nowMs: number): ReadonlySet<Digest> {
+export function neededOnHosts(view: Pick<CatalogView, 'list'>, nowMs: number): ReadonlySet<Digest> {
   const wanted = new Set(
     view
       .list(appRecords.prefix())
@@ -39,7 +39,7 @@ const versionsOf = ({ version, rollout, reached = [] }: Deployment): readonly nu
 ];
 
 /** App versions that run by a digest of a repository: `app "group/app", version 3` by digest. The last one of each. */
-export function usersOf(view: ModelView, repository: string): ReadonlyMap<Digest, string> {
+export function usersOf(view: CatalogView, repository: string): ReadonlyMap<Digest, string> {
   const users = new Map<Digest, string>();
   for (const { value } of view.list(versionRecords.prefix())) {
     const digest = digestUsed(value, repository);

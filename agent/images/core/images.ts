@@ -1,8 +1,8 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   refuse,
   timestamp,
   type Verdict,
@@ -25,7 +25,7 @@ const RENEWED_MS = 30 * 60_000;
  * Writes the record of a manifest whose bytes and blobs the mesh has, and sets a tag to it if one is named. Nothing is written
  * for what is there already.
  */
-export function pushImage(command: CommandOf<'image.push'>, view: ModelView, context: ModelContext): Verdict {
+export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, context: DecideContext): Verdict {
   const { repository, tag, manifest: facts } = command;
   const key = manifestRecords.key(repository, facts.digest);
   const before = view.get(key);
@@ -40,7 +40,7 @@ export function pushImage(command: CommandOf<'image.push'>, view: ModelView, con
   return { ok: true, writes: [...writes, ...set.writes], body: {}, primaryKey: tagRecords.key(repository, tag) };
 }
 
-const newManifest = ({ repository, manifest }: CommandOf<'image.push'>, context: ModelContext): ManifestRecord => ({
+const newManifest = ({ repository, manifest }: CommandOf<'image.push'>, context: DecideContext): ManifestRecord => ({
   repository,
   ...manifest,
   pushedAt: timestamp(context),
@@ -48,7 +48,7 @@ const newManifest = ({ repository, manifest }: CommandOf<'image.push'>, context:
   pushedTo: context.acceptedBy,
 });
 
-function renewed(before: ManifestRecord, context: ModelContext): ManifestRecord {
+function renewed(before: ManifestRecord, context: DecideContext): ManifestRecord {
   const { unneededSince, ...rest } = before;
   const isOld = context.nowMs - Date.parse(before.pushedAt) > RENEWED_MS;
   if (isOld) return { ...rest, pushedAt: timestamp(context) };
@@ -56,7 +56,7 @@ function renewed(before: ManifestRecord, context: ModelContext): ManifestRecord 
 }
 
 /** Deletes a manifest with all its tags, unless something needs it; by force also then. */
-export function deleteImage(command: CommandOf<'image.delete'>, view: ModelView): Verdict {
+export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogView): Verdict {
   const { repository, digest } = command;
   const key = manifestRecords.key(repository, digest);
   if (view.get(key) === undefined) {

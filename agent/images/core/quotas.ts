@@ -2,8 +2,8 @@ import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../../protocol/schemas/image.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -16,7 +16,7 @@ import { blobsOf, sizeOfDifferent } from './sizes.ts';
 const NAMESPACES_MAX = 1_000;
 
 /** Sets or lifts the quota of a namespace. */
-export function putNamespace(command: CommandOf<'namespace.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = namespaceRecords.key(command.namespace);
   if (upstreamOf(`${command.namespace}/any`) !== undefined) {
     const fault = { pointer: '/namespace', detail: 'names another registry' };
@@ -48,7 +48,7 @@ export const countedIn = (namespace: string, manifests: readonly ManifestRecord[
  * much. Stewards of two repositories judge at the same time, so a quota may be passed by what is pushed at that moment.
  * Images of other registries have none: they are copies that can go.
  */
-export function quotaFault(repository: string, manifest: ManifestFacts, view: ModelView): Refused | undefined {
+export function quotaFault(repository: string, manifest: ManifestFacts, view: CatalogView): Refused | undefined {
   if (upstreamOf(repository) !== undefined) return undefined;
   const namespace = namespaceOf(repository);
   const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;

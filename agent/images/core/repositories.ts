@@ -1,6 +1,6 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
 import { usersOf } from './image-use.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
@@ -10,7 +10,11 @@ const REPOSITORIES_MAX = 10_000;
 const DELETED_CHARS_MAX = 192 * 1_024;
 
 /** Says what people want of a repository; what is left out stays, null takes the retention rules away. */
-export function putRepository(command: CommandOf<'repository.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putRepository(
+  command: CommandOf<'repository.put'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
   const key = repositoryRecords.key(command.repository);
   const before = view.get(key);
   if (before === undefined && view.list(repositoryRecords.prefix()).length >= REPOSITORIES_MAX) {
@@ -28,7 +32,7 @@ export function putRepository(command: CommandOf<'repository.put'>, view: ModelV
 }
 
 /** Deletes a repository with all its tags and manifests, unless an app version runs one of them; by force also then. */
-export function deleteRepository(command: CommandOf<'repository.delete'>, view: ModelView): Verdict {
+export function deleteRepository(command: CommandOf<'repository.delete'>, view: CatalogView): Verdict {
   const { repository: name } = command;
   const key = repositoryRecords.key(name);
   const record = view.get(key);

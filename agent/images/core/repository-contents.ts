@@ -1,9 +1,9 @@
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
-import type { ModelView } from '../../catalog/core/verdict.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { manifestRecords, tagRecords } from '../records.ts';
 
-type Records = Pick<ModelView, 'list'>;
+type Records = Pick<CatalogView, 'list'>;
 
 /** Returns the tags of one repository in lexical order, without those of nested repositories. */
 export const tagsOf = (records: Records, repository: string): readonly TagRecord[] =>

@@ -4,8 +4,8 @@ import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import {
-  type ModelContext,
-  type ModelView,
+  type CatalogView,
+  type DecideContext,
   type Refused,
   refuse,
   timestamp,
@@ -24,8 +24,8 @@ import { reachedFrom } from './sizes.ts';
 export function setTag(
   names: { readonly repository: string; readonly tag: string },
   manifest: Pick<ManifestFacts, 'digest' | 'manifests'>,
-  view: ModelView,
-  context: ModelContext,
+  view: CatalogView,
+  context: DecideContext,
 ): { readonly ok: true; readonly writes: readonly Write[] } | Refused {
   const { repository, tag } = names;
   const { digest } = manifest;
@@ -56,7 +56,7 @@ const historyAfter = ({ digest, pushedAt, pushedBy, history }: TagRecord): TagRe
   [{ digest, pushedAt, pushedBy }, ...history].slice(0, limits.tagHistory);
 
 /** Takes a tag away; the manifest stays until nothing needs it. */
-export function untagImage(command: CommandOf<'image.untag'>, view: ModelView, context: ModelContext): Verdict {
+export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView, context: DecideContext): Verdict {
   const key = tagRecords.key(command.repository, command.tag);
   const digest = view.get(key)?.digest;
   if (digest === undefined) {
@@ -77,8 +77,8 @@ function abandon(
   { repository, tag }: { readonly repository: string; readonly tag: string },
   digest: Digest,
   others: readonly Digest[],
-  view: ModelView,
-  context: ModelContext,
+  view: CatalogView,
+  context: DecideContext,
 ): readonly Write[] {
   if (upstreamOf(repository) !== undefined) return [];
   const manifests = new Map(manifestsOf(view, repository).map((manifest) => [manifest.digest, manifest]));

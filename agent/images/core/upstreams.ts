@@ -2,7 +2,7 @@ import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Upstream, UpstreamRecord } from '../../../protocol/schemas/image.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { upstreamRecords } from '../records.ts';
 
 /** An upstream as people see it: the password, sealed as it is, stays inside. */
@@ -12,7 +12,7 @@ export const upstreamView = ({ sealedPassword, ...shown }: UpstreamRecord): Upst
 });
 
 /** Says how to reach another registry; what is left out stays, null takes it away. */
-export function putUpstream(command: CommandOf<'upstream.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogView, context: DecideContext): Verdict {
   const { host } = command;
   const known = upstreamOf(`${host}/image`)?.host;
   if (known !== host) {
@@ -54,7 +54,7 @@ const next = <T>(change: T | null | undefined, before: T | undefined): T | undef
   change === undefined ? before : (change ?? undefined);
 
 /** Forgets the address and the login of a registry. Its images can still be pulled if it asks for neither. */
-export function deleteUpstream(command: CommandOf<'upstream.delete'>, view: ModelView): Verdict {
+export function deleteUpstream(command: CommandOf<'upstream.delete'>, view: CatalogView): Verdict {
   const key = upstreamRecords.key(command.host);
   const upstream = view.get(key);
   if (upstream === undefined) {

@@ -4,7 +4,7 @@ import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 const tags = ['images'];
@@ -14,7 +14,7 @@ export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) =
     '/v1/image-settings',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getImageSettings', tags, response: answers({ 200: ref(ImageSettings) }) },
+      schema: { operationId: 'getImageSettings', tags, response: responses({ 200: ref(ImageSettings) }) },
     },
     () => platform.images.settings(),
   );
@@ -28,7 +28,7 @@ export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) =
         description: 'How fast each host may move layers. Holds at once, also for what is under way.',
         tags,
         body: ref(ImageSettingsChange),
-        response: answers({ 200: ref(ImageSettings) }),
+        response: responses({ 200: ref(ImageSettings) }),
       },
     },
     async (request, reply) => {
@@ -46,7 +46,7 @@ export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) =
         description: 'What the blob stores of the hosts take, as each last said.',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(HostImageUsage) }),
+        response: responses({ 200: pageOf(HostImageUsage) }),
       },
     },
     (request) => {

@@ -4,7 +4,7 @@ import { Operation } from '../../../protocol/schemas/operation.ts';
 import { resolveImage } from '../../apps/routes/resolve-image.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, ref } from '../../http/schemas.ts';
+import { ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { chosenHosts } from './chosen-hosts.ts';
@@ -22,7 +22,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         description: 'Brings what an image stands for now to hosts, before something runs it there.',
         tags,
         body: ref(PreheatRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     async (request, reply) => {
@@ -50,7 +50,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
           'Hosts read all blobs they store and compare them with their digests; broken ones are fetched anew.',
         tags,
         body: ref(VerifyRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {
@@ -67,7 +67,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         operationId: 'collectImages',
         tags,
         body: ref(CollectRequest),
-        response: answers({ 202: ref(Operation) }),
+        response: responses({ 202: ref(Operation) }),
       },
     },
     (request, reply) => {

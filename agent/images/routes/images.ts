@@ -6,7 +6,7 @@ import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, force, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { force, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { findRepository } from './repositories.ts';
 
@@ -35,7 +35,7 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params: inRepository,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Image) }),
+        response: responses({ 200: pageOf(Image) }),
       },
     },
     (request) => {
@@ -49,7 +49,7 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
     `${path}/:reference`,
     {
       config: requires('read', 'namespace'),
-      schema: { operationId: 'getImage', tags, params, response: answers({ 200: ref(ImageDetail) }) },
+      schema: { operationId: 'getImage', tags, params, response: responses({ 200: ref(ImageDetail) }) },
     },
     (request) => find(context, request.params),
   );
@@ -65,7 +65,7 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(BlobLocation) }),
+        response: responses({ 200: pageOf(BlobLocation) }),
       },
     },
     async (request) => {
@@ -88,7 +88,7 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params,
         querystring: query(force),
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

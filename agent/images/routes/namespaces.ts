@@ -5,7 +5,7 @@ import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ namespace: NamespaceName });
@@ -23,7 +23,7 @@ export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
         description: "First components of the names of the mesh's own repositories.",
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Namespace) }),
+        response: responses({ 200: pageOf(Namespace) }),
       },
     },
     (request) => pageOfItems(platform.images.namespaces(), ({ name }) => name, request.query),
@@ -38,7 +38,7 @@ export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params,
         body: ref(NamespaceChange),
-        response: answers({ 200: ref(Namespace), 201: ref(Namespace) }),
+        response: responses({ 200: ref(Namespace), 201: ref(Namespace) }),
       },
     },
     async (request, reply) => {

@@ -6,7 +6,7 @@ import { noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, force, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { force, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ repository: RepositoryName });
@@ -33,7 +33,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
             }),
           ),
         }),
-        response: answers({ 200: pageOf(Repository) }),
+        response: responses({ 200: pageOf(Repository) }),
       },
     },
     (request) => {
@@ -52,7 +52,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
         description: "Slashes of a repository's name are written %2F.",
         tags,
         params,
-        response: answers({ 200: ref(Repository) }),
+        response: responses({ 200: ref(Repository) }),
       },
     },
     (request) => findRepository(context, request.params.repository),
@@ -68,7 +68,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params,
         body: ref(RepositoryChange),
-        response: answers({ 200: ref(Repository) }),
+        response: responses({ 200: ref(Repository) }),
       },
     },
     async (request, reply) => {
@@ -89,7 +89,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
         tags,
         params,
         querystring: query(force),
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {

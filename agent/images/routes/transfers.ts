@@ -4,7 +4,7 @@ import type { EventStream } from '../../http/event-stream.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, eventStream, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { eventStream, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { TransferFeed } from './transfer-feed.ts';
 
@@ -25,7 +25,7 @@ export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams 
         description: 'Blobs that are on their way to a host now. Hosts that do not answer are left out.',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Transfer) }),
+        response: responses({ 200: pageOf(Transfer) }),
       },
     },
     async (request) => pageOfItems(await platform.images.transfers(), keyOf, request.query),
@@ -41,12 +41,12 @@ export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams 
           'Server-sent events: `transfers` with the transfers of that moment (the first 200 of `total`) now, and when ' +
           'they have changed, at most once a second. Hosts are asked once a second for all who watch, and not when nobody does.',
         tags,
-        response: answers({
+        response: responses({
           200: eventStream({ transfers: Type.Object({ items: Type.Array(ref(Transfer)), total: Type.Integer() }) }),
         }),
       },
     },
-    (_request, reply) => streams.answer(reply, (stream) => follow(feed, stream)),
+    (_request, reply) => streams.sendEvents(reply, (stream) => follow(feed, stream)),
   );
 };
 

@@ -5,7 +5,7 @@ import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 const params = Type.Object({ host: RegistryHost });
@@ -22,7 +22,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         description: 'Registries with an address or a login of their own; any other is asked at its name without one.',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(Upstream) }),
+        response: responses({ 200: pageOf(Upstream) }),
       },
     },
     (request) => pageOfItems(platform.images.upstreams(), ({ host }) => host, request.query),
@@ -38,7 +38,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         tags,
         params,
         body: ref(UpstreamChange),
-        response: answers({ 200: ref(Upstream), 201: ref(Upstream) }),
+        response: responses({ 200: ref(Upstream), 201: ref(Upstream) }),
       },
     },
     async (request, reply) => {
@@ -59,7 +59,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         description: 'Forgets the address and the login; what was pulled stays.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {
@@ -69,5 +69,5 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   );
 
   const sealOrNull = (password: string | null, host: string): string | null =>
-    password === null ? null : platform.images.seal(password, host);
+    password === null ? null : platform.images.encrypt(password, host);
 };

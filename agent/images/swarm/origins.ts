@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/image-reference.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
-import type { Sealing } from '../../catalog/sealing.ts';
+import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import { upstreamRecords } from '../records.ts';
 import type { UpstreamAccess } from '../upstream/upstream.ts';
 
@@ -11,11 +11,11 @@ const HUB_URL = 'https://registry-1.docker.io';
 /** Where other registries are and who the mesh is there. A password is opened here, by the host that fetches, and nowhere else. */
 export class Origins {
   readonly #catalog: Pick<Catalog, 'get'>;
-  readonly #sealing: Sealing;
+  readonly #cipher: SecretCipher;
 
-  constructor(catalog: Pick<Catalog, 'get'>, sealing: Sealing) {
+  constructor(catalog: Pick<Catalog, 'get'>, cipher: SecretCipher) {
     this.#catalog = catalog;
-    this.#sealing = sealing;
+    this.#cipher = cipher;
   }
 
   /**
@@ -30,7 +30,7 @@ export class Origins {
     if (record?.username === undefined || record.sealedPassword === undefined) {
       return { access: { url, login: undefined }, name };
     }
-    const password = this.#sealing.open(record.sealedPassword, name.host);
+    const password = this.#cipher.decrypt(record.sealedPassword, name.host);
     return { access: { url, login: { username: record.username, password } }, name };
   }
 }

@@ -1,14 +1,18 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
-import { type ModelContext, type ModelView, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { logForwardRecords } from '../records.ts';
 
 /** What the header's value is sealed for. */
 export const forwardPurpose = (name: string): string => `log forward ${name}`;
 
 /** Says where logs go; what is left out stays, null takes it away. */
-export function putLogForward(command: CommandOf<'log-forward.put'>, view: ModelView, context: ModelContext): Verdict {
+export function putLogForward(
+  command: CommandOf<'log-forward.put'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
   const key = logForwardRecords.key(command.forward);
   const before = view.get(key);
   if (before === undefined && view.list(logForwardRecords.prefix()).length >= logForwardLimits.forwards) {
@@ -48,7 +52,7 @@ export function putLogForward(command: CommandOf<'log-forward.put'>, view: Model
 }
 
 /** Ends it; what waits on hosts is thrown away. */
-export function deleteLogForward(command: CommandOf<'log-forward.delete'>, view: ModelView): Verdict {
+export function deleteLogForward(command: CommandOf<'log-forward.delete'>, view: CatalogView): Verdict {
   const key = logForwardRecords.key(command.forward);
   const forward = view.get(key);
   if (forward === undefined) return refuse('not-found', `Logs are not forwarded to "${command.forward}".`);

@@ -4,7 +4,7 @@ import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts'
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import type { LogRecord } from '../../../protocol/schemas/logs.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
-import type { Sealing } from '../../catalog/sealing.ts';
+import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
@@ -31,7 +31,7 @@ export interface LogForwardingParts {
   readonly collectors: Collectors;
   readonly folder: Folder;
   readonly store: Store;
-  readonly sealing: Pick<Sealing, 'open'>;
+  readonly cipher: Pick<SecretCipher, 'decrypt'>;
   readonly clock: Clock;
   readonly log: Log;
   readonly hostName: string;
@@ -128,11 +128,11 @@ export class LogForwarding {
   }
 
   #open({ name, url, verify, caPem, headerName, sealedHeader }: LogForwardRecord): Collector {
-    const { collectors, sealing } = this.#parts;
+    const { collectors, cipher } = this.#parts;
     const header =
       headerName === undefined || sealedHeader === undefined
         ? {}
-        : { header: { name: headerName, value: sealing.open(sealedHeader, forwardPurpose(name)) } };
+        : { header: { name: headerName, value: cipher.decrypt(sealedHeader, forwardPurpose(name)) } };
     return collectors.open({ url, verify, ...(caPem === undefined ? {} : { caPem }), ...header });
   }
 

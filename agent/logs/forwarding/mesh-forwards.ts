@@ -5,7 +5,7 @@ import { Name } from '../../../protocol/schemas/common.ts';
 import { type LogForward, LogForwardState, logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
-import type { Sealing } from '../../catalog/sealing.ts';
+import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import { askAll } from '../../hosts/ask-all.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Transport } from '../../mesh/transport.ts';
@@ -26,7 +26,7 @@ export interface MeshForwardsParts {
   readonly catalog: Pick<Catalog, 'list'>;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly own: LogForwarding;
-  readonly sealing: Pick<Sealing, 'seal'>;
+  readonly cipher: Pick<SecretCipher, 'encrypt'>;
 }
 
 /** Where logs go, and how far each host is: hosts are asked when somebody wants to know. */
@@ -62,8 +62,8 @@ export class MeshForwards implements ForwardPlatform {
     return this.#parts.catalog.list(logForwardRecords.prefix()).map(({ value }) => value.name);
   }
 
-  seal(headerValue: string, name: string): string {
-    return this.#parts.sealing.seal(headerValue, forwardPurpose(name));
+  encrypt(headerValue: string, name: string): string {
+    return this.#parts.cipher.encrypt(headerValue, forwardPurpose(name));
   }
 
   async #stateOf(hostId: HostId): Promise<State> {

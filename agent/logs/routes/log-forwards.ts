@@ -7,7 +7,7 @@ import { actorOf, noSuch, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { LogsPlatform } from '../api.ts';
 
 const params = Type.Object({ forward: Name });
@@ -27,7 +27,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
           'Places that logs are forwarded to, and how far each host is. Hosts that do not answer within 1.5 s are named.',
         tags,
         querystring: query(pageQuery),
-        response: answers({ 200: pageOf(LogForward) }),
+        response: responses({ 200: pageOf(LogForward) }),
       },
     },
     async (request) => {
@@ -40,7 +40,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
     '/v1/log-forwards/:forward',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getLogForward', tags, params, response: answers({ 200: ref(LogForward) }) },
+      schema: { operationId: 'getLogForward', tags, params, response: responses({ 200: ref(LogForward) }) },
     },
     async (request) => {
       const { forward } = request.params;
@@ -62,7 +62,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
         tags,
         params,
         body: ref(LogForwardChange),
-        response: answers({ 200: ref(LogForward), 201: ref(LogForward) }),
+        response: responses({ 200: ref(LogForward), 201: ref(LogForward) }),
       },
     },
     async (request, reply) => {
@@ -88,7 +88,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
         description: 'What waits for the collector is thrown away.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {
@@ -98,7 +98,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
   );
 
   const sealOrNull = (value: string | null, name: string): string | null =>
-    value === null ? null : platform.forwards.seal(value, name);
+    value === null ? null : platform.forwards.encrypt(value, name);
 };
 
 const find = async ({ platform }: RouteContext<LogsPlatform>, wanted: string) =>

@@ -7,17 +7,17 @@ import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schem
 import { parseDuration } from '../../../protocol/units.ts';
 import { noSuch } from '../../http/command.ts';
 import { eventText, HEARTBEAT_MS } from '../../http/event-stream.ts';
-import { momentOf } from '../../http/moment.ts';
 import { requires } from '../../http/permission.ts';
+import { resolveTime } from '../../http/resolve-time.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
-import { answers, containerParams, eventStream, query, ref } from '../../http/schemas.ts';
+import { containerParams, eventStream, query, ref, responses } from '../../http/schemas.ts';
 import type { LogsPlatform } from '../api.ts';
 
 const tags = ['logs'];
 const description =
   'Lines oldest first, one JSON object a line. With `follow=true` server-sent events `line` and `missing`, which go on with what is ' +
   'written; `end` when nothing more can come. A client that reads slowly slows the reading of the log, and loses nothing.';
-const response = answers({
+const response = responses({
   200: {
     description: 'The log',
     content: {
@@ -92,8 +92,8 @@ function send({ platform, streams }: RouteContext<LogsPlatform>, reply: FastifyR
   const wish = wishOf(asked, reply);
   const read = (signal: AbortSignal) => platform.logs(of, wish, signal);
   return wish.follow
-    ? streams.answerText(reply, 'text/event-stream', (signal) => asEvents(read(signal), signal))
-    : streams.answerText(reply, 'application/x-ndjson', (signal) => asLines(read(signal)));
+    ? streams.sendText(reply, 'text/event-stream', (signal) => asEvents(read(signal), signal))
+    : streams.sendText(reply, 'application/x-ndjson', (signal) => asLines(read(signal)));
 }
 
 /** Those who keep it are asked first, so that nothing kept is a problem document. */
@@ -110,7 +110,7 @@ async function sendPrevious(
   }
   const gone = new AbortController();
   const entries = await platform.previousLogs(of, wishOf(asked, reply), gone.signal);
-  return streams.answerText(reply, 'application/x-ndjson', (signal) => {
+  return streams.sendText(reply, 'application/x-ndjson', (signal) => {
     signal.addEventListener('abort', () => gone.abort(), { once: true });
     return asLines(entries);
   });
@@ -124,8 +124,8 @@ function wishOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { req
     ...(request.actor?.role === 'guest' ? { isGuest: true } : {}),
     ...(agoMs === undefined ? {} : { agoMs }),
     follow: follow === 'true',
-    ...(since === undefined ? {} : { since: momentOf(since, nowMs) }),
-    ...(until === undefined ? {} : { until: momentOf(until, nowMs) }),
+    ...(since === undefined ? {} : { since: resolveTime(since, nowMs) }),
+    ...(until === undefined ? {} : { until: resolveTime(until, nowMs) }),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import type { ShellSettings } from '../../../protocol/schemas/recording.ts';
-import { type ModelContext, type ModelView, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { shellSettingsRecord } from '../records.ts';
 
 /** What holds until somebody says otherwise. */
@@ -13,7 +13,7 @@ export function isRecorded(group: Group | undefined, settings: ShellSettings = s
 }
 
 /** Says how shells are treated where their group says nothing else; what is left out stays. */
-export function setShells(command: CommandOf<'shells.set'>, view: ModelView, context: ModelContext): Verdict {
+export function setShells(command: CommandOf<'shells.set'>, view: CatalogView, context: DecideContext): Verdict {
   const key = shellSettingsRecord.key();
   const before = view.get(key) ?? shellDefaults;
   const settings: ShellSettings = {

@@ -6,7 +6,7 @@ import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, pageOf, pageQuery, query, ref } from '../../http/schemas.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { TerminalPlatform } from '../api.ts';
 
 const params = Type.Object({ recording: ShellIdSchema });
@@ -33,7 +33,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
           container: Type.Optional(Type.String({ maxLength: 200, description: 'id or name' })),
           host: Type.Optional(Type.String({ maxLength: 128, description: 'id or name' })),
         }),
-        response: answers({ 200: Type.Object({ ...pageOf(Recording).properties, missing }) }),
+        response: responses({ 200: Type.Object({ ...pageOf(Recording).properties, missing }) }),
       },
     },
     async (request) => {
@@ -60,7 +60,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
         description: 'The recording itself: asciicast v2, one JSON value a line.',
         tags,
         params,
-        response: answers({
+        response: responses({
           200: {
             description: 'The recording',
             content: { 'application/x-asciicast': { schema: Type.String() } },
@@ -71,7 +71,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
     async (request, reply) => {
       const gone = new AbortController();
       const chunks = await platform.recordings.read(request.params.recording, actorOf(request), gone.signal);
-      return streams.answerText(reply, 'application/x-asciicast', (signal) => {
+      return streams.sendText(reply, 'application/x-asciicast', (signal) => {
         signal.addEventListener('abort', () => gone.abort(), { once: true });
         return asText(chunks);
       });
@@ -87,7 +87,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
         description: 'Refused while the shell is open. Who deleted it is in the timeline.',
         tags,
         params,
-        response: answers({ 204: Type.Null() }),
+        response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {
@@ -100,7 +100,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
     '/v1/shell-settings',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getShellSettings', tags, response: answers({ 200: ref(ShellSettings) }) },
+      schema: { operationId: 'getShellSettings', tags, response: responses({ 200: ref(ShellSettings) }) },
     },
     () => platform.shellSettings(),
   );
@@ -115,7 +115,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
           'Whether shells are recorded where their group says nothing else. Holds for those opened from then on.',
         tags,
         body: ref(ShellSettingsChange),
-        response: answers({ 200: ref(ShellSettings) }),
+        response: responses({ 200: ref(ShellSettings) }),
       },
     },
     async (request, reply) => (await run(platform, request, reply, { kind: 'shells.set', ...request.body })).body,

@@ -13,7 +13,7 @@ import {
 import { actorOf } from '../../http/command.ts';
 import { publicRoute, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
-import { answers, containerParams, pageOf, query, ref } from '../../http/schemas.ts';
+import { containerParams, pageOf, query, ref, responses } from '../../http/schemas.ts';
 import type { TerminalPlatform } from '../api.ts';
 import { bridge } from '../shell-socket.ts';
 
@@ -30,7 +30,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
         description: 'Sessions on the container, those that ended within the last minute too.',
         tags,
         params: containerParams,
-        response: answers({ 200: pageOf(ShellSession) }),
+        response: responses({ 200: pageOf(ShellSession) }),
       },
     },
     async (request) => ({ items: await platform.shells.list(request.params.container, actorOf(request)) }),
@@ -47,7 +47,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
         tags,
         params: containerParams,
         body: ref(ShellRequest),
-        response: answers({ 201: ref(ShellTicket) }),
+        response: responses({ 201: ref(ShellTicket) }),
       },
     },
     async (request, reply) => {
@@ -66,7 +66,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
         tags,
         params: sessionParams,
         body: ref(NoRequest),
-        response: answers({ 201: ref(ShellTicket) }),
+        response: responses({ 201: ref(ShellTicket) }),
       },
     },
     async (request, reply) => {
@@ -84,7 +84,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
         description: 'Hangs up: the process ends.',
         tags,
         params: sessionParams,
-        response: answers({ 200: ref(ShellSession) }),
+        response: responses({ 200: ref(ShellSession) }),
       },
     },
     (request) => platform.shells.close(request.params.container, request.params.session, actorOf(request)),
@@ -109,7 +109,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
         offset: Type.Optional(Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })),
         client: Type.Optional(ShellClient),
       }),
-      response: answers({ 101: { type: 'null' } }),
+      response: responses({ 101: { type: 'null' } }),
     },
     // Before the upgrade, so that a refusal is a problem document.
     preHandler: async (request, reply) => {

@@ -73,7 +73,7 @@ describe('an accepted deploy survives the loss of any one agent right after the 
       const other = mesh.run(
         2,
         { ...deployOf('web', 2), ...standing('1') },
-        { ...context, asked: { image: 'team/api' } },
+        { ...context, originalRequest: { image: 'team/api' } },
       );
       await expect(other).rejects.toMatchObject({ code: 'idempotency-mismatch' });
     });

@@ -356,7 +356,7 @@ describe('an image of another registry', () => {
       mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
       const denied = mesh.settle(pulling(mesh.host(1), name, '1'));
       await expect(denied).rejects.toMatchObject({ code: 'upstream-denied' });
-      const sealedPassword = mesh.host(1).platform.images.seal('secret-7', 'registry.test');
+      const sealedPassword = mesh.host(1).platform.images.encrypt('secret-7', 'registry.test');
       await mesh.run(1, { kind: 'upstream.put', host: 'registry.test', username: 'bot', sealedPassword });
       await mesh.advance(500);
       await mesh.settle(pulling(mesh.host(2), name, '1'));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { credentialRecords } from '../../../agent/access/records.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { openApi } from '../../framework/api-fixture.ts';
-import { GUEST_TOKEN } from '../../framework/fake-platform.ts';
+import { GUEST_TOKEN } from '../../framework/platform-fake.ts';
 
 const asGuest = { authorization: `Bearer ${GUEST_TOKEN}` };
 

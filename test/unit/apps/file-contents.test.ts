@@ -7,7 +7,7 @@ import { rank } from '../../../agent/mesh/core/rendezvous.ts';
 import type { CallHandler } from '../../../agent/mesh/transport.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const content = Buffer.from('port = 80\n');
 const sha256 = createHash('sha256').update(content).digest('hex');

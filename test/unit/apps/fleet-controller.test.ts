@@ -7,7 +7,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import { rank, stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { hostIdOf } from '../../framework/member.ts';
+import { hostIdOf } from '../../framework/catalog-member.ts';
 
 const self = hostIdOf('self');
 

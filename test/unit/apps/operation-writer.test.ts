@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { OperationWriter } from '../../../agent/apps/controller/operation-writer.ts';
 import { appRecords, fileRecords, versionRecords } from '../../../agent/apps/records.ts';
 import { operationRecords } from '../../../agent/catalog/records.ts';
-import type { Happening } from '../../../agent/events/event-recorder.ts';
+import type { NewEvent } from '../../../agent/events/event-recorder.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
 import type { ContainerId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -11,7 +11,7 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Decision } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const opId = (digit: number) => `op_0000000000000000000000000${digit}` as OperationId;
 const ctId = (index: number) => `ct_${String(index).padStart(26, '0')}` as ContainerId;
@@ -71,7 +71,7 @@ function fileOf(content: string) {
 
 async function world(change: { app?: Partial<App>; operation?: Partial<AppOperationRecord> } = {}) {
   const member = new CatalogMember();
-  const told: Happening[] = [];
+  const told: NewEvent[] = [];
   const writer = new OperationWriter({
     catalog: member.catalog,
     clock: member.clock,

@@ -12,7 +12,7 @@ import { HISTORY_PREFIX } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { CatalogMember } from '../../framework/member.ts';
+import { CatalogMember } from '../../framework/catalog-member.ts';
 
 const described = (description: string, group = 'team'): Command => ({ kind: 'group.put', group, description });
 
@@ -36,7 +36,7 @@ function world() {
   ];
   const state = { steward: first, isAnswerLost: false };
   const sent: CommandRequest[] = [];
-  const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { answersRemotely: true });
+  const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { isForwarded: true });
   const call = async (_to: string, _method: string, body: Uint8Array): Promise<Uint8Array> => {
     const request = decodeRequest(body);
     sent.push(request);

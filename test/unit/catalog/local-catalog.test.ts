@@ -3,7 +3,7 @@ import { groupRecords } from '../../../agent/apps/records.ts';
 import type { KeyPrefix, RecordKey } from '../../../agent/catalog/core/record-kind.ts';
 import { idempotencyRecords } from '../../../agent/catalog/records.ts';
 import { evictionRecords } from '../../../agent/hosts/records.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
 

@@ -5,7 +5,7 @@ import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 type Serve = (body: Uint8Array) => Promise<Uint8Array>;
 

@@ -9,11 +9,11 @@ import { memberRecords } from '../../../agent/hosts/records.ts';
 import { tagRecords } from '../../../agent/images/records.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const MiB = 1024 ** 2;
-const here = { answersRemotely: false };
-const there = { answersRemotely: true };
+const here = { isForwarded: false };
+const there = { isForwarded: true };
 const putGroup: Command = { kind: 'group.put', group: 'team' };
 const deploy: Command = {
   kind: 'app.deploy',

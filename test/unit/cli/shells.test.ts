@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { openApi } from '../../framework/api-fixture.ts';
-import { ADMIN_TOKEN } from '../../framework/fake-platform.ts';
 import { shellsOfHost } from '../../framework/memory-shells.ts';
+import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { fakeIo } from './io-fake.ts';
 

@@ -9,7 +9,7 @@ import { createServer } from '../../../agent/http/server.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { accessActions } from '../../../protocol/actions.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
-import { FakePlatform } from '../../framework/fake-platform.ts';
+import { FakePlatform } from '../../framework/platform-fake.ts';
 import { sampleCommands } from './sample-commands.ts';
 
 const allKinds = [...commandKinds, 'member.admit'].sort();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
 import { eventRecords } from '../../../agent/events/records.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
-import { CatalogMember } from '../../framework/member.ts';
+import { CatalogMember } from '../../framework/catalog-member.ts';
 
 function world() {
   const member = new CatalogMember();

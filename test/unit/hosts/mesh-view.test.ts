@@ -3,7 +3,7 @@ import { MeshView } from '../../../agent/hosts/mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords } from '../../../agent/hosts/records.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/host.ts';
-import { CatalogMember, hostIdOf } from '../../framework/member.ts';
+import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const [one, two] = [hostIdOf('one'), hostIdOf('two')];
 

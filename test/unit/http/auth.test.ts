@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../../../protocol/limits.ts';
 import { openApi } from '../../framework/api-fixture.ts';
-import { ADMIN_TOKEN } from '../../framework/fake-platform.ts';
+import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 
 /** Shows that nothing but liveness and readiness is told to somebody without a token, not even what exists. */
 describe('without a valid token', () => {

@@ -3,7 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
 import type { Api } from '../../../agent/http/typed.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
-import { FakePlatform } from '../../framework/fake-platform.ts';
+import { FakePlatform } from '../../framework/platform-fake.ts';
 
 const opened: Api[] = [];
 afterEach(async () => {

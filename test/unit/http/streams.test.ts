@@ -7,7 +7,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type Ask, deploy, openApi } from '../../framework/api-fixture.ts';
-import { ADMIN_TOKEN, FakePlatform } from '../../framework/fake-platform.ts';
+import { ADMIN_TOKEN, FakePlatform } from '../../framework/platform-fake.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -254,7 +254,7 @@ it('a HEAD for a stream leaves none open', async () => {
 it('no stream is begun on a server that stops', () => {
   const streams = new EventStreams(new FakePlatform());
   streams.close();
-  expect(() => streams.answer({ request: {} } as never, () => () => {})).toThrow(
+  expect(() => streams.sendEvents({ request: {} } as never, () => () => {})).toThrow(
     expect.objectContaining({ code: 'not-ready' }),
   );
 });

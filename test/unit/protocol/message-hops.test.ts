@@ -12,7 +12,7 @@ import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
 import { deploy, openApi } from '../../framework/api-fixture.ts';
-import { CatalogMember } from '../../framework/member.ts';
+import { CatalogMember } from '../../framework/catalog-member.ts';
 import { offer } from '../placement/fixtures.ts';
 
 const message = msg('common.lines', { lines: [msg('placement.cores', { count: 2 }), 'text', 7] });

@@ -137,7 +137,7 @@ describe('what an image stands for', () => {
     platform.images.known.set('team/app:v1', { repository: 'team/app', digest: digestOf(2) });
     const again = await post('preheat', { image: 'team/app:v1' }, key);
     expect(again.json()).toEqual(first.json());
-    const [a, b] = platform.commands.map(({ context }) => context.asked);
+    const [a, b] = platform.commands.map(({ context }) => context.originalRequest);
     expect(a).toEqual({ url: '/v1/images/preheat', body: { image: 'team/app:v1' } });
     expect(b).toEqual(a);
   });

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../../../../protocol/limits.ts';
 import type { ManifestFacts } from '../../../../protocol/schemas/image.ts';
 import { openApi } from '../../../framework/api-fixture.ts';
-import type { FakePlatform } from '../../../framework/fake-platform.ts';
 import { hostA } from '../../../framework/model-world.ts';
+import type { FakePlatform } from '../../../framework/platform-fake.ts';
 import { blob, digestOf, factsOf } from '../fixtures.ts';
 
 const one = '/v1/repositories/team%2Fapp';
@@ -133,7 +133,7 @@ describe('namespaces, other registries, bounds and usage', () => {
     expect(made.json()).toMatchObject({ host: 'registry.example:5000', username: 'ann', hasLogin: true });
     const list = await ask({ url: '/v1/upstreams' });
     expect(list.json().items).toMatchObject([{ host: 'registry.example:5000', url: 'http://10.0.0.5:5000' }]);
-    const sealed = platform.images.seal(password, 'registry.example:5000');
+    const sealed = platform.images.encrypt(password, 'registry.example:5000');
     expect(platform.commands[0]?.command).toMatchObject({ kind: 'upstream.put', sealedPassword: sealed });
     expect(JSON.stringify(platform.commands)).not.toContain(password);
     for (const { body } of [made, list]) expect(body).not.toMatch(new RegExp(`${password}|sealed|${sealed}`));

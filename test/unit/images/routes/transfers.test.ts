@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { TransferFeed } from '../../../../agent/images/routes/transfer-feed.ts';
 import type { Transfer } from '../../../../protocol/schemas/image.ts';
 import { openApi } from '../../../framework/api-fixture.ts';
-import { FakePlatform } from '../../../framework/fake-platform.ts';
 import { hostA, hostB } from '../../../framework/model-world.ts';
+import { FakePlatform } from '../../../framework/platform-fake.ts';
 import { waitFor } from '../../../framework/wait.ts';
 import { digestOf } from '../fixtures.ts';
 

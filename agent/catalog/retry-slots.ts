@@ -15,7 +15,7 @@ const REUSE_WITHIN_MS = limits.retryMs - limits.clockAheadMs;
  * nobody can ask for again makes room for the next, so there are as many as requests at once, not as requests (the slots of
  * NFS 4.1, RFC 8881 section 2.10.6.1).
  */
-export class Slots {
+export class RetrySlots {
   readonly #catalog: Pick<Catalog, 'record'>;
   readonly #clock: Pick<Clock, 'nowMs'>;
   /** The one that was used last at the end. */
