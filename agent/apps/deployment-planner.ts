@@ -10,7 +10,7 @@ import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
 import { overlay } from '../catalog/core/overlay.ts';
 import type { Accepted, CatalogView, DecideContext } from '../catalog/core/verdict.ts';
-import { isSettled, type PlacedContainer } from '../hosts/core/actual.ts';
+import { isSettled, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -28,7 +28,7 @@ import { appRecords, groupRecords, versionRecords } from './records.ts';
 export interface DeploymentPlannerParts {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
-  readonly view: Pick<MeshView, 'containersOf' | 'surroundings' | 'host'>;
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'>;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
   readonly commandTable: CommandTable;
   readonly clock: Clock;
@@ -136,7 +136,7 @@ export class DeploymentPlanner {
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
       askedMsAgo: operation === undefined ? undefined : this.#parts.clock.nowMs() - Date.parse(operation.createdAt),
       pending: [],
-      around: this.#parts.view.surroundings(),
+      around: this.#parts.view.conditions(),
     });
   }
 

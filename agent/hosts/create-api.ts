@@ -36,7 +36,7 @@ export function createHostsApi(deps: HostsApiDeps): HostsApi {
     view: () => ({
       alive: view.aliveIds().length,
       members: view.memberIds().length,
-      isolated: view.surroundings().isolated,
+      isolated: view.conditions().isolated,
       evicted: view.isEvicted(hostId),
     }),
     hosts: () => view.hosts().map((host) => hostItem(host, hostId)),

@@ -25,7 +25,7 @@ import {
 import { clusterRoutes } from './routes/clusters.ts';
 import { hostRoutes } from './routes/hosts.ts';
 import { memberRoutes } from './routes/members.ts';
-import { meshRoutes } from './routes/status.ts';
+import { meshRoutes } from './routes/mesh.ts';
 import { tokenRoutes } from './routes/tokens.ts';
 import { TokenIssuer } from './token-issuer.ts';
 

@@ -18,7 +18,7 @@ import { isTokenValid } from './core/admission.ts';
 import type { MeshView } from './mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, tokenRecords } from './records.ts';
 
-export interface JoinServiceParts {
+export interface JoinServiceDeps {
   readonly meshId: MeshId;
   readonly transport: Transport;
   readonly commands: CommandService;
@@ -34,21 +34,21 @@ export interface JoinServiceParts {
 
 /** Lets hosts in that show a valid token. Any member can; the token's steward counts its uses. */
 export class JoinService {
-  readonly #parts: JoinServiceParts;
+  readonly #deps: JoinServiceDeps;
 
-  constructor(parts: JoinServiceParts) {
-    this.#parts = parts;
-    parts.transport.handleJoin((from, body, signal) => this.#join(from, body, signal));
+  constructor(deps: JoinServiceDeps) {
+    this.#deps = deps;
+    deps.transport.handleJoin((from, body, signal) => this.#join(from, body, signal));
   }
 
   /** Whether strangers may connect at all. Also while there is a token that is used up, so that its holder is told. */
   isOpen(): boolean {
-    const { catalog, clock } = this.#parts;
+    const { catalog, clock } = this.#deps;
     return catalog.list(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
   }
 
   async #join(from: HostId, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    const { commands, commandTable, meshId, events, log } = this.#parts;
+    const { commands, commandTable, meshId, events, log } = this.#deps;
     const request = joinRequestCodec.decode(body);
     if (request.protocolVersion < PROTOCOL_VERSION_MIN || request.protocolVersion > PROTOCOL_VERSION + 1) {
       throw new ShoalError(
@@ -71,7 +71,7 @@ export class JoinService {
     return joinReplyCodec.encode({
       meshId,
       records: this.#snapshot(from),
-      meshKey: this.#parts.meshKey ?? new Uint8Array(),
+      meshKey: this.#deps.meshKey ?? new Uint8Array(),
     });
   }
 
@@ -80,7 +80,7 @@ export class JoinService {
    * command. As much of it as an answer holds; the rest comes with the first comparison of catalogs.
    */
   #snapshot(joiner: HostId): CatalogRecord[] {
-    const { catalog, view } = this.#parts;
+    const { catalog, view } = this.#deps;
     const members = new Set([joiner, ...view.memberIds()].map(memberRecords.key));
     const others = [credentialRecords.prefix(), hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap(
       (prefix) => catalog.list(prefix),

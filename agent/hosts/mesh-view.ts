@@ -4,7 +4,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
-import { type PlacedContainer, type Surroundings, standingOf } from './core/actual.ts';
+import { effectiveStatusOf, type MeshConditions, type PlacedContainer } from './core/placed-container.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord } from './records.ts';
 
 /** Keys whose steward is remembered. */
@@ -60,12 +60,12 @@ export class MeshView {
   #hosts: readonly HostView[] | undefined;
   #containers: readonly Container[] | undefined;
 
-  constructor(parts: { catalog: Catalog; liveness: LivenessView; clock: Clock }) {
-    this.#catalog = parts.catalog;
-    this.#liveness = parts.liveness;
-    this.#clock = parts.clock;
-    this.#startedAtMs = parts.clock.monotonicMs();
-    parts.catalog.onChange((changed) => this.#onCatalogChanged(changed));
+  constructor(deps: { catalog: Catalog; liveness: LivenessView; clock: Clock }) {
+    this.#catalog = deps.catalog;
+    this.#liveness = deps.liveness;
+    this.#clock = deps.clock;
+    this.#startedAtMs = deps.clock.monotonicMs();
+    deps.catalog.onChange((changed) => this.#onCatalogChanged(changed));
   }
 
   /** @param incarnation of the host when it said so */
@@ -179,7 +179,7 @@ export class MeshView {
   }
 
   /** What a controller must know of the mesh around it before it acts. */
-  surroundings(): Surroundings {
+  conditions(): MeshConditions {
     const members = this.memberIds();
     const isUnseen = (hostId: HostId): boolean =>
       !this.#records.has(hostId) && this.#liveness.status(hostId).status !== 'left';
@@ -195,7 +195,7 @@ export class MeshView {
     };
   }
 
-  #mustLeave(): Surroundings['mustLeave'] {
+  #mustLeave(): MeshConditions['mustLeave'] {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
     // A drain may be known to be over before the last container of the host is known to be gone.
     const isLeft = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
@@ -252,22 +252,22 @@ export class MeshView {
     for (const [hostId, byApp] of this.#byApp) {
       const containers = byApp.get(`${group}/${app}`);
       if (containers === undefined || !this.isMember(hostId)) continue;
-      const standing = this.standingOf(hostId);
+      const standing = this.effectiveStatusOf(hostId);
       for (const container of containers) found.push({ ...container, hostId, ...standing });
     }
     return found;
   }
 
   /** How a host stands for what runs on it. One that is back counts as lost until it says what does. */
-  standingOf(hostId: HostId): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
+  effectiveStatusOf(hostId: HostId): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
     const { status, sinceMs } = this.#liveness.status(hostId);
     const statusMs = Math.max(0, this.#clock.nowMs() - sinceMs);
     const nowMs = this.#clock.monotonicMs();
     const engineAwaySinceMs = this.#engineAwaySinceMs.get(hostId);
     const silent = this.#silent.get(hostId);
     const isSilent = silent !== undefined && (engineAwaySinceMs !== undefined || statusMs < SILENCE_MAX_MS);
-    if (isUp(status) && isSilent) return standingOf('dead', nowMs - silent.sinceMs, 0);
-    return standingOf(status, statusMs, nowMs - (engineAwaySinceMs ?? nowMs));
+    if (isUp(status) && isSilent) return effectiveStatusOf('dead', nowMs - silent.sinceMs, 0);
+    return effectiveStatusOf(status, statusMs, nowMs - (engineAwaySinceMs ?? nowMs));
   }
 
   #containersOn({ hostId, name, status, record }: HostView): readonly Container[] {

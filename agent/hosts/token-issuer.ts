@@ -13,7 +13,7 @@ import { tokenRecords } from './records.ts';
 /** A joiner needs one of these to answer; more would only make the token longer. */
 const MAX_ADDRESSES = 8;
 
-export interface TokenIssuerParts {
+export interface TokenIssuerDeps {
   readonly meshId: MeshId;
   readonly hostId: HostId;
   readonly runner: Pick<CommandRunner, 'submit'>;
@@ -24,14 +24,14 @@ export interface TokenIssuerParts {
 
 /** Makes join tokens. The secret is made here and shown once; the catalog gets its hash. */
 export class TokenIssuer {
-  readonly #parts: TokenIssuerParts;
+  readonly #deps: TokenIssuerDeps;
 
-  constructor(parts: TokenIssuerParts) {
-    this.#parts = parts;
+  constructor(deps: TokenIssuerDeps) {
+    this.#deps = deps;
   }
 
   async create(command: CommandOf<'token.create'>, context: CommandContext): Promise<CommandResult> {
-    const { catalog, runner, meshId } = this.#parts;
+    const { catalog, runner, meshId } = this.#deps;
     const secret = randomBytes(32);
     const tokenSecretHash = createHash('sha256').update(secret).digest('hex');
     const result = await runner.submit(command, { ...context, tokenSecretHash });
@@ -54,7 +54,7 @@ export class TokenIssuer {
 
   /** This member first, then others, so that the token works when this one is gone. */
   #addresses(): string[] {
-    const { view, hostId, addresses } = this.#parts;
+    const { view, hostId, addresses } = this.#deps;
     const own = addresses().map((address) => `${address}/p2p/${hostId}`);
     const others = view
       .aliveIds()

@@ -70,7 +70,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
   const images = new Images({
     ...deps,
     isInMajority: () => {
-      const { isolated, majority, unseenMs } = view.surroundings();
+      const { isolated, majority, unseenMs } = view.conditions();
       return majority && !isolated && unseenMs === undefined && mesh.hasEveryRecord();
     },
     actorOf: (token) => credentials.authenticate(token),

@@ -14,10 +14,10 @@ import {
   type LogRequest,
 } from '../../protocol/schemas/logs.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
-import { askAll } from '../hosts/ask-all.ts';
-import { checkInSight } from '../hosts/check-in-sight.ts';
+import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { HostLoss } from '../hosts/host-loss.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Transport } from '../mesh/transport.ts';
@@ -123,7 +123,7 @@ export class LogReader {
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
     const { view, lastOutputs, transport } = this.#parts;
-    const { answers, missing } = await askAll(view, async (hostId, hostName) => {
+    const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => {
       const kept =
         hostId === transport.hostId
           ? await lastOutputs.list(wantedBy(isWanted))
@@ -136,7 +136,7 @@ export class LogReader {
         ...{ id: containerId, name: container, replica, hostId, hostName, hostStatus: 'alive' as const },
       }));
     });
-    const found = answers.flatMap(({ answer }) => answer);
+    const found = responses.flatMap(({ response }) => response);
     if (found.length === 0) {
       if (missing.length === 0) throw new ShoalError('not-found', 'No output of removed containers is kept.');
       const names = missing.map(({ hostName }) => hostName).join(', ');
@@ -196,7 +196,7 @@ export class LogReader {
       }
       return;
     }
-    checkInSight(find(container.id) ?? container);
+    checkHostAvailable(find(container.id) ?? container);
     yield* this.#remote(container.hostId, request, signal);
   }
 

@@ -3,7 +3,7 @@ import type { Recording, ShellSettings } from '../../protocol/schemas/recording.
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import type { MissingHost } from '../hosts/ask-all.ts';
+import type { MissingHost } from '../hosts/query-all-hosts.ts';
 
 export interface ShellContext {
   readonly actor: Actor;

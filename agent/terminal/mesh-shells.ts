@@ -4,7 +4,7 @@ import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import { may } from '../access/core/access.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import { checkInSight } from '../hosts/check-in-sight.ts';
+import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
 
@@ -59,7 +59,7 @@ export class MeshShells implements ShellPlatform {
     const { group, app } = container;
     const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { type: 'app', group, app });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
-    checkInSight(container);
+    checkHostAvailable(container);
     return container;
   }
 }

@@ -1,6 +1,6 @@
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
-import { isGone, type PlacedContainer } from '../../hosts/core/actual.ts';
+import { isGone, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
@@ -16,7 +16,7 @@ import { WorkTimes } from './work-times.ts';
 
 export interface AppControllerParts {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'containersOf' | 'surroundings' | 'aliveIds' | 'memberIds'>;
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;
@@ -62,7 +62,7 @@ export class AppController {
     const containers = this.#removals.applied(view.containersOf(this.#group, this.#app));
     this.#workTimes.see(containers);
     const stuck = await this.#bringAbout(containers);
-    const { mustLeave } = view.surroundings();
+    const { mustLeave } = view.conditions();
     const byId = new Map(containers.map((c) => [c.id, c]));
     await this.#stuckNotes.update(stuck, (id) => {
       const container = byId.get(id);

@@ -1,5 +1,5 @@
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Placement } from '../../placement/core/auction-types.ts';
 import { RESERVATION_MS } from '../../placement/core/ledger.ts';

@@ -3,7 +3,7 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
@@ -36,7 +36,7 @@ const HELD_BY_VOLUME = 'its volumes are on this host, so it stays with them';
 
 export interface DeploymentDriverParts {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'surroundings' | 'aliveIds' | 'memberIds'>;
+  readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
@@ -101,7 +101,7 @@ export class DeploymentDriver {
     const { operations, later, removals, workTimes } = this.#parts;
     const { app, deployment, operation, release, policy, containers } = share;
     // The others may be through with it by now: what is half done here must not win against that when they meet again.
-    if (release !== undefined && this.#parts.view.surroundings().isolated) return;
+    if (release !== undefined && this.#parts.view.conditions().isolated) return;
     if (operation !== undefined && (await this.#isOver(share, operation))) return;
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
     if (await this.#haveVolumesMoved(share)) return;
@@ -137,7 +137,7 @@ export class DeploymentDriver {
       askedMsAgo: operation === undefined ? undefined : clock.nowMs() - Date.parse(operation.createdAt),
       pending: this.#placer.pending,
       areMovesStuck: this.#placer.areMovesStuck,
-      around: view.surroundings(),
+      around: view.conditions(),
     });
   }
 
@@ -222,7 +222,7 @@ export class DeploymentDriver {
           'a container in the place of a stopped one could not be stopped; it is tried again',
         );
       });
-    await Promise.all(toBeStopped(containers, view.surroundings()).map(stop));
+    await Promise.all(toBeStopped(containers, view.conditions()).map(stop));
   }
 }
 

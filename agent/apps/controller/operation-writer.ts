@@ -10,7 +10,7 @@ import type { Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { withoutDeployment } from '../core/deploy/homes.ts';

@@ -1,7 +1,7 @@
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { isSettled, type PlacedContainer } from '../../hosts/core/actual.ts';
+import { isSettled, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import { planBeside } from '../core/deploy/beside.ts';
 import type { Pace } from '../core/deploy/exchange.ts';
 import { type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';

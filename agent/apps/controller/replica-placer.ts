@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { compareText } from '../../lib/core/order.ts';
@@ -20,7 +20,7 @@ import { isOnItsOwn, type Share } from './share.ts';
 import type { Stuck } from './stuck-notes.ts';
 
 export interface ReplicaPlacerParts {
-  readonly view: Pick<MeshView, 'surroundings' | 'aliveIds'>;
+  readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -166,14 +166,14 @@ export class ReplicaPlacer {
 
   /** They run the new version already and only have to leave their host: that none takes them is no fault of the version. */
   #areOnlyMoved({ containers, deployment }: Share, { missing }: AuctionOutcome): boolean {
-    const { mustLeave } = this.#parts.view.surroundings();
+    const { mustLeave } = this.#parts.view.conditions();
     const moved = containers.filter((c) => c.version === deployment.version && mustLeave(c)).map((c) => c.replica);
     return missing.every((replica) => moved.includes(replica));
   }
 
   /** Those that have to leave their host and found no other. */
   #noteStuck({ containers }: Share, { missing, refusals }: AuctionOutcome): void {
-    const { mustLeave } = this.#parts.view.surroundings();
+    const { mustLeave } = this.#parts.view.conditions();
     const rules = new Set(refusals.map(({ rule }) => rule));
     const [rule = 'no-room'] = rules.size === 1 ? rules : [];
     const detail =

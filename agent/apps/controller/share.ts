@@ -2,7 +2,7 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isOnTrial } from '../core/rollout/rollout.ts';
 import type { Release } from './rollout-driver.ts';

@@ -3,7 +3,7 @@ import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { stuckRecords } from '../records.ts';
 

@@ -1,5 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import type { PlacedContainer } from '../../hosts/core/actual.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { FieldError } from '../../../protocol/errors.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
 import { pointerPart } from '../../../protocol/json-pointer.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
-import { constraintFaults } from '../../hosts/core/constraints.ts';
+import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { pathFaults, pathParts } from './file-paths.ts';
 
 /** Docker labels under this prefix are the agent's own. */
@@ -18,7 +18,7 @@ export function specFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | 
     ...pathFaults(spec),
     ...perHostFaults(spec),
     ...healthFaults(spec),
-    ...constraintFaults(spec.constraints ?? [], '/spec/constraints'),
+    ...validateConstraints(spec.constraints ?? [], '/spec/constraints'),
     ...spreadFaults(spec),
     ...labelFaults(spec),
   ];

@@ -9,8 +9,8 @@ import type { Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
-import { isGone } from '../../hosts/core/actual.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
+import { isGone } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import { hostIntentRecords, rebalanceRecord } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
@@ -29,7 +29,7 @@ const RETRY_MS = 1_000;
 export interface MoveControllerParts {
   readonly selfId: HostId;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'stewardOf' | 'containers' | 'host' | 'hosts' | 'standingOf'>;
+  readonly view: Pick<MeshView, 'stewardOf' | 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
   readonly steward: Pick<Steward, 'change'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly events: Pick<EventRecorder, 'record'>;

@@ -7,7 +7,7 @@ import { stuckRecords } from '../records.ts';
 
 export interface MoveSightParts {
   readonly catalog: Pick<Catalog, 'list'>;
-  readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'standingOf'>;
+  readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
 }
 
 /** What this member sees of an operation that moves containers. */
@@ -22,7 +22,7 @@ export function seeMoves(
   const blobs = host?.record?.blobs;
   // With its engine lost nothing can be removed there any more, and what works elsewhere counts as moved.
   const asItStands = (c: Container): Container =>
-    c.hostId === hostId ? { ...c, hostStatus: view.standingOf(hostId).hostStatus } : c;
+    c.hostId === hostId ? { ...c, hostStatus: view.effectiveStatusOf(hostId).hostStatus } : c;
   return {
     containers: view.containers().map(asItStands),
     stuck: new Map(stuck),

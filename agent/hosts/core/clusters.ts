@@ -3,7 +3,7 @@ import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../records.ts';
-import { constraintFaults } from './constraints.ts';
+import { validateConstraints } from './constraints.ts';
 
 export const readCluster = (view: CatalogView, name: string): Cluster | undefined => view.get(clusterRecords.key(name));
 
@@ -12,7 +12,7 @@ const reserved = () => refuse('conflict', 'Cluster "default" is all hosts and ca
 /** Creates a cluster or replaces its selector; a description that is left out stays. */
 export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView, context: DecideContext): Verdict {
   if (command.cluster === 'default') return reserved();
-  const fieldErrors = constraintFaults(command.selector, '/selector');
+  const fieldErrors = validateConstraints(command.selector, '/selector');
   if (fieldErrors.length > 0) return refuse('invalid-request', "The selector can't be used.", fieldErrors);
   const key = clusterRecords.key(command.cluster);
   const before = readCluster(view, command.cluster);

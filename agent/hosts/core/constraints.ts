@@ -18,7 +18,7 @@ export function match(labels: Readonly<Record<string, string>>, constraints: rea
 }
 
 /** Pointers to what is wrong with constraints beyond their schema: a comparison takes one number. */
-export function constraintFaults(constraints: readonly Constraint[], pointer: string): FieldError[] {
+export function validateConstraints(constraints: readonly Constraint[], pointer: string): FieldError[] {
   return constraints.flatMap(({ op, values }, index): FieldError[] => {
     const isComparison = op === '<' || op === '<=' || op === '>' || op === '>=';
     const [value = '', ...more] = values;

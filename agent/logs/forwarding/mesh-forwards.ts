@@ -6,8 +6,8 @@ import { type LogForward, LogForwardState, logForwardLimits } from '../../../pro
 import type { Catalog } from '../../catalog/catalog.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
-import { askAll } from '../../hosts/ask-all.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import { queryAllHosts } from '../../hosts/query-all-hosts.ts';
 import type { Transport } from '../../mesh/transport.ts';
 import type { ForwardPlatform } from '../api.ts';
 import { forwardPurpose } from '../core/log-forwards.ts';
@@ -42,15 +42,15 @@ export class MeshForwards implements ForwardPlatform {
     const { catalog, view } = this.#parts;
     const records = catalog.list(logForwardRecords.prefix()).map(({ value }) => value);
     if (records.length === 0) return [];
-    const { answers, missing } = await askAll(view, async (hostId, hostName) => ({
+    const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => ({
       hostName,
       states: await this.#stateOf(hostId),
     }));
     return records.map(({ sealedHeader, ...shown }) => ({
       ...shown,
       hasSecret: sealedHeader !== undefined,
-      hosts: answers
-        .flatMap(({ hostId, answer: { hostName, states } }) =>
+      hosts: responses
+        .flatMap(({ hostId, response: { hostName, states } }) =>
           states.flatMap(({ name, ...rest }) => (name === shown.name ? [{ hostId, hostName, ...rest }] : [])),
         )
         .sort((a, b) => (a.hostName < b.hostName ? -1 : 1)),

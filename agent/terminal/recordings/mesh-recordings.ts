@@ -9,9 +9,9 @@ import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { may } from '../../access/core/access.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
-import { askAll, type MissingHost } from '../../hosts/ask-all.ts';
 import type { HostLoss } from '../../hosts/host-loss.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import { type MissingHost, queryAllHosts } from '../../hosts/query-all-hosts.ts';
 import type { Transport } from '../../mesh/transport.ts';
 import type { RecordingPlatform } from '../api.ts';
 import type { Recordings } from './recordings.ts';
@@ -66,9 +66,9 @@ export class MeshRecordings implements RecordingPlatform {
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
     const access = may(actor, 'recording.read', { type: 'mesh' });
     if (!access.ok) throw new ShoalError('forbidden', access.detail);
-    const { answers, missing } = await askAll(this.#parts.view, (hostId) => this.#listOf(hostId));
-    const items = answers
-      .flatMap(({ hostId, answer }) => answer.filter((recording) => recording.hostId === hostId))
+    const { responses, missing } = await queryAllHosts(this.#parts.view, (hostId) => this.#listOf(hostId));
+    const items = responses
+      .flatMap(({ hostId, response }) => response.filter((recording) => recording.hostId === hostId))
       .filter(({ group, app }) => may(actor, 'recording.read', { type: 'app', group, app }).ok);
     return { items, missing };
   }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { exchange, type Pace } from '../../../agent/apps/core/deploy/exchange.ts';
 import { arrangeSlots, type Slot } from '../../../agent/apps/core/deploy/slots.ts';
 import { type Rolling, rescale, resume, revert, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
-import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
+import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4'];

@@ -49,7 +49,7 @@ function world(apps: readonly string[]) {
     },
     view: {
       containersOf: (_, app) => [{ ...(container(app) as unknown as Container), hostLostMs: 0 }],
-      surroundings: () => ({
+      conditions: () => ({
         ...{ isolated: false, majority: true, unseenMs: undefined },
         mustLeave: () => false,
         takesContainers: () => true,

@@ -4,7 +4,7 @@ import { OperationWriter } from '../../../agent/apps/controller/operation-writer
 import { appRecords, fileRecords, versionRecords } from '../../../agent/apps/records.ts';
 import { operationRecords } from '../../../agent/catalog/records.ts';
 import type { NewEvent } from '../../../agent/events/event-recorder.ts';
-import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
+import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import type { ContainerId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { problemOf } from '../../../protocol/problem.ts';

@@ -6,7 +6,7 @@ import {
   planRemoval,
   restoreDeployments,
 } from '../../../agent/apps/core/deploy/plan.ts';
-import type { PlacedContainer, Surroundings } from '../../../agent/hosts/core/actual.ts';
+import type { MeshConditions, PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 
@@ -21,7 +21,7 @@ const app: App = {
   createdAt: '2026-01-01T00:00:00Z',
   updatedAt: '2026-01-01T00:00:00Z',
 };
-const fine: Surroundings = {
+const fine: MeshConditions = {
   isolated: false,
   majority: true,
   unseenMs: undefined,
@@ -86,7 +86,7 @@ function show(plan: Pick<Plan, 'actions' | 'isSettled'>): string[] {
 interface Case {
   readonly name: string;
   readonly containers: readonly PlacedContainer[];
-  readonly around?: Surroundings;
+  readonly around?: MeshConditions;
   readonly app?: Partial<App>;
   readonly askedMsAgo?: number;
   readonly pending?: readonly { replica: number; hostId: HostId }[];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Removals } from '../../../agent/apps/controller/removals.ts';
-import type { PlacedContainer } from '../../../agent/hosts/core/actual.ts';
+import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 

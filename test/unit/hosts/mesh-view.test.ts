@@ -91,7 +91,7 @@ describe('MeshView', () => {
     expect(view.aliveIds()).toEqual([one, two].sort());
     setStatus(two, 'dead');
     expect(view.aliveIds()).toEqual([one]);
-    expect(view.surroundings()).toMatchObject({ majority: false });
+    expect(view.conditions()).toMatchObject({ majority: false });
   });
 
   it('shows containers with their hosts, and finds those of an app', async () => {
@@ -159,12 +159,12 @@ describe('MeshView', () => {
     const { view, member, setStatus } = await world();
     view.setRecord(recordOf(one, 'h1'), 1);
     await member.clock.advance(7_000);
-    expect(view.surroundings().unseenMs).toBe(7_000);
+    expect(view.conditions().unseenMs).toBe(7_000);
     setStatus(two, 'left');
-    expect(view.surroundings().unseenMs).toBeUndefined();
+    expect(view.conditions().unseenMs).toBeUndefined();
     setStatus(two, 'dead');
     view.setRecord(recordOf(two, 'h2'), 1);
-    expect(view.surroundings().unseenMs).toBeUndefined();
+    expect(view.conditions().unseenMs).toBeUndefined();
   });
 });
 

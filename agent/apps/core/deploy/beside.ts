@@ -1,6 +1,6 @@
 import { limits } from '../../../../protocol/limits.ts';
 import type { RolloutOrigin } from '../../../../protocol/schemas/rollout.ts';
-import { isGone, isReachable, type PlacedContainer } from '../../../hosts/core/actual.ts';
+import { isGone, isReachable, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 import { isOfDeployed, type Plan, type PlanInput, planDeployment } from './plan.ts';
 
 /**

@@ -1,4 +1,9 @@
-import { isReachable, isSettled, type PlacedContainer, type Surroundings } from '../../../hosts/core/actual.ts';
+import {
+  isReachable,
+  isSettled,
+  type MeshConditions,
+  type PlacedContainer,
+} from '../../../hosts/core/placed-container.ts';
 import type { Slot } from './slots.ts';
 
 /** How fast, and in which order, containers are exchanged for others. */
@@ -24,7 +29,7 @@ export interface ExchangeInput {
   readonly pace: Pace;
   readonly replicas: number;
   readonly isProven: (container: PlacedContainer) => boolean;
-  readonly takesContainers: Surroundings['takesContainers'];
+  readonly takesContainers: MeshConditions['takesContainers'];
 }
 
 export interface Exchange {

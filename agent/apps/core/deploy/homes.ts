@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/app.ts';
-import { byWorthKeeping, type PlacedContainer } from '../../../hosts/core/actual.ts';
+import { byKeepPriority, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 import { sortedByKey } from '../../../lib/core/order.ts';
 
 /** Where the volumes of replicas are, brought up to date. */
@@ -25,7 +25,7 @@ export function updateHomes(
   const kept = Object.entries(homes).filter(([, hostId]) => isMember(hostId));
   const lost = Object.keys(homes).filter((replica) => kept.every(([other]) => other !== replica));
   const next: Record<string, HostId> = Object.fromEntries(kept);
-  for (const { replica, hostId } of containers.filter((c) => c.startedAt !== undefined).sort(byWorthKeeping)) {
+  for (const { replica, hostId } of containers.filter((c) => c.startedAt !== undefined).sort(byKeepPriority)) {
     next[replica] ??= hostId;
   }
   const isSame = lost.length === 0 && Object.keys(next).length === Object.keys(homes).length;

@@ -2,15 +2,15 @@ import type { ContainerId, HostId, OperationId } from '../../../../protocol/ids.
 import { limits } from '../../../../protocol/limits.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/app.ts';
 import {
+  canReplace,
   DEFAULT_HOST_LOSS,
-  isGivenUp,
+  isConfirmedMissing,
   isGone,
-  isMissingForSure,
   isReachable,
   isSettled,
+  type MeshConditions,
   type PlacedContainer,
-  type Surroundings,
-} from '../../../hosts/core/actual.ts';
+} from '../../../hosts/core/placed-container.ts';
 import { exchange, type Pace } from './exchange.ts';
 import { arrangeSlots, type ExcessReason, type Slot } from './slots.ts';
 
@@ -56,7 +56,7 @@ export interface PlanInput {
   readonly containers: readonly PlacedContainer[];
   /** Replicas awarded a moment ago whose hosts have not reported them yet. */
   readonly pending: readonly { readonly replica: number; readonly hostId: HostId }[];
-  readonly around: Surroundings;
+  readonly around: MeshConditions;
   /** Whether it has worked for as long as the app asks for. */
   readonly isProven: (container: PlacedContainer) => boolean;
   readonly pace: Pace;
@@ -96,7 +96,7 @@ export function planDeployment(input: PlanInput): Plan {
   // Beside other volumes than its own, which two sides of a partition can bring about, it is not the right one either.
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c) && (homeOf(c) ?? c.hostId) === c.hostId;
   const mustMove = (c: PlacedContainer): boolean => around.mustLeave(c) && !hasVolumes(c.version);
-  const there = containers.filter((c) => !isGone(c) && (isHome(c) || !isGivenUp(c, policy, around)));
+  const there = containers.filter((c) => !isGone(c) && (isHome(c) || !canReplace(c, policy, around)));
   const reached = new Set(there.filter(isReachable).map(({ replica }) => replica));
   // Of a replica that was being exchanged when a host was lost, what can be reached is what one goes on with.
   const counted = there.filter((c) => isHome(c) || !isAway(c, around) || !reached.has(c.replica));
@@ -135,7 +135,7 @@ export function planDeployment(input: PlanInput): Plan {
     ...moves.removals.map(({ container, why }) => removal(container, why)),
   ];
   const missing = slots.filter((slot) => isMissing(slot, input.pace));
-  const canHeal = missing.length > 0 && isMissingForSure(policy, around, input.askedMsAgo);
+  const canHeal = missing.length > 0 && isConfirmedMissing(policy, around, input.askedMsAgo);
   const healed = canHeal ? limitClosed(missing, slots, deployment) : [];
   const leaving = [
     ...excess.map(({ container }) => container.id),
@@ -167,7 +167,7 @@ export function planDeployment(input: PlanInput): Plan {
  * Waits for its lost host, and can't be brought any further before that is back: that is held against no version. A member that
  * thinks it is cut off can't tell.
  */
-const isAway = (container: PlacedContainer | undefined, { isolated }: Surroundings): boolean =>
+const isAway = (container: PlacedContainer | undefined, { isolated }: MeshConditions): boolean =>
   container !== undefined && !isReachable(container) && !isolated;
 
 const isHere = (container: PlacedContainer | undefined): boolean => container !== undefined && isReachable(container);

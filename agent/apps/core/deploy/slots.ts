@@ -1,5 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { byWorthKeeping, isReachable, isSettled, type PlacedContainer } from '../../../hosts/core/actual.ts';
+import { byKeepPriority, isReachable, isSettled, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 
 /** One wanted replica and what there is for it. */
 export interface Slot {
@@ -51,7 +51,7 @@ export function arrangeSlots(input: SlotsInput): {
   readonly slots: readonly Slot[];
   readonly excess: readonly Excess[];
 } {
-  const byReplica = Map.groupBy([...input.counted].sort(byWorthKeeping), (c) => c.replica);
+  const byReplica = Map.groupBy([...input.counted].sort(byKeepPriority), (c) => c.replica);
   const kept = chooseReplicas(input, byReplica);
   const surplus = [...byReplica].flatMap(([replica, all]) => (kept.has(replica) ? [] : all));
   const order = openingOrder(input, kept, byReplica);
@@ -87,7 +87,7 @@ function chooseReplicas(
  * the app, so that what stays is spread; the least worthy first.
  */
 function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMove }: SlotsInput): PlacedContainer[] {
-  const left = [...all].sort(byWorthKeeping);
+  const left = [...all].sort(byKeepPriority);
   const surplus: PlacedContainer[] = [];
   while (left.length > wanted) {
     const perHost = new Map<HostId, number>();

@@ -1,9 +1,14 @@
-import { isGone, isReachable, type PlacedContainer, type Surroundings } from '../../../hosts/core/actual.ts';
+import {
+  isGone,
+  isReachable,
+  type MeshConditions,
+  type PlacedContainer,
+} from '../../../hosts/core/placed-container.ts';
 
 /** Containers that take the place of one that people had stopped, because its host is left: they are to be stopped as well. */
 export function toBeStopped(
   containers: readonly PlacedContainer[],
-  { mustLeave }: Pick<Surroundings, 'mustLeave'>,
+  { mustLeave }: Pick<MeshConditions, 'mustLeave'>,
 ): readonly PlacedContainer[] {
   const nameOf = ({ replica, version }: PlacedContainer) => `${replica} ${version}`;
   const there = containers.filter((c) => !isGone(c));

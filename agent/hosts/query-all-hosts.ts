@@ -10,25 +10,25 @@ export interface MissingHost {
 }
 
 /** Asks all hosts that have not left at once; those that don't answer are named. */
-export async function askAll<T>(
+export async function queryAllHosts<T>(
   view: Pick<MeshView, 'hosts'>,
   ask: (hostId: HostId, hostName: string) => Promise<T>,
 ): Promise<{
-  readonly answers: readonly { readonly hostId: HostId; readonly answer: T }[];
+  readonly responses: readonly { readonly hostId: HostId; readonly response: T }[];
   readonly missing: readonly MissingHost[];
 }> {
-  const answers: { readonly hostId: HostId; readonly answer: T }[] = [];
+  const responses: { readonly hostId: HostId; readonly response: T }[] = [];
   const missing: MissingHost[] = [];
   const asked = view.hosts().filter(({ status }) => status !== 'left');
   await Promise.all(
     asked.map(async ({ hostId, name, status }) => {
       try {
         if (status === 'dead') throw new ShoalError('host-unreachable', 'It is dead.');
-        answers.push({ hostId, answer: await ask(hostId, name) });
+        responses.push({ hostId, response: await ask(hostId, name) });
       } catch (error) {
         missing.push({ hostId, hostName: name, code: error instanceof ShoalError ? error.code : 'internal' });
       }
     }),
   );
-  return { answers, missing };
+  return { responses, missing };
 }

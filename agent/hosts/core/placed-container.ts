@@ -6,7 +6,7 @@ import { compareText } from '../../lib/core/order.ts';
 /** A container together with what the planner must know of its host. */
 export interface PlacedContainer extends ContainerState {
   readonly hostId: HostId;
-  /** `dead` also when the host's engine is lost: see {@link standingOf}. */
+  /** `dead` also when the host's engine is lost: see {@link effectiveStatusOf}. */
   readonly hostStatus: Liveness;
   /** How long this member has known the host to be dead. Milliseconds; 0 while it is not. */
   readonly hostLostMs: number;
@@ -21,7 +21,7 @@ const ENGINE_LOST_MS = 60_000;
  * @param deadMs how long it has been dead
  * @param engineAwayMs how long its engine has not answered; 0 while it does
  */
-export function standingOf(
+export function effectiveStatusOf(
   status: Liveness,
   deadMs: number,
   engineAwayMs: number,
@@ -32,7 +32,7 @@ export function standingOf(
 }
 
 /** What this member knows of the mesh when it plans. */
-export interface Surroundings {
+export interface MeshConditions {
   /** This member believes that it is the one cut off: it replaces nobody's containers. */
   readonly isolated: boolean;
   /** It sees more than half of all admitted members alive. */
@@ -51,10 +51,10 @@ export interface Surroundings {
 export const DEFAULT_HOST_LOSS: HostLossPolicy = { replace: 'always', afterMs: 0 };
 
 /** Whether the containers of a lost host are given up, so that others take their place. */
-export function isGivenUp(
+export function canReplace(
   { hostStatus, hostLostMs }: Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'>,
   policy: HostLossPolicy,
-  around: Surroundings,
+  around: MeshConditions,
 ): boolean {
   if (hostStatus === 'left') return true;
   if (hostStatus !== 'dead' || around.isolated) return false;
@@ -74,14 +74,14 @@ export function isGivenUp(
  * @param askedMsAgo when people asked for it; undefined when no operation is under way. What was asked for since this agent
  *   started is placed at once: nobody else can have begun with it unseen
  */
-export function isMissingForSure(
+export function isConfirmedMissing(
   policy: HostLossPolicy,
-  around: Surroundings,
+  around: MeshConditions,
   askedMsAgo: number | undefined,
 ): boolean {
   const { unseenMs } = around;
   if (unseenMs === undefined || (askedMsAgo !== undefined && askedMsAgo < unseenMs)) return true;
-  return isGivenUp({ hostStatus: 'dead', hostLostMs: unseenMs }, policy, around);
+  return canReplace({ hostStatus: 'dead', hostLostMs: unseenMs }, policy, around);
 }
 
 /** What can't be reached does not hold anything up: it goes when its host is back. */
@@ -99,7 +99,7 @@ export const isSettled = (container: ContainerState): boolean => container.ready
  * Orders containers of one replica or one app from the one to keep to the one to give up: working ones first, then the
  * longest running, then by id so that every member that decides agrees.
  */
-export function byWorthKeeping(a: PlacedContainer, b: PlacedContainer): number {
+export function byKeepPriority(a: PlacedContainer, b: PlacedContainer): number {
   const alive = Number(b.hostStatus === 'alive') - Number(a.hostStatus === 'alive');
   if (alive !== 0) return alive;
   const settled = Number(isSettled(b)) - Number(isSettled(a));
