@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { sortedByKey } from '../lib/core/order.ts';
 import {
@@ -178,7 +179,10 @@ export class FakeEngine implements Engine {
     const halfMs = (this.#options.pullMs ?? 0) / 2;
     await this.#call('pull', halfMs, signal, () => {
       if (!this.#options.registry?.includes(reference)) {
-        throw new ShoalError('image-not-found', `pull access denied for ${reference}, repository does not exist`);
+        throw new ShoalError(
+          'image-not-found',
+          verbatim(`pull access denied for ${reference}, repository does not exist`),
+        );
       }
       onProgress({ bytes: totalBytes / 2, totalBytes });
     });
@@ -192,7 +196,7 @@ export class FakeEngine implements Engine {
   removeImage(reference: string, signal: AbortSignal): Promise<void> {
     return this.#call('removeImage', 0, signal, () => {
       if (this.containers.some(({ image }) => image === reference))
-        throw new ShoalError('conflict', `unable to remove repository reference "${reference}" (must force)`);
+        throw new ShoalError('conflict', verbatim(`unable to remove repository reference "${reference}" (must force)`));
       this.#images.delete(reference);
     });
   }
@@ -200,9 +204,9 @@ export class FakeEngine implements Engine {
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {
       const { name, image, labels, memoryBytes, cpuMilli, ports } = request;
-      if (!this.#images.has(image)) throw new ShoalError('image-not-found', `No such image: ${image}`);
+      if (!this.#images.has(image)) throw new ShoalError('image-not-found', verbatim(`No such image: ${image}`));
       const isTaken = [...this.#entries.values()].some((entry) => entry.container.name === name);
-      if (isTaken) throw new ShoalError('conflict', `The container name "/${name}" is already in use`);
+      if (isTaken) throw new ShoalError('conflict', verbatim(`The container name "/${name}" is already in use`));
       this.#mount(request);
       this.#createdCount += 1;
       const engineId = this.#createdCount.toString(16).padStart(64, '0');
@@ -281,7 +285,8 @@ export class FakeEngine implements Engine {
   kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void> {
     return this.#call('kill', 0, signal, () => {
       const entry = this.#get(engineId);
-      if (entry.container.state !== 'running') throw new ShoalError('conflict', `Container ${engineId} is not running`);
+      if (entry.container.state !== 'running')
+        throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
       const isTerm = /^(SIG)?TERM$/.test(killSignal);
       if (!(isTerm && entry.script?.ignoresTerm)) this.#end(entry, isTerm ? 143 : KILLED, true);
     });
@@ -300,7 +305,8 @@ export class FakeEngine implements Engine {
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec> {
     return this.#call('exec', 0, signal, () => {
       const entry = this.#get(engineId);
-      if (entry.container.state !== 'running') throw new ShoalError('conflict', `Container ${engineId} is not running`);
+      if (entry.container.state !== 'running')
+        throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
       const exec = new FakeExec(request, `exec${++this.#execs}`);
       entry.execs.add(exec);
       return exec;
@@ -367,10 +373,10 @@ export class FakeEngine implements Engine {
   async #call<T>(name: string, tookMs: number, signal: AbortSignal, act: () => T): Promise<T> {
     this.calls.set(name, (this.calls.get(name) ?? 0) + 1);
     if (tookMs > 0) await this.#wait(tookMs, signal);
-    if (signal.aborted) throw new ShoalError('cancelled', 'the call was cancelled');
+    if (signal.aborted) throw new ShoalError('cancelled', msg('docker.call-cancelled'));
     if (this.#state === 'frozen') {
       await this.#wait(CALL_DEADLINE_MS, signal);
-      throw new ShoalError('timeout', 'the Docker engine did not answer within 10 s');
+      throw new ShoalError('timeout', msg('docker.timeout', { seconds: CALL_DEADLINE_MS / 1_000 }));
     }
     if (this.#state === 'down') throw unavailable();
     return act();
@@ -380,7 +386,7 @@ export class FakeEngine implements Engine {
     return new Promise((resolve, reject) => {
       const abort = () => {
         cancel();
-        reject(new ShoalError('cancelled', 'the call was cancelled'));
+        reject(new ShoalError('cancelled', msg('docker.call-cancelled')));
       };
       const cancel = this.#clock.after(ms, () => {
         signal.removeEventListener('abort', abort);
@@ -429,7 +435,8 @@ export class FakeEngine implements Engine {
     const mounted = new Map<string, string>();
     for (const { source, target } of files) {
       const content = this.#options.readFile?.(source);
-      if (content === undefined) throw new ShoalError('create-failed', `bind source path does not exist: ${source}`);
+      if (content === undefined)
+        throw new ShoalError('create-failed', verbatim(`bind source path does not exist: ${source}`));
       mounted.set(target, content);
     }
     return mounted;
@@ -444,12 +451,15 @@ export class FakeEngine implements Engine {
       );
     const taken = entry.request.ports.find(isUsed);
     if (taken !== undefined)
-      throw new ShoalError('create-failed', `Bind for 0.0.0.0:${taken.host} failed: port is already allocated`);
+      throw new ShoalError(
+        'create-failed',
+        verbatim(`Bind for 0.0.0.0:${taken.host} failed: port is already allocated`),
+      );
   }
 
   #get(engineId: string): Entry {
     const entry = this.#entries.get(engineId);
-    if (entry === undefined) throw new ShoalError('not-found', `No such container: ${engineId}`);
+    if (entry === undefined) throw new ShoalError('not-found', verbatim(`No such container: ${engineId}`));
     return entry;
   }
 
@@ -463,4 +473,4 @@ export class FakeEngine implements Engine {
   }
 }
 
-const unavailable = () => new ShoalError('engine-unavailable', 'connect ECONNREFUSED /var/run/docker.sock');
+const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect ECONNREFUSED /var/run/docker.sock'));

@@ -25,20 +25,20 @@ export function runScript({ command = [] }: CreateContainer, clock: Clock, { pri
   const lines = text.split(';').map((line) => line.trim());
   let cancel = () => {};
   const run = (from: number): void => {
-    const [verb, ...words] = (lines[from] ?? 'exit 0').split(' ');
+    const [verb, ...args] = (lines[from] ?? 'exit 0').split(' ');
     if (verb === 'exit') {
-      end(Number(words[0]));
+      end(Number(args[0]));
       return;
     }
-    const written = words.at(-2) === '>' ? words.at(-1) : undefined;
+    const written = args.at(-2) === '>' ? args.at(-1) : undefined;
     if (written !== undefined) print(`sh: can't create ${written}: Read-only file system\n`, 'stdout');
     else if (verb === 'echo') {
-      const isError = words.at(-1) === '>&2';
-      print(`${(isError ? words.slice(0, -1) : words).join(' ')}\n`, isError ? 'stderr' : 'stdout');
+      const isError = args.at(-1) === '>&2';
+      print(`${(isError ? args.slice(0, -1) : args).join(' ')}\n`, isError ? 'stderr' : 'stdout');
     } else if (verb === 'cat') {
-      print(mounted(words[0] ?? '') ?? `cat: can't open '${words[0]}': No such file or directory\n`, 'stdout');
+      print(mounted(args[0] ?? '') ?? `cat: can't open '${args[0]}': No such file or directory\n`, 'stdout');
     }
-    cancel = clock.after(verb === 'sleep' ? Number(words[0]) * 1_000 : 0, () => run(from + 1));
+    cancel = clock.after(verb === 'sleep' ? Number(args[0]) * 1_000 : 0, () => run(from + 1));
   };
   if (text !== '') cancel = clock.after(0, () => run(0));
   return { ignoresTerm: text.includes('trap "" TERM'), cancel: () => cancel() };

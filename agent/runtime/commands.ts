@@ -1,5 +1,14 @@
+import { msg } from '../../protocol/messages/message.ts';
 import { defineDirectCommand } from '../catalog/core/command.ts';
 import { appResource } from '../catalog/core/permission.ts';
+
+const requestedCodes = {
+  start: 'runtime.start-requested',
+  stop: 'runtime.stop-requested',
+  restart: 'runtime.restart-requested',
+  kill: 'runtime.kill-requested',
+  remove: 'runtime.remove-requested',
+} as const;
 
 export const runtimeCommands = [
   // Sent straight to the container's host.
@@ -8,7 +17,7 @@ export const runtimeCommands = [
     resource: appResource,
     event: ({ action, group, app, containerId }) => ({
       kind: `container.${action}`,
-      message: `${action} of a container of ${group}/${app}`,
+      message: msg(requestedCodes[action], { app: `${group}/${app}` }),
       group,
       app,
       container: containerId,

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { StoredFile } from '../../protocol/schemas/file.ts';
 import type { CreateContainer } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -80,7 +81,11 @@ export class ContainerFiles {
       return { source, isNew: true };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      throw new ShoalError('create-failed', `cannot get the file ${file.path}: ${error.message}`, { cause: error });
+      throw new ShoalError(
+        'create-failed',
+        msg('runtime.file-failed', { path: file.path, reason: error.codedMessage }),
+        { cause: error },
+      );
     }
   }
 

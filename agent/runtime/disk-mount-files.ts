@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ShoalError } from '../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import { type MountFile, type MountFiles, mountFileName } from './mount-files.ts';
 
@@ -109,7 +110,6 @@ async function translated<T>(act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ShoalError('not-stored', `a file for containers could not be written: ${reason}`, { cause });
+    throw new ShoalError('not-stored', msg('runtime.file-write-failed', { reason: messageOfError(cause) }), { cause });
   }
 }

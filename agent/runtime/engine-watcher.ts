@@ -139,7 +139,7 @@ export class EngineWatcher {
         this.#isReady = true;
         log.info(
           { engineVersion: snapshot.engineVersion, containers: snapshot.containers.length },
-          'the engine answers',
+          'connected to Docker',
         );
         onState(true);
       }
@@ -168,7 +168,7 @@ export class EngineWatcher {
   #lost(cause: string): void {
     if (this.#isReady) {
       this.#isReady = false;
-      this.#deps.log.warn({ cause }, 'the engine does not answer');
+      this.#deps.log.warn({ cause }, 'Docker is not responding');
       this.#deps.onState(false);
     }
     this.#firstAttempt.resolve();

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
 import type { CreateContainer, Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -45,7 +46,7 @@ export interface ExecutorDeps {
   /** Delivers the result of a call to the container's state machine. */
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
   /** Runs before a container is removed, so that its last log lines can be saved. */
-  readonly farewell: (identity: ContainerIdentity, engineId: string) => Promise<void>;
+  readonly beforeRemove: (identity: ContainerIdentity, engineId: string) => Promise<void>;
   /** Called when a call got no response. A new container list is needed to learn its outcome. */
   readonly onLost: () => void;
 }
@@ -70,7 +71,7 @@ export class Executor {
 
   perform(identity: ContainerIdentity, effect: EngineEffect): void {
     if (effect.type === 'abandon') {
-      const reason = new ShoalError('cancelled', 'the container is not wanted any more');
+      const reason = new ShoalError('cancelled', msg('runtime.fetch-cancelled'));
       this.#fetches.get(identity.containerId)?.abort(reason);
       return;
     }
@@ -117,7 +118,7 @@ export class Executor {
     const { written } = await files.prepare(identity, signal);
     if (written > 0) {
       const fields = { container: identity.containerId, files: written };
-      log.warn(fields, 'files of a container were missing or changed on the disk and are put right');
+      log.warn(fields, 'restored missing or modified container files');
     }
     await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
   }
@@ -158,7 +159,7 @@ export class Executor {
     } catch (error) {
       // Report a stalled pull as an image problem rather than an engine outage, so that another host can try.
       if (error instanceof ShoalError && error.code === 'timeout')
-        throw new ShoalError('image-not-found', error.message);
+        throw new ShoalError('image-not-found', error.codedMessage);
       throw error;
     } finally {
       if (this.#fetches.get(identity.containerId) === cancel) this.#fetches.delete(identity.containerId);
@@ -169,7 +170,7 @@ export class Executor {
     identity: ContainerIdentity,
     { engineId, graceMs }: { engineId: string; graceMs: number },
   ): Promise<Result> {
-    const { engine, farewell } = this.#deps;
+    const { engine, beforeRemove } = this.#deps;
     const { signal } = this.#stopped;
     try {
       await engine.stop(engineId, graceMs, signal);
@@ -177,13 +178,13 @@ export class Executor {
       // The forced removal kills a container that did not stop. Give up only if the engine is unreachable.
       if (!(error instanceof ShoalError) || isLost(error)) throw error;
     }
-    await farewell(identity, engineId);
+    await beforeRemove(identity, engineId);
     await engine.remove(engineId, signal);
     return {};
   }
 
   async #discard(identity: ContainerIdentity, engineId: string): Promise<Result> {
-    const { engine, farewell } = this.#deps;
+    const { engine, beforeRemove } = this.#deps;
     const { signal } = this.#stopped;
     let output = '';
     try {
@@ -192,7 +193,7 @@ export class Executor {
       // Remove the container even if its output cannot be read.
       if (!(error instanceof ShoalError)) throw error;
     }
-    await farewell(identity, engineId);
+    await beforeRemove(identity, engineId);
     await engine.remove(engineId, signal);
     return { output };
   }
@@ -211,8 +212,8 @@ export class Executor {
       return;
     }
     const { code, message } = error;
-    log.debug({ container: identity.containerId, code, detail: message }, 'the engine refused a call');
-    onResult(identity, { type: 'refused', call, code, detail: message });
+    log.debug({ container: identity.containerId, code, detail: message }, 'Docker rejected a call');
+    onResult(identity, { type: 'refused', call, code, detail: error.codedMessage });
   }
 }
 

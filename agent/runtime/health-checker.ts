@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { ContainerIdentity } from './core/container.ts';
@@ -64,14 +65,14 @@ export class HealthChecker {
     try {
       const address = await this.#addressOf(check);
       const target = targetOf(health, address);
-      if (target === undefined) return { isHealthy: true, detail: 'nothing to check' };
+      if (target === undefined) return { isHealthy: true, detail: msg('runtime.check-none') };
       const found = await prober.probe(target, health.timeoutMs ?? healthDefaults.timeoutMs, signal);
       return found.isHealthy || !(await this.#isPaused(check))
         ? found
-        : { isHealthy: undefined, detail: 'it is paused' };
+        : { isHealthy: undefined, detail: msg('runtime.check-paused') };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      return { isHealthy: false, detail: error.message };
+      return { isHealthy: false, detail: error.codedMessage };
     }
   }
 

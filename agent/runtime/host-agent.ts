@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ContainerState, HostRecord, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { EngineEvent } from '../docker/engine.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';
@@ -93,7 +94,7 @@ export class HostAgent implements HostService {
       machine,
       log,
       onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
-      farewell: async (container, engineId) => options.farewell?.(container, engineId),
+      beforeRemove: async (container, engineId) => options.beforeRemove?.(container, engineId),
       onLost: () => this.#watcher.resyncSoon(),
     });
     this.#checker = new HealthChecker({
@@ -195,9 +196,12 @@ export class HostAgent implements HostService {
     const { lifecycle, identity } = this.#get(containerId);
     if (action === 'remove') return this.remove(containerId, why ?? 'on request');
     if (lifecycle.phase === 'failed')
-      throw new ShoalError('conflict', `${identity.name} has failed and can only be removed`);
+      throw new ShoalError('conflict', msg('runtime.container-failed', { name: identity.name }));
     if (action === 'kill' && this.#engine !== 'ready') {
-      throw new ShoalError('engine-unavailable', 'the Docker engine does not answer, so nothing can be killed');
+      throw new ShoalError(
+        'engine-unavailable',
+        msg('runtime.kill-needs-engine', { host: this.#options.identity.hostName }),
+      );
     }
     if (action === 'stop') await this.#wanted.set(containerId, 'stopped');
     if (action === 'start' || action === 'restart') await this.#wanted.set(containerId, 'running');
@@ -248,16 +252,11 @@ export class HostAgent implements HostService {
   #get(containerId: ContainerId): ManagedContainer {
     const container = this.#supervisor.get(containerId);
     if (container !== undefined) return container;
+    const host = this.#options.identity.hostName;
     if (this.#engine === 'unknown') {
-      throw new ShoalError(
-        'engine-unavailable',
-        'the Docker engine does not answer, so nothing is known of its containers',
-      );
+      throw new ShoalError('engine-unavailable', msg('runtime.containers-unknown', { host }));
     }
-    throw new ShoalError(
-      'not-found',
-      `there is no container ${containerId} on host ${this.#options.identity.hostName}`,
-    );
+    throw new ShoalError('not-found', msg('runtime.container-not-on-host', { host, container: containerId }));
   }
 
   #labels(): Readonly<Record<string, string>> {
@@ -309,9 +308,9 @@ export class HostAgent implements HostService {
     const before = this.#engine;
     this.#engine = isReady ? 'ready' : 'lost';
     if (!isReady) {
-      onEvent?.({ kind: 'engine.lost', message: `the Docker engine of ${identity.hostName} does not result` });
+      onEvent?.({ kind: 'engine.lost', message: msg('runtime.engine-lost', { host: identity.hostName }) });
     } else if (before === 'lost') {
-      onEvent?.({ kind: 'engine.back', message: `the Docker engine of ${identity.hostName} answers again` });
+      onEvent?.({ kind: 'engine.back', message: msg('runtime.engine-back', { host: identity.hostName }) });
     }
     this.#feed.changed();
   }
@@ -322,7 +321,7 @@ export class HostAgent implements HostService {
     this.#save(this.#wanted.set(container.containerId, 'running'));
   }
 
-  #emitTimelineEvent(container: ContainerIdentity, kind: TimelineKind, message: string): void {
+  #emitTimelineEvent(container: ContainerIdentity, kind: TimelineKind, message: Message): void {
     if (kind === 'container.failed') this.#bidder.failed(container);
     const { containerId, group, app, operationId } = container;
     this.#options.onEvent?.({ kind, message, container: containerId, group, app, operation: operationId });
@@ -331,12 +330,12 @@ export class HostAgent implements HostService {
   /** Deletes unused configuration files. A failure is retried after the next full resync. */
   #collectFiles(): void {
     this.#files.collect().catch((error: unknown) => {
-      this.#options.log.warn({ error }, 'files that no container wants could not be removed');
+      this.#options.log.warn({ error }, 'failed to delete unused container files');
     });
   }
 
   /** Logs a failed write. The data is written with the next change, or a stale entry remains until the next start. */
   #save(write: Promise<void>): void {
-    write.catch((error: unknown) => this.#options.log.warn({ error }, 'notes on containers could not be written'));
+    write.catch((error: unknown) => this.#options.log.warn({ error }, 'failed to save container state'));
   }
 }

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId, ReservationId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Transport } from '../mesh/transport.ts';
@@ -107,7 +108,7 @@ function serve(transport: Transport, own: HostService): void {
   transport.handle('host.quote', async (_from, body) => bidCodec.encode(await own.quote(askCodec.decode(body))));
   transport.handle('host.award', async (_from, body) => {
     const result = own.award(awardCodec.decode(body));
-    if (!result.ok) throw new ShoalError(result.reason, 'The award does not fit an open reservation.');
+    if (!result.ok) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
     return claimsCodec.encode(result);
   });
   transport.handle('host.release', async (_from, body) => {

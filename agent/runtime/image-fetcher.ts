@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { PullProgress } from '../../protocol/schemas/host.ts';
 import type { ResolvedSpec } from '../../protocol/schemas/version.ts';
 import type { Engine, EngineImage } from '../docker/engine.ts';
@@ -140,7 +141,7 @@ export class ImageFetcher {
       () => fetch.arrived()?.bytes,
     );
     const pulled = await this.#engine.findImage(reference, signal);
-    if (pulled === undefined) throw new ShoalError('image-not-found', `${reference} was pulled and is gone again`);
+    if (pulled === undefined) throw new ShoalError('image-not-found', msg('runtime.image-vanished', { reference }));
     return pulled;
   }
 

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../protocol/schemas/host.ts';
 import type { CommandResult } from '../catalog/api.ts';
@@ -21,7 +22,7 @@ export const runtimeModule = { commands: runtimeCommands, routes: [containerRout
 export interface RuntimeAdapters
   extends Omit<
     HostAgentOptions,
-    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'farewell'
+    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'beforeRemove'
   > {
   readonly name: string;
   readonly meshId: MeshId;
@@ -44,7 +45,7 @@ export type RuntimeModuleDeps = RuntimeAdapters &
   HostsServices & { readonly hostId: HostId };
 
 /** Runs before a container is removed, while its output can still be read. */
-type PreRemoveHook = NonNullable<HostAgentOptions['farewell']>;
+type PreRemoveHook = NonNullable<HostAgentOptions['beforeRemove']>;
 
 /** Creates the services that run this host's containers and publish its host record. */
 export function createRuntimeModule(deps: RuntimeModuleDeps) {
@@ -60,7 +61,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       return { labels: intent?.labels ?? {}, isCordoned: intent?.cordoned ?? false };
     },
     onEvent: (event) => events.record({ ...event, host: hostId }),
-    farewell: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
+    beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });
   const hostCalls = new HostCalls(transport, host);
   deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
@@ -119,13 +120,13 @@ async function powerContainer(
   if (container === undefined || container.group !== command.group || container.app !== command.app) {
     throw new ShoalError(
       'not-found',
-      `No container ${command.containerId} of ${command.group}/${command.app} is known.`,
+      msg('runtime.container-not-in-app', { app: `${command.group}/${command.app}`, container: command.containerId }),
     );
   }
   if (container.hostStatus === 'dead' || container.hostStatus === 'left') {
     throw new ShoalError(
       'host-unreachable',
-      `Its host ${container.hostName} is ${container.hostStatus}; nothing was done.`,
+      msg(container.hostStatus === 'dead' ? 'runtime.host-dead' : 'runtime.host-left', { host: container.hostName }),
     );
   }
   await hostCalls.power(container.hostId, container.id, command.action, { killSignal: command.signal, signal });

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 
 /** Limits how many tasks run concurrently. Other tasks wait in first-in, first-out order. */
 export class Limiter {
@@ -19,7 +20,7 @@ export class Limiter {
   /** Runs the task when a slot is free. @throws ShoalError rate-limited if the queue is full */
   async run<T>(task: () => Promise<T>): Promise<T> {
     if (this.#waiting.length === 0 && this.#hasFreeSlot()) this.#running += 1;
-    else if (this.#waiting.length >= this.#waitingMax) throw new ShoalError('rate-limited', 'Too many wait already.');
+    else if (this.#waiting.length >= this.#waitingMax) throw new ShoalError('rate-limited', msg('runtime.queue-full'));
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
       return await task();

@@ -1,5 +1,6 @@
 import { get } from 'node:http';
 import { connect } from 'node:net';
+import { msg, verbatim } from '../../protocol/messages/message.ts';
 import { PROBE_BODY_BYTES, type ProbeResult, type Prober, type ProbeTarget } from './prober.ts';
 
 type HttpTarget = Extract<ProbeTarget, { kind: 'http' }>;
@@ -14,8 +15,11 @@ export class NetProber implements Prober {
     try {
       return target.kind === 'tcp' ? await probeTcp(target, both) : await probeHttp(target, both);
     } catch (error) {
-      if (timeout.aborted) return { isHealthy: false, detail: `no answer within ${timeoutMs} ms` };
-      return { isHealthy: false, detail: String(error instanceof Error ? error.message : error).slice(0, DETAIL_MAX) };
+      if (timeout.aborted) return { isHealthy: false, detail: msg('runtime.check-timeout', { timeoutMs }) };
+      return {
+        isHealthy: false,
+        detail: verbatim(String(error instanceof Error ? error.message : error).slice(0, DETAIL_MAX)),
+      };
     }
   }
 }
@@ -23,9 +27,9 @@ export class NetProber implements Prober {
 function probeTcp({ address, port }: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address, port });
-    const abort = () => socket.destroy(new Error('ended'));
+    const abort = () => socket.destroy(new Error('aborted'));
     signal.addEventListener('abort', abort, { once: true });
-    socket.once('connect', () => resolve({ isHealthy: true, detail: 'connects' }));
+    socket.once('connect', () => resolve({ isHealthy: true, detail: msg('runtime.check-connected') }));
     socket.once('error', reject);
     socket.once('close', () => signal.removeEventListener('abort', abort));
     socket.once('connect', () => socket.destroy());
@@ -43,7 +47,7 @@ function probeHttp(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult
       const status = response.statusCode ?? 0;
       if (!isExpectedStatus(status) || bodyIncludes === undefined) {
         response.destroy();
-        resolve({ isHealthy: isExpectedStatus(status), detail: `status ${status}` });
+        resolve({ isHealthy: isExpectedStatus(status), detail: msg('runtime.check-status', { status }) });
         return;
       }
       let body = '';
@@ -51,7 +55,7 @@ function probeHttp(target: HttpTarget, signal: AbortSignal): Promise<ProbeResult
         const isHealthy = body.includes(bodyIncludes);
         resolve({
           isHealthy,
-          detail: isHealthy ? `status ${status}` : `status ${status}, and the body lacks the text`,
+          detail: isHealthy ? msg('runtime.check-status', { status }) : msg('runtime.check-body-mismatch', { status }),
         });
       };
       response.setEncoding('utf8');

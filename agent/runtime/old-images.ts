@@ -48,9 +48,9 @@ export class OldImages {
       for (const reference of await this.#old()) if (await this.#remove(reference)) removed += 1;
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ error }, 'a look for old images ended early; the next one goes on');
+      log.debug({ error }, 'image cleanup failed and will be retried');
     }
-    if (removed > 0) log.info({ removed }, 'images that nothing needs any more were removed from the engine');
+    if (removed > 0) log.info({ removed }, 'removed unused images from Docker');
   }
 
   async #old(): Promise<readonly string[]> {

@@ -1,5 +1,6 @@
 import type { Digest } from '../../protocol/digest.ts';
 import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -16,7 +17,7 @@ import type { Prober } from './prober.ts';
 /** A timeline event that originates on this host. */
 export interface HostEvent {
   readonly kind: TimelineKind | 'engine.lost' | 'engine.back';
-  readonly message: string;
+  readonly message: Message;
   readonly container?: ContainerId;
   readonly group?: string;
   readonly app?: string;
@@ -65,7 +66,7 @@ export interface HostAgentOptions {
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];
   /** Runs before a container is removed, so that its last log lines can be saved. */
-  readonly farewell?: (container: ContainerIdentity, engineId: string) => Promise<void>;
+  readonly beforeRemove?: (container: ContainerIdentity, engineId: string) => Promise<void>;
 }
 
 /** What the runtime needs from the images module. */

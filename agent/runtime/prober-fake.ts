@@ -1,3 +1,4 @@
+import { msg, verbatim } from '../../protocol/messages/message.ts';
 import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
 /** A prober whose result for each port is set by the test. */
@@ -14,6 +15,9 @@ export class FakeProber implements Prober {
   probe({ address, port }: ProbeTarget): Promise<ProbeResult> {
     this.probes += 1;
     const isHealthy = this.#results.get(port) ?? false;
-    return Promise.resolve({ isHealthy, detail: isHealthy ? 'answers' : `${address}:${port} does not answer` });
+    return Promise.resolve({
+      isHealthy,
+      detail: isHealthy ? msg('runtime.check-connected') : verbatim(`connect ECONNREFUSED ${address}:${port}`),
+    });
   }
 }

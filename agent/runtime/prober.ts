@@ -1,3 +1,5 @@
+import type { Message } from '../../protocol/messages/message.ts';
+
 /** The container port to probe and, for HTTP, the response to expect. */
 export type ProbeTarget =
   | { readonly kind: 'tcp'; readonly address: string; readonly port: number }
@@ -17,7 +19,7 @@ export type ProbeTarget =
 export const PROBE_BODY_BYTES = 64 * 1024;
 
 /** The outcome of a probe. `detail` is a short description, such as the HTTP status or the connection error. */
-export type ProbeResult = { readonly isHealthy: boolean; readonly detail: string };
+export type ProbeResult = { readonly isHealthy: boolean; readonly detail: Message };
 
 /** Probes container ports. `probe` never rejects: an error is returned as a failed result. */
 export interface Prober {

@@ -63,7 +63,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
   };
 }
 
-/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers and inventory are omitted. */
+/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers, inventory and coded messages are omitted. */
 function encodeRecord(record: HostRecord): string {
   const whole = canonicalJson(record);
   if (whole.length <= limits.hostRecordBytes) return whole;

@@ -1,11 +1,13 @@
 import Type from 'typebox';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { KillRequest } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { Container } from '../../protocol/schemas/host.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
 import type { HostsPlatform } from '../hosts/api.ts';
-import { noSuch, run } from '../http/command.ts';
+import { run } from '../http/command.ts';
 import { ListChanges } from '../http/list-changes.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
@@ -43,7 +45,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'listContainers',
-        description: 'With `since` what has changed among all containers, whatever the filters.',
+        description: 'With `since`, returns the changes to all containers and ignores the filters.',
         tags,
         querystring: query({ ...pageQuery, ...filters, ...sinceQuery }),
         response: responses({ 200: pageOrChangesOf(Container) }),
@@ -93,7 +95,7 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('container.power', 'container'),
       schema: {
         operationId: 'removeContainer',
-        description: 'The app is brought back to its wanted replicas by another container.',
+        description: 'Shoal starts a replacement container to keep the desired number of replicas.',
         tags,
         params,
         response: responses({ 200: ref(Container) }),
@@ -108,7 +110,8 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
 
 function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Container {
   const container = platform.container(idOrName);
-  if (container === undefined) throw noSuch(`container "${idOrName}", or more than one begins like that`);
+  if (container === undefined)
+    throw new ShoalError('not-found', msg('runtime.container-not-found', { container: idOrName }));
   return container;
 }
 

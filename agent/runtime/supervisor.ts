@@ -1,4 +1,5 @@
 import type { ContainerId } from '../../protocol/ids.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { adopt } from './core/adopt.ts';
 import {
@@ -27,7 +28,7 @@ export interface SupervisorDeps {
   readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'timeline' }>) => void;
   /** Releases the container's memory, CPU and ports. */
   readonly free: (identity: ContainerIdentity) => void;
-  readonly timelineEvent: (identity: ContainerIdentity, kind: TimelineKind, message: string) => void;
+  readonly timelineEvent: (identity: ContainerIdentity, kind: TimelineKind, message: Message) => void;
   /** Called when the host record may have changed. `isProgress` means that a container only advanced toward being ready. */
   readonly changed: (isProgress: boolean) => void;
 }

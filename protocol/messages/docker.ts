@@ -1,2 +1,11 @@
 /** English templates for the messages of `agent/docker`. */
-export const docker = {} as const;
+export const docker = {
+  'docker.call-cancelled': 'The call to Docker was cancelled.',
+  'docker.timeout': 'Docker did not respond within {seconds} s.',
+  'docker.event-stream-ended': 'Docker closed the event stream.',
+  'docker.pull-stalled': 'The pull of {reference} timed out because it made no progress.',
+  'docker.image-tagged': 'Cannot remove {reference} because the image also has a tag.',
+  'docker.mount-failed': 'cannot mount at {target}: {cause}',
+  'docker.mount-not-a-directory':
+    'cannot mount at {target}: not a directory. In the image, this path is a directory or one of its parents is a file. Choose another path.',
+} as const;

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { type CallKind, translate } from './errors.ts';
 
 /**
@@ -31,7 +32,7 @@ export async function withDeadline<T>(
   }
 }
 
-export const cancelled = () => new ShoalError('cancelled', 'the call was cancelled');
+export const cancelled = () => new ShoalError('cancelled', msg('docker.call-cancelled'));
 
 const timedOut = (timeoutMs: number) =>
-  new ShoalError('timeout', `the Docker engine did not response within ${Math.round(timeoutMs / 1_000)} s`);
+  new ShoalError('timeout', msg('docker.timeout', { seconds: Math.round(timeoutMs / 1_000) }));

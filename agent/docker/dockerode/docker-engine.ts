@@ -4,6 +4,7 @@ import { inspect } from 'node:util';
 import Docker from 'dockerode';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isImageReference } from '../../../protocol/image-reference.ts';
+import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
 import {
   type CreateContainer,
@@ -124,7 +125,7 @@ export class DockerEngine implements Engine {
         const event = engineEventOf(line);
         if (event !== undefined) yield event;
       }
-      throw new ShoalError('engine-unavailable', 'the event stream ended');
+      throw new ShoalError('engine-unavailable', msg('docker.event-stream-ended'));
     } catch (error) {
       if (!signal.aborted) throw translate(error, 'read');
     } finally {
@@ -192,14 +193,14 @@ export class DockerEngine implements Engine {
         stallTimer.refresh();
         stalls = 0;
         const failure = failureOf(event);
-        if (failure !== undefined) throw new ShoalError('image-not-found', failure);
+        if (failure !== undefined) throw new ShoalError('image-not-found', verbatim(failure));
         const progress = meter.take(event);
         if (progress !== undefined) onProgress(progress);
       }
       abort.signal.throwIfAborted();
     } catch (error) {
       if (signal.aborted) throw cancelled();
-      if (abort.signal.aborted) throw new ShoalError('timeout', `no progress with the pull of ${reference}`);
+      if (abort.signal.aborted) throw new ShoalError('timeout', msg('docker.pull-stalled', { reference }));
       throw translate(error, 'pull');
     } finally {
       clearInterval(stallTimer);
@@ -213,7 +214,7 @@ export class DockerEngine implements Engine {
       const { RepoTags: tags } = await this.#read(signal, (abortSignal) => this.#inspectImage(reference, abortSignal));
       // With the containerd image store, Docker would also remove the repository's tags.
       if (reference.includes('@') && (tags ?? []).length > 0)
-        throw new ShoalError('conflict', `${reference} has a tag as well`);
+        throw new ShoalError('conflict', msg('docker.image-tagged', { reference }));
       const image = this.#docker.getImage(reference);
       await this.#call('change', WRITE_MS, signal, (abortSignal) => image.remove({ noprune: true, abortSignal }));
     } catch (error) {

@@ -1,4 +1,5 @@
-import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 
 /** The kind of engine call. The same HTTP status can mean different things for different calls. */
 export type CallKind = 'read' | 'pull' | 'create' | 'start' | 'change';
@@ -28,12 +29,10 @@ export function translate(error: unknown, callKind: CallKind): ShoalError {
   if (error instanceof ShoalError) return error;
   if (!isErrorResponse(error)) {
     // There was no response: the connection was refused or reset, or the socket does not exist.
-    return new ShoalError('engine-unavailable', error instanceof Error ? error.message : String(error), {
-      cause: error,
-    });
+    return new ShoalError('engine-unavailable', messageOfError(error), { cause: error });
   }
   const detail = reasonOf(error);
-  const match = messagePatterns.find((each) => each.callKind === callKind && each.pattern.test(detail));
+  const match = messagePatterns.find((each) => each.callKind === callKind && each.pattern.test(formatMessage(detail)));
   return new ShoalError(match?.code ?? codeOf(error.statusCode, callKind), detail, { cause: error });
 }
 
@@ -65,22 +64,22 @@ export const isCorruptLayer = (error: unknown): boolean =>
   error instanceof ShoalError && error.code === 'image-not-found' && CORRUPT_LAYER.test(error.message);
 
 /** Extracts Docker's own message, without the prefix that docker-modem adds. */
-function reasonOf({ json, message }: EngineErrorResponse): string {
+function reasonOf({ json, message }: EngineErrorResponse): Message {
   const bodyMessage = typeof json === 'object' && json !== null && 'message' in json ? json.message : undefined;
   const given =
     typeof bodyMessage === 'string' && bodyMessage !== ''
       ? bodyMessage
       : message.replace(/^\(HTTP code \d+\) .*? - /, '');
-  return mountError(given) ?? given.trim();
+  return mountError(given) ?? verbatim(given.trim());
 }
 
 /** Shortens runc's mount error, a paragraph full of host paths, to the mount target and the cause. */
-function mountError(text: string): string | undefined {
+function mountError(text: string): Message | undefined {
   const target = /error mounting ".*?" to rootfs at "([^"]+)"/.exec(text)?.[1];
   // containerd 1 appends "unknown" to the cause and containerd 2 does not. Docker may append a question.
   const cause = /: ([a-z -]+)(?:: unknown\b|: Are you trying|$)/.exec(text)?.[1];
   if (target === undefined || cause === undefined) return undefined;
-  const hint =
-    cause === 'not a directory' ? ' (the image has a directory there, or a file in place of a folder above)' : '';
-  return `nothing can be mounted at ${target}: ${cause}${hint}`;
+  return cause === 'not a directory'
+    ? msg('docker.mount-not-a-directory', { target })
+    : msg('docker.mount-failed', { target, cause });
 }

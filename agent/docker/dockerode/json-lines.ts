@@ -10,7 +10,7 @@ export async function* jsonLines(stream: Readable): AsyncGenerator<Record<string
   for await (const chunk of stream as AsyncIterable<string>) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';
-    if (rest.length > LINE_MAX_BYTES) throw new Error('a line of the engine is too long');
+    if (rest.length > LINE_MAX_BYTES) throw new Error('Docker sent a line that exceeds the size limit');
     for (const line of lines) {
       const value = parse(line);
       if (value !== undefined) yield value;

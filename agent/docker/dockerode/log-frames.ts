@@ -21,7 +21,7 @@ export class StreamFrames {
     while (at + HEADER_BYTES <= bytes.length) {
       const length = bytes.readUInt32BE(at + 4);
       if ((bytes[at] ?? 255) > STDERR || bytes.readUIntBE(at + 1, 3) !== 0 || length > FRAME_BYTES_MAX) {
-        throw new RangeError('the stream of the engine is not framed');
+        throw new RangeError('Docker sent a stream with an invalid frame header');
       }
       const end = at + HEADER_BYTES + length;
       if (end > bytes.length) break;

@@ -1,3 +1,4 @@
+import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason } from './container.ts';
 import { restartDecision } from './exits.ts';
@@ -7,7 +8,7 @@ import {
   toCreating,
   toDiscarding,
   toFailed,
-  toRemoved,
+  toRemovedByShoal,
   toRemovedExternally,
   toRemoving,
   toRunning,
@@ -33,7 +34,7 @@ export function onCallResult(c: ManagedContainer, result: CallResult, ctx: Conte
       return onDone(c, result.engineId, result.output ?? '', ctx);
     case 'refused':
       // The other half of the limit is left for the container's last output.
-      return onRefused(c, result.code, result.detail.slice(0, DETAIL_MAX / 2), ctx);
+      return onRefused(c, result.code, truncate(result.detail, DETAIL_MAX / 2), ctx);
     case 'lost':
       c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
@@ -57,7 +58,7 @@ function onDone(c: ManagedContainer, engineId: string | undefined, output: strin
     case 'removing':
       return lifecycle.engineId === undefined && engineId !== undefined
         ? toRemoving(c, engineId, lifecycle.why)
-        : toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
+        : toRemovedByShoal(c, lifecycle.why);
     default:
       return [];
   }
@@ -89,14 +90,21 @@ export function onStarted(c: ManagedContainer, engineId: string, issuedAtMs: num
   return c.wanted === 'stopped' ? [...effects, ...toStopping(c, engineId, 'stopped')] : effects;
 }
 
-function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Context): Effect[] {
+function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Context): Effect[] {
   const { lifecycle } = c;
   if (code === 'not-found' && (lifecycle.phase === 'starting' || lifecycle.phase === 'stopping'))
     return toRemovedExternally(c);
   switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
-      return toFailed(c, { code: 'image-not-found', detail: `cannot pull ${c.identity.spec.image}: ${detail}` }, ctx);
+      return toFailed(
+        c,
+        {
+          code: 'image-not-found',
+          detail: msg('runtime.pull-failed', { image: c.identity.spec.image, reason: detail }),
+        },
+        ctx,
+      );
     case 'creating':
       return toFailed(c, { code: code === 'image-not-found' ? code : 'create-failed', detail }, ctx);
     case 'starting':
@@ -107,7 +115,7 @@ function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Conte
       c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
     case 'removing':
-      if (lifecycle.engineId === undefined) return toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
+      if (lifecycle.engineId === undefined) return toRemovedByShoal(c, lifecycle.why);
       c.lifecycle = { ...lifecycle, call: NO_CALL };
       return [];
     default:
@@ -119,7 +127,7 @@ function onRefused(c: ManagedContainer, code: string, detail: string, ctx: Conte
  * Handles a start that Docker rejected. A container that was never ready fails at once: the cause (a missing executable, a port
  * in use) is rarely temporary, and another host may succeed. A container that was ready before is retried a few times.
  */
-function onStartRefused(c: ManagedContainer, engineId: string, detail: string, ctx: Context): Effect[] {
+function onStartRefused(c: ManagedContainer, engineId: string, detail: Message, ctx: Context): Effect[] {
   const reason: Reason = { code: 'create-failed', detail };
   const mayRestart = restartDecision(c.identity.spec.restart ?? 'always', 1) === 'restart';
   if (!c.hasBeenReady || !mayRestart) return toDiscarding(c, engineId, reason);
@@ -132,10 +140,18 @@ function onStartRefused(c: ManagedContainer, engineId: string, detail: string, c
 
 const DETAIL_MAX = 4_000;
 
+function truncate(message: Message, maxLength: number): Message {
+  const text = formatMessage(message);
+  return text.length > maxLength ? verbatim(text.slice(0, maxLength)) : message;
+}
+
 /** Appends the container's last output to the reason. If the output is too long, its end is kept. */
 function withOutput(reason: Reason, output: string): Reason {
   const text = output.trim();
   if (text === '') return reason;
-  const available = DETAIL_MAX - reason.detail.length;
-  return { code: reason.code, detail: `${reason.detail}; last output: ${text.slice(-available)}` };
+  const available = DETAIL_MAX - formatMessage(reason.detail).length;
+  return {
+    code: reason.code,
+    detail: msg('runtime.with-last-output', { reason: reason.detail, output: text.slice(-available) }),
+  };
 }

@@ -1,4 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { ContainerState, PublishedPort, PullProgress } from '../../../protocol/schemas/host.ts';
 import type { HealthSpec, ResolvedSpec } from '../../../protocol/schemas/version.ts';
 
@@ -26,7 +27,7 @@ export type DesiredState = ContainerState['wanted'];
 /** Explains why a container failed or is restarting. */
 export interface Reason {
   readonly code: 'container-exited' | 'container-unhealthy' | 'image-not-found' | 'create-failed';
-  readonly detail: string;
+  readonly detail: Message;
 }
 
 /**

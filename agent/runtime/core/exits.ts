@@ -1,3 +1,4 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { BACKOFF_RESET_MS } from './backoff.ts';
 import {
@@ -29,8 +30,12 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   const ranMs = Math.max(0, ctx.nowMs - running.startedAtMs);
   const isOomKilled = c.isOomSeen && exitCode === KILLED;
   c.lastExit = { code: exitCode, isOomKilled };
-  const words = `${isOomKilled ? 'ran out of memory' : exited(exitCode)} after ${seconds(ranMs)}`;
-  const events = [timelineEvent(c, isOomKilled ? 'container.oom' : 'container.exited', words)];
+  const run = { name: c.identity.name, seconds: seconds(ranMs) };
+  const events = [
+    isOomKilled
+      ? timelineEvent('container.oom', msg('runtime.oom-after', run))
+      : timelineEvent('container.exited', msg('runtime.exited-after', { ...run, code: exitCode })),
+  ];
 
   if (c.wanted === 'stopped') return [...events, ...toStopped(c, engineId)];
   const next = restartDecision(c.identity.spec.restart ?? 'always', exitCode);
@@ -62,21 +67,20 @@ export function onOom(c: ManagedContainer): Effect[] {
   c.isOomSeen = true;
   if (c.lifecycle.phase !== 'discarding' || c.lastExit?.code !== KILLED) return [];
   const { reason } = c.lifecycle;
-  c.lifecycle = {
-    ...c.lifecycle,
-    reason: { ...reason, detail: reason.detail.replace(exited(KILLED), outOfMemory(c)) },
-  };
+  if (reason.code !== 'container-exited') return [];
+  // Every message for `container-exited` describes the exit in its `exit` parameter.
+  const detail = { ...reason.detail, params: { ...reason.detail.params, exit: outOfMemory(c) } };
+  c.lifecycle = { ...c.lifecycle, reason: { ...reason, detail } };
   return [];
 }
 
-function exitReason(c: ManagedContainer, times: number, longestRunMs: number): Reason {
-  const how = c.lastExit?.isOomKilled === true ? outOfMemory(c) : exited(c.lastExit?.code ?? 0);
-  return { code: 'container-exited', detail: `${how}${often(times)} within ${seconds(longestRunMs)} of its start` };
+function exitReason(c: ManagedContainer, count: number, longestRunMs: number): Reason {
+  const exit =
+    c.lastExit?.isOomKilled === true ? outOfMemory(c) : msg('runtime.exit-code', { code: c.lastExit?.code ?? 0 });
+  const run = { exit, seconds: seconds(longestRunMs) };
+  const detail = count === 1 ? msg('runtime.exited-once', run) : msg('runtime.exited-repeatedly', { ...run, count });
+  return { code: 'container-exited', detail };
 }
 
-const exited = (code: number): string => `exited with code ${code}`;
-
-const outOfMemory = (c: ManagedContainer): string =>
-  `was killed for using more than its ${Math.floor(c.identity.spec.memoryBytes / 1024 ** 2)} MiB of memory`;
-
-const often = (times: number): string => (times === 1 ? '' : times === 3 ? ' three times' : ` ${times} times`);
+const outOfMemory = (c: ManagedContainer): Message =>
+  msg('runtime.exit-oom-limit', { limitMiB: Math.floor(c.identity.spec.memoryBytes / 1024 ** 2) });

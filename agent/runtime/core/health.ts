@@ -1,3 +1,4 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { FAILURES_AFTER_READY_MAX, type Health, type ManagedContainer, type Running } from './container.ts';
 import { afterCheck } from './health-check.ts';
@@ -8,33 +9,41 @@ import { timelineEvent, toDiscarding, toReady, toStopping } from './transitions.
 const GOOD_RUN_MS = 60_000;
 
 /** Applies a new health status to a running container. An unhealthy container is restarted or fails. */
-export function onHealth(c: ManagedContainer, health: Health, { nowMs }: Context, why = ''): Effect[] {
+export function onHealth(c: ManagedContainer, health: Health, { nowMs }: Context, lastCheck?: Message): Effect[] {
   const { lifecycle } = c;
   if (lifecycle.phase !== 'running' || lifecycle.health === health) return [];
   if (health === 'healthy') {
     toReady(c, { ...lifecycle, health });
-    return [timelineEvent(c, 'container.healthy', 'is healthy')];
+    return [timelineEvent('container.healthy', msg('runtime.healthy', { name: c.identity.name }))];
   }
   c.lifecycle = { ...lifecycle, health, isReady: false };
-  return health === 'unhealthy' ? onUnhealthy(c, lifecycle, why, nowMs) : [];
+  return health === 'unhealthy' ? onUnhealthy(c, lifecycle, lastCheck, nowMs) : [];
 }
 
 /** Restarts a container that was ready before, unless it has failed too often or its restart policy is `never`. */
-function onUnhealthy(c: ManagedContainer, { engineId, startedAtMs }: Running, why: string, nowMs: number): Effect[] {
-  const last = why === '' ? '' : `; last: ${why}`;
+function onUnhealthy(
+  c: ManagedContainer,
+  { engineId, startedAtMs }: Running,
+  lastCheck: Message | undefined,
+  nowMs: number,
+): Effect[] {
+  const withLastCheck = (text: Message): Message =>
+    lastCheck === undefined ? text : msg('runtime.with-last-check', { text, result: lastCheck });
   if (!c.hasBeenReady) {
-    const detail = `its health check failed too often in a row before it was ever healthy${last}`;
+    const detail = withLastCheck(msg('runtime.never-healthy'));
     return toDiscarding(c, engineId, { code: 'container-unhealthy', detail });
   }
-  const events = [timelineEvent(c, 'container.unhealthy', `is unhealthy${last}`)];
+  const events = [
+    timelineEvent('container.unhealthy', withLastCheck(msg('runtime.unhealthy', { name: c.identity.name }))),
+  ];
   if (nowMs - startedAtMs >= GOOD_RUN_MS) {
     c.failuresAfterReady = 0;
     c.backoffSteps = 0;
   }
   c.failuresAfterReady += 1;
-  c.restartReason = { code: 'container-unhealthy', detail: 'got unhealthy' };
+  c.restartReason = { code: 'container-unhealthy', detail: msg('runtime.became-unhealthy') };
   if (c.failuresAfterReady >= FAILURES_AFTER_READY_MAX || c.identity.spec.restart === 'never') {
-    const detail = `it got unhealthy again and again${last}`;
+    const detail = withLastCheck(msg('runtime.unhealthy-no-restart'));
     return [...events, ...toDiscarding(c, engineId, { code: 'container-unhealthy', detail })];
   }
   return [...events, ...toStopping(c, engineId, 'backoff')];

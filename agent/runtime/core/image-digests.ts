@@ -1,15 +1,15 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { parseImageReference, parseResolvedImage } from '../../../protocol/image-reference.ts';
 
-/** What an app version or a container runs. */
+/** The image of an app version or a container. */
 export interface ImageUse {
-  /** As people wrote it. */
+  /** The reference that the user gave. */
   readonly image: string;
-  /** What that stood for. */
+  /** The `repository@digest` that the reference was resolved to. */
   readonly resolvedImage?: string | undefined;
 }
 
-/** The images that are run, as far as they are known by a digest. */
+/** Returns the digests of the given images. Images that are known only by a tag are skipped. */
 export function digestsOf(uses: Iterable<ImageUse>): ReadonlySet<Digest> {
   const digests = new Set<Digest>();
   for (const { image, resolvedImage } of uses) {

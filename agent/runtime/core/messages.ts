@@ -1,3 +1,4 @@
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { PullProgress } from '../../../protocol/schemas/host.ts';
 import type { Call, Health } from './container.ts';
 
@@ -40,10 +41,10 @@ export type ContainerEvent =
       readonly type: 'checked';
       readonly runMs: number;
       readonly isHealthy: boolean | undefined;
-      readonly detail: string;
+      readonly detail: Message;
     }
   /** The engine rejected the call. */
-  | { readonly type: 'refused'; readonly call: Call; readonly code: string; readonly detail: string }
+  | { readonly type: 'refused'; readonly call: Call; readonly code: string; readonly detail: Message }
   /** The engine went away or timed out, so the outcome of the call is unknown. */
   | { readonly type: 'lost'; readonly call: Call }
   // Docker events
@@ -97,4 +98,4 @@ export type Effect =
   | { readonly type: 'discard'; readonly call: Call; readonly engineId: string }
   /** Release the container's memory, CPU and ports. */
   | { readonly type: 'free' }
-  | { readonly type: 'timeline'; readonly kind: TimelineKind; readonly message: string };
+  | { readonly type: 'timeline'; readonly kind: TimelineKind; readonly message: Message };

@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { afterStop, onCreated, onStarted } from './call-results.ts';
 import { isCalling, type ManagedContainer, NO_CALL, type Running } from './container.ts';
@@ -10,7 +11,7 @@ import {
   toDiscarding,
   toFailed,
   toFetching,
-  toRemoved,
+  toRemovedByShoal,
   toRemovedExternally,
   toRemoving,
   toRunningExternally,
@@ -86,7 +87,7 @@ export function onStoppedInOutage(c: ManagedContainer, seen: ObservedState, ctx:
     case 'completed':
       return toCompleted(c, seen.engineId);
     case 'failed': {
-      const detail = `exited with code ${seen.exitCode} while the engine was away, and its restart policy is never`;
+      const detail = msg('runtime.exited-in-outage', { exit: msg('runtime.exit-code', { code: seen.exitCode }) });
       return toDiscarding(c, seen.engineId, { code: 'container-exited', detail });
     }
   }
@@ -111,7 +112,7 @@ export function onAbsent(c: ManagedContainer, ctx: Context): Effect[] {
     case 'discarding':
       return toFailed(c, lifecycle.reason, ctx);
     case 'removing':
-      return toRemoved(c, 'container.removed', `is removed (${lifecycle.why})`);
+      return toRemovedByShoal(c, lifecycle.why);
     case 'failed':
     case 'removed':
       return [];

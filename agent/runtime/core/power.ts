@@ -1,7 +1,7 @@
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { type ManagedContainer, NO_CALL } from './container.ts';
 import type { Effect, PowerAction } from './messages.ts';
-import { toRemoved, toRemoving, toStarting, toStopped, toStopping } from './transitions.ts';
+import { toRemovedByShoal, toRemoving, toStarting, toStopped, toStopping } from './transitions.ts';
 
 /** Handles a user's start, stop, restart or kill request. Repeating a request that is in progress has no further effect. */
 export function onPower(
@@ -83,7 +83,7 @@ export function onRemove(c: ManagedContainer, why: string): Effect[] {
   switch (lifecycle.phase) {
     case 'claimed':
     case 'pulling':
-      return [{ type: 'abandon', call: lifecycle.call }, ...toRemoved(c, 'container.removed', `is removed (${why})`)];
+      return [{ type: 'abandon', call: lifecycle.call }, ...toRemovedByShoal(c, why)];
     case 'creating':
       c.lifecycle = { phase: 'removing', call: lifecycle.call, engineId: undefined, why };
       return [];
@@ -102,7 +102,7 @@ export function onRemove(c: ManagedContainer, why: string): Effect[] {
         ? toRemoving(c, lifecycle.engineId, lifecycle.why)
         : [];
     case 'failed':
-      return toRemoved(c, 'container.removed', `is removed (${why})`);
+      return toRemovedByShoal(c, why);
     case 'removed':
       return [];
     default:

@@ -1,9 +1,14 @@
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
-import type { ContainerIdentity, Lifecycle, ManagedContainer } from './container.ts';
+import type { ContainerIdentity, Lifecycle, ManagedContainer, Reason } from './container.ts';
+
+/** The `maxLength` of `reason.detail` in the host record. */
+const DETAIL_MAX = 4_096;
 
 /** Converts a container to its entry in the host record. A failed container reserves no memory, CPU or ports. */
 export function report(c: ManagedContainer): ContainerState {
   const { identity, lifecycle } = c;
+  const reason = statusReason(c);
   return {
     ...described(identity),
     ...(lifecycle.phase === 'failed' ? {} : held(identity)),
@@ -14,7 +19,7 @@ export function report(c: ManagedContainer): ContainerState {
     ready: lifecycle.phase === 'completed' || (lifecycle.phase === 'running' && lifecycle.isReady),
     restarts: c.restarts,
     ...(c.lastExit !== undefined && lifecycle.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
-    ...explained(c),
+    ...(reason === undefined ? {} : { reason: { code: reason.code, ...toDetail(reason.detail, DETAIL_MAX) } }),
     ...(lifecycle.phase === 'pulling' ? { pull: lifecycle.progress } : {}),
     ...(lifecycle.phase === 'running' ? { startedAt: new Date(lifecycle.startedAtMs).toISOString() } : {}),
   };
@@ -57,15 +62,15 @@ function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
   }
 }
 
-function explained({ lifecycle, lastExit, restartReason }: ManagedContainer): Pick<ContainerState, 'reason'> {
-  if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return { reason: lifecycle.reason };
+function statusReason({ lifecycle, lastExit, restartReason }: ManagedContainer): Reason | undefined {
+  if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
   const isDown = lifecycle.phase === 'backoff' || (lifecycle.phase === 'stopping' && lifecycle.next === 'backoff');
   if (isDown && restartReason !== undefined) {
-    return { reason: { code: restartReason.code, detail: `${restartReason.detail}; starts again after a delay` } };
+    return { code: restartReason.code, detail: msg('runtime.will-restart', { reason: restartReason.detail }) };
   }
   if (lifecycle.phase === 'backoff' && lastExit !== undefined) {
-    const how = lastExit.isOomKilled ? 'ran out of memory' : `exited with code ${lastExit.code}`;
-    return { reason: { code: 'container-exited', detail: `${how}; starts again after a delay` } };
+    const reason = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    return { code: 'container-exited', detail: msg('runtime.will-restart', { reason }) };
   }
-  return {};
+  return undefined;
 }

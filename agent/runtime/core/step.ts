@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { onCallResult, onStarted } from './call-results.ts';
 import { type ManagedContainer, NO_CALL } from './container.ts';
@@ -7,8 +8,6 @@ import type { ContainerEvent, Effect } from './messages.ts';
 import { onAbsent, onObserved } from './observed.ts';
 import { onPower, onRemove } from './power.ts';
 import { timelineEvent, toFetching, toReady, toRemoved, toRunningExternally, toStarting } from './transitions.ts';
-
-const STOPPED_EXTERNALLY = 'was stopped outside Shoal, and starts again: a stop through Shoal lasts';
 
 /**
  * Applies one event to a container: updates `c` in place and returns the effects to perform. Events that do not match the
@@ -34,7 +33,7 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
     // The exit has already been handled. In backoff, the stop came from outside Shoal unless the container was unhealthy.
     case 'engine-stop':
       return c.lifecycle.phase === 'backoff' && c.restartReason?.code !== 'container-unhealthy'
-        ? [timelineEvent(c, 'container.stopped-externally', STOPPED_EXTERNALLY)]
+        ? [timelineEvent('container.stopped-externally', msg('runtime.stopped-externally', { name: c.identity.name }))]
         : [];
     case 'engine-health':
       return c.checkedBy === 'agent' ? [] : onHealth(c, event.health, ctx);
@@ -63,7 +62,7 @@ function onTick(c: ManagedContainer, ctx: Context): Effect[] {
       c.restarts += 1;
       return toStarting(c, lifecycle.engineId, ctx);
     case 'failed':
-      return toRemoved(c, 'container.removed', 'is forgotten');
+      return toRemoved(c, 'container.removed', msg('runtime.failed-expired', { name: c.identity.name }));
     case 'running':
       if (lifecycle.check !== undefined) return toChecking(c, lifecycle);
       if (lifecycle.health === 'none') toReady(c, lifecycle);

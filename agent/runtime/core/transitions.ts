@@ -1,8 +1,10 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { backoffMs } from './backoff.ts';
 import { type Call, FAILED_RETENTION_MS, type ManagedContainer, type Reason, type Running } from './container.ts';
 import { firstCheck } from './health-check.ts';
 import type { Effect, TimelineKind } from './messages.ts';
+import { removalReason } from './removal-reason.ts';
 
 /** The default stop grace period, the same as Docker's. */
 export const STOP_GRACE_MS = 10_000;
@@ -10,11 +12,7 @@ export const STOP_GRACE_MS = 10_000;
 export const graceMs = (c: ManagedContainer): number => c.identity.spec.stopGraceMs ?? STOP_GRACE_MS;
 
 /** Creates a timeline event about the container. */
-export const timelineEvent = (c: ManagedContainer, kind: TimelineKind, words: string): Effect => ({
-  type: 'timeline',
-  kind,
-  message: `${c.identity.name} ${words}`,
-});
+export const timelineEvent = (kind: TimelineKind, message: Message): Effect => ({ type: 'timeline', kind, message });
 
 const nextCall = (c: ManagedContainer): Call => {
   c.lastCall += 1;
@@ -48,15 +46,16 @@ export function toRunning(c: ManagedContainer, engineId: string, issuedAtMs: num
   const health = c.checkedBy === 'none' ? 'none' : 'starting';
   const check = c.checkedBy === 'agent' ? { check: firstCheck(c.identity.spec.health ?? {}, ctx) } : {};
   c.lifecycle = { phase: 'running', engineId, issuedAtMs, startedAtMs: ctx.nowMs, health, isReady: false, ...check };
-  return [
-    timelineEvent(c, 'container.started', c.restarts === 0 ? 'started' : `started again (restart ${c.restarts})`),
-  ];
+  const { name } = c.identity;
+  const message =
+    c.restarts === 0 ? msg('runtime.started', { name }) : msg('runtime.restarted', { name, count: c.restarts });
+  return [timelineEvent('container.started', message)];
 }
 
 /** (stopped | backoff | completed) -> running, after a `docker start` outside Shoal. The desired state does not change. */
 export function toRunningExternally(c: ManagedContainer, engineId: string, atMs: number, ctx: Context): Effect[] {
   toRunning(c, engineId, atMs, ctx);
-  return [timelineEvent(c, 'container.started-externally', 'was started outside Shoal')];
+  return [timelineEvent('container.started-externally', msg('runtime.started-externally', { name: c.identity.name }))];
 }
 
 /** running -> running, ready */
@@ -77,14 +76,14 @@ export function toStopping(c: ManagedContainer, engineId: string, next: 'stopped
 /** (stopping | starting | running | backoff | completed) -> stopped */
 export function toStopped(c: ManagedContainer, engineId: string): Effect[] {
   c.lifecycle = { phase: 'stopped', engineId };
-  return [timelineEvent(c, 'container.stopped', 'is stopped')];
+  return [timelineEvent('container.stopped', msg('runtime.stopped', { name: c.identity.name }))];
 }
 
 /** running -> completed. A completed container counts as ready. */
 export function toCompleted(c: ManagedContainer, engineId: string): Effect[] {
   c.lifecycle = { phase: 'completed', engineId };
   c.hasBeenReady = true;
-  return [timelineEvent(c, 'container.completed', 'completed')];
+  return [timelineEvent('container.completed', msg('runtime.completed', { name: c.identity.name }))];
 }
 
 /** (running | starting | stopping) -> backoff */
@@ -92,7 +91,12 @@ export function toBackoff(c: ManagedContainer, engineId: string, ctx: Context): 
   const delayMs = backoffMs(c.backoffSteps, ctx.rng);
   c.backoffSteps += 1;
   c.lifecycle = { phase: 'backoff', engineId, untilMs: ctx.nowMs + delayMs };
-  return [timelineEvent(c, 'container.restarting', `starts again in ${seconds(delayMs)}`)];
+  return [
+    timelineEvent(
+      'container.restarting',
+      msg('runtime.restarting', { name: c.identity.name, seconds: seconds(delayMs) }),
+    ),
+  ];
 }
 
 /** (starting | running) -> discarding */
@@ -105,7 +109,10 @@ export function toDiscarding(c: ManagedContainer, engineId: string, reason: Reas
 /** (claimed | pulling | creating | discarding) -> failed. The container no longer exists on the engine. */
 export function toFailed(c: ManagedContainer, reason: Reason, ctx: Context): Effect[] {
   c.lifecycle = { phase: 'failed', reason, untilMs: ctx.nowMs + FAILED_RETENTION_MS };
-  return [{ type: 'free' }, timelineEvent(c, 'container.failed', `failed: ${reason.detail}`)];
+  return [
+    { type: 'free' },
+    timelineEvent('container.failed', msg('runtime.failed', { name: c.identity.name, reason: reason.detail })),
+  ];
 }
 
 /** anything with an engine container -> removing */
@@ -116,15 +123,19 @@ export function toRemoving(c: ManagedContainer, engineId: string, why: string): 
 }
 
 /** anything -> removed. This is the final phase, and the supervisor then drops the container. */
-export function toRemoved(c: ManagedContainer, kind: TimelineKind, words: string): Effect[] {
+export function toRemoved(c: ManagedContainer, kind: TimelineKind, message: Message): Effect[] {
   const held = c.lifecycle.phase !== 'failed';
   c.lifecycle = { phase: 'removed' };
-  return [...(held ? [{ type: 'free' } as const] : []), timelineEvent(c, kind, words)];
+  return [...(held ? [{ type: 'free' } as const] : []), timelineEvent(kind, message)];
 }
+
+/** anything -> removed, after Shoal has removed the container. */
+export const toRemovedByShoal = (c: ManagedContainer, why: string): Effect[] =>
+  toRemoved(c, 'container.removed', msg('runtime.removed', { name: c.identity.name, reason: removalReason(why) }));
 
 /** anything -> removed, after a `docker rm` outside Shoal. */
 export const toRemovedExternally = (c: ManagedContainer): Effect[] =>
-  toRemoved(c, 'container.removed-externally', 'was removed outside Shoal');
+  toRemoved(c, 'container.removed-externally', msg('runtime.removed-externally', { name: c.identity.name }));
 
-/** Formats a duration for messages, such as `1 s` or `0.3 s`. */
-export const seconds = (ms: number): string => `${ms < 1_000 ? Math.ceil(ms / 100) / 10 : Math.round(ms / 1_000)} s`;
+/** Rounds a duration for messages: to tenths below one second, otherwise to whole seconds. */
+export const seconds = (ms: number): number => (ms < 1_000 ? Math.ceil(ms / 100) / 10 : Math.round(ms / 1_000));

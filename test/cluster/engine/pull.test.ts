@@ -13,10 +13,10 @@ const registries: ChildProcess[] = [];
 /** Starts a registry with one image inside the host, and returns the image's reference. */
 async function registry(port: number, layerBytes: number, delayMs: number): Promise<string> {
   const program = fileURLToPath(new URL('./tiny-registry.ts', import.meta.url));
-  const words = ['exec', 'h1', '--name', host.name, '--', process.execPath, program, port, layerBytes, delayMs].map(
+  const args = ['exec', 'h1', '--name', host.name, '--', process.execPath, program, port, layerBytes, delayMs].map(
     String,
   );
-  const child = spawn(RealHost.script, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(RealHost.script, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   registries.push(child);
   await once(child.stdout, 'data');
   return `127.0.0.1:${port}/tiny:1`;
@@ -35,14 +35,14 @@ describe('pulls by a real engine', () => {
 
   it('report progress and make the image available', async () => {
     const image = await registry(5_001, 3_000_000, 100);
-    const told: number[] = [];
+    const reported: number[] = [];
     expect(await engine.findImage(image, neverAborted)).toBeUndefined();
-    await engine.pull(image, ({ bytes }) => told.push(bytes), neverAborted);
+    await engine.pull(image, ({ bytes }) => reported.push(bytes), neverAborted);
     expect(await engine.findImage(image, neverAborted)).toBeDefined();
     expect(await engine.images(neverAborted)).toContain(image);
-    expect(told.length).toBeGreaterThan(2);
-    expect(told).toEqual([...told].sort((a, b) => a - b));
-    expect(told.at(-1)).toBeGreaterThanOrEqual(3_000_000);
+    expect(reported.length).toBeGreaterThan(2);
+    expect(reported).toEqual([...reported].sort((a, b) => a - b));
+    expect(reported.at(-1)).toBeGreaterThanOrEqual(3_000_000);
   });
 
   it("of a missing tag fail with the registry's reason", async () => {

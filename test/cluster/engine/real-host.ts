@@ -37,16 +37,16 @@ export class RealHost {
   }
 
   /** Runs scripts/cluster and returns its output. */
-  async cluster(...words: string[]): Promise<string> {
+  async cluster(...args: string[]): Promise<string> {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-test-'));
     // Use a file rather than a pipe, because the engines that the script starts keep inherited descriptors open.
     const file = join(folder, 'output');
     const output = openSync(file, 'w');
     try {
-      const child = spawn(RealHost.script, [...words, '--name', this.name], { stdio: ['ignore', output, output] });
+      const child = spawn(RealHost.script, [...args, '--name', this.name], { stdio: ['ignore', output, output] });
       const [code] = await once(child, 'exit');
       const printed = readFileSync(file, 'utf8');
-      if (code !== 0) throw new Error(`scripts/cluster ${words.join(' ')} failed with ${code}: ${printed}`);
+      if (code !== 0) throw new Error(`scripts/cluster ${args.join(' ')} failed with ${code}: ${printed}`);
       return printed;
     } finally {
       closeSync(output);

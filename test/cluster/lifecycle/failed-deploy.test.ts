@@ -42,7 +42,7 @@ const broken: readonly BadDeploy[] = [
     name: 'a command that exits at once',
     options: { spec: { command: ['sh', '-c', 'echo the disk is missing; exit 3'] }, replicas: 3 },
     code: 'container-exited',
-    detail: /exited with code 3 three times .*last output: .*the disk is missing/s,
+    detail: /exited with code 3 within .* 3 times in a row; last output: .*the disk is missing/s,
   },
   {
     name: 'a one-shot that fails',
@@ -60,7 +60,7 @@ const broken: readonly BadDeploy[] = [
     name: 'more memory than its limit',
     options: { spec: { memoryBytes: 8 * MiB, command: ['sh', '-c', 'x=xxxxxxxx; while true; do x=$x$x; done'] } },
     code: 'container-exited',
-    detail: /killed for using more than its 8 MiB of memory three times/,
+    detail: /killed for using more than its 8 MiB of memory within .* 3 times in a row/,
   },
   {
     name: 'a health check that never passes',

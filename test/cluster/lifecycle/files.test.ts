@@ -115,7 +115,7 @@ describe('configuration files on real hosts', () => {
     const spec = { files: [{ path: '/etc', content: '' }] };
     const { state, problem } = await deploy(cluster.host(1), 'team/wrong', { spec });
     expect([state, problem?.code]).toEqual(['failed', 'create-failed']);
-    expect(problem?.detail).toMatch(/nothing can be mounted at \/etc: not a directory/);
+    expect(problem?.detail).toMatch(/cannot mount at \/etc: not a directory/);
   });
 
   it('are deleted everywhere after a failed first deploy, but kept with the version of a failed upgrade', async () => {

@@ -41,7 +41,7 @@ describe('a health check', () => {
 
   it.each([
     ['an unexpected status', { http: { port: 80, path: '/nowhere' } }, /status 404/],
-    ['a body without the text', { http: { port: 80, bodyIncludes: 'another world' } }, /body lacks/],
+    ['a body without the text', { http: { port: 80, bodyIncludes: 'another world' } }, /body does not contain/],
     ['a closed port', { tcp: { port: 81 } }, /ECONNREFUSED/],
   ])('fails a deploy on %s and reports the result', async (_, way, says) => {
     const operation = await deploy(one, 'team/fails', { spec: { health: { ...way, ...quick } } });

@@ -346,8 +346,8 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
         return `${await exec.exitCode()}: ${out}`;
       };
       // Docker 20.10 reports the error as process output. Docker 28 rejects the exec.
-      const told = await act(attempt().catch((error: ShoalError) => `${error.code}: ${error.message}`));
-      expect(told).toMatch(/^(126|invalid-request): .*unable to find user ghost/s);
+      const reported = await act(attempt().catch((error: ShoalError) => `${error.code}: ${error.message}`));
+      expect(reported).toMatch(/^(126|invalid-request): .*unable to find user ghost/s);
     });
 
     it('kills a process', async () => {
@@ -359,11 +359,11 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
 
     it('ends a process by id, and ignores an unknown id', async () => {
       const id = await run('sleep 1000');
-      const told: string[] = [];
+      const reported: string[] = [];
       const request = { command: ['sh'], tty: true, cols: 80, rows: 24 };
-      const onCreated = async (execId: string) => void told.push(execId);
+      const onCreated = async (execId: string) => void reported.push(execId);
       const exec = await act(subject.engine.exec(id, { ...request, onCreated }, signal));
-      expect(told).toEqual([exec.id]);
+      expect(reported).toEqual([exec.id]);
       await act(subject.engine.endExec(exec.id, signal));
       expect(await act(exec.exitCode())).toBe(129);
       await act(subject.engine.endExec(exec.id, signal));

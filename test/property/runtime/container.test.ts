@@ -4,6 +4,7 @@ import { deadlineOf, isCalling, type ManagedContainer, newContainer } from '../.
 import type { ContainerEvent, Effect } from '../../../agent/runtime/core/messages.ts';
 import { report } from '../../../agent/runtime/core/report.ts';
 import { step } from '../../../agent/runtime/core/step.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { identityWith } from '../../unit/runtime/identity.ts';
 
 const observed = fc.record({
@@ -18,7 +19,7 @@ const observed = fc.record({
 
 /** Generates events in any order. Call results refer to the call in flight, as those of the executor do. */
 const happening = fc.oneof(
-  fc.record({ kind: fc.constant('answer' as const), how: fc.constantFrom('done', 'refused', 'lost', 'pull-progress') }),
+  fc.record({ kind: fc.constant('result' as const), how: fc.constantFrom('done', 'refused', 'lost', 'pull-progress') }),
   fc.record({ kind: fc.constant('late' as const) }),
   fc.record({
     kind: fc.constant('event' as const),
@@ -39,11 +40,11 @@ const happening = fc.oneof(
   }),
 );
 
-function answer(c: ManagedContainer, how: string): ContainerEvent {
+function callResult(c: ManagedContainer, how: string): ContainerEvent {
   const call = 'call' in c.lifecycle ? c.lifecycle.call : 0;
   switch (how) {
     case 'refused':
-      return { type: 'refused', call, code: 'create-failed', detail: 'no' };
+      return { type: 'refused', call, code: 'create-failed', detail: verbatim('no') };
     case 'lost':
       return { type: 'lost', call };
     case 'pull-progress':
@@ -69,7 +70,7 @@ describe('a container, for any sequence of events', () => {
               ? what.event
               : what.kind === 'late'
                 ? ({ type: 'done', call: c.lastCall + 1, engineId: 'e1' } as const)
-                : answer(c, what.how);
+                : callResult(c, what.how);
           const wasCalling = isCalling(c.lifecycle);
           const effects: Effect[] = step(c, event, { nowMs, rng: () => 0.5 });
           freed += effects.filter((effect) => effect.type === 'free').length;
@@ -93,11 +94,11 @@ describe('a container, for any sequence of events', () => {
         const ctx = { nowMs: 50_000, rng: () => 0.5 };
         for (const what of happenings)
           if (what.kind === 'event') step(c, what.event, ctx);
-          else if (what.kind === 'answer') step(c, answer(c, what.how), ctx);
+          else if (what.kind === 'result') step(c, callResult(c, what.how), ctx);
         step(c, { type: 'remove', why: 'surplus' }, ctx);
         // At most two calls remain: the create in flight, then the removal.
-        for (let answers = 0; answers < 2 && c.lifecycle.phase !== 'removed'; answers++) {
-          if (isCalling(c.lifecycle)) step(c, answer(c, 'done'), ctx);
+        for (let results = 0; results < 2 && c.lifecycle.phase !== 'removed'; results++) {
+          if (isCalling(c.lifecycle)) step(c, callResult(c, 'done'), ctx);
           else step(c, { type: 'absent' }, ctx);
         }
         expect(c.lifecycle.phase).toBe('removed');

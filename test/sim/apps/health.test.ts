@@ -17,7 +17,7 @@ describe('a health check that agents make', () => {
       const bad = { health: { tcp: { port: 9_090 }, intervalMs: 500, retries: 2 } };
       const operation = await mesh.finished(1, await begin(mesh, 1, deployOf('bad', 2, bad)));
       expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
-      expect(operation.problem?.detail).toMatch(/9090 does not answer/);
+      expect(operation.problem?.detail).toMatch(/ECONNREFUSED .*:9090/);
       await mesh.advance(5_000);
       expect(onEngines(mesh, 'bad')).toEqual([]);
     });

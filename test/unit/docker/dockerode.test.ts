@@ -10,7 +10,7 @@ import { failureOf, PullMeter } from '../../../agent/docker/dockerode/pull-progr
 import { distroOf, isVirtual } from '../../../agent/lib/machine-files.ts';
 import { parseTakenPorts } from '../../../agent/runtime/proc-net.ts';
 
-const answered = (statusCode: number, message: string) =>
+const errorResponse = (statusCode: number, message: string) =>
   Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode, json: { message } });
 
 describe('Docker errors', () => {
@@ -28,16 +28,20 @@ describe('Docker errors', () => {
     ['start', 500, 'port is already allocated', 'create-failed'],
     ['pull', 500, 'no basic auth credentials', 'image-not-found'],
   ])('%s, %i "%s" maps to %s and keeps the message', (callKind, status, message, code) => {
-    expect(translate(answered(status, message), callKind)).toMatchObject({ code, message });
+    expect(translate(errorResponse(status, message), callKind)).toMatchObject({ code, message });
   });
 
   it.each([
     [
-      'is the wrong kind of thing',
+      'has the wrong type',
       'not a directory: unknown: Are you trying to mount a directory?',
-      'not a directory (the image',
+      'not a directory. In the image',
     ],
-    ['is so with containerd 2', 'not a directory: Are you trying to mount a directory?', 'not a directory (the image'],
+    [
+      'has the wrong type for containerd 2',
+      'not a directory: Are you trying to mount a directory?',
+      'not a directory. In the image',
+    ],
     ['is too long', 'file name too long: unknown', 'file name too long'],
     ['is too long for containerd 2', 'file name too long', 'file name too long'],
   ])('name the mount target but no host paths when the target %s', (_what, cause, expected) => {
@@ -45,8 +49,8 @@ describe('Docker errors', () => {
       'failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: ' +
       'error during container init: error mounting "/host/path" to rootfs at "/etc": mount /host/path:/etc (via ' +
       `/proc/self/fd/6), flags: 0x5001: ${cause}`;
-    const { message } = translate(answered(400, runc), 'start');
-    expect(message).toContain(`nothing can be mounted at /etc: ${expected}`);
+    const { message } = translate(errorResponse(400, runc), 'start');
+    expect(message).toContain(`cannot mount at /etc: ${expected}`);
     expect(message).not.toContain('/host/path');
   });
 

@@ -49,8 +49,8 @@ describe('a pull for which Docker reports no progress', () => {
   });
 
   it.each([
-    { what: 'when nothing is on its way', minutes: 1, arrivedBytes: undefined },
-    { what: 'while some of it is on its way', minutes: 5, arrivedBytes: 7 },
+    { what: 'when no mesh transfer is running', minutes: 1, arrivedBytes: undefined },
+    { what: 'during a mesh transfer', minutes: 5, arrivedBytes: 7 },
   ])('times out after $minutes min without transfer progress $what', async ({ minutes, arrivedBytes }) => {
     let hasEnded = false;
     const pull = engine
@@ -77,8 +77,8 @@ describe('a pull with a corrupt layer', () => {
   const corrupt = JSON.stringify({ error: 'filesystem layer verification failed for digest sha256:ab' });
 
   it.each([
-    ['done once more', '{"status":"Pull complete"}', undefined],
-    ['given up when that does not help', corrupt, { code: 'image-not-found' }],
+    ['retried once', '{"status":"Pull complete"}', undefined],
+    ['failed if the retry is corrupt too', corrupt, { code: 'image-not-found' }],
   ])('is %s', async (_what, second, failure) => {
     const pull = engine
       .pull('app:1', () => {}, signal)

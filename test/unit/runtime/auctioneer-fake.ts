@@ -44,9 +44,9 @@ export abstract class FakeAuctioneer {
     const whole: ResolvedSpec = { image: this.image, memoryBytes: 64 * MiB, ...spec };
     const bid = await this.ask(whole, replicas);
     if (!bid.ok) throw new Error(bid.refusal.detail);
-    const answer = this.agent.award(this.award(whole, bid, replicas));
-    if (!answer.ok) throw new Error(JSON.stringify(answer));
-    return answer.claims.map((claim) => claim.containerId);
+    const result = this.agent.award(this.award(whole, bid, replicas));
+    if (!result.ok) throw new Error(JSON.stringify(result));
+    return result.claims.map((claim) => claim.containerId);
   }
 
   state(id: ContainerId | undefined): ContainerState | undefined {

@@ -12,6 +12,7 @@ import { restartDecision } from '../../../agent/runtime/core/exits.ts';
 import type { ContainerEvent, ObservedState } from '../../../agent/runtime/core/messages.ts';
 import { report } from '../../../agent/runtime/core/report.ts';
 import { step } from '../../../agent/runtime/core/step.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 import { identityWith } from './identity.ts';
 
@@ -30,8 +31,13 @@ const lives = {
   stopped: { phase: 'stopped', engineId },
   backoff: { phase: 'backoff', engineId, untilMs: T + 100 },
   completed: { phase: 'completed', engineId },
-  discarding: { phase: 'discarding', call: 1, engineId, reason: { code: 'container-exited', detail: 'exited' } },
-  failed: { phase: 'failed', reason: { code: 'container-exited', detail: 'exited' }, untilMs: T + 1 },
+  discarding: {
+    phase: 'discarding',
+    call: 1,
+    engineId,
+    reason: { code: 'container-exited', detail: verbatim('exited') },
+  },
+  failed: { phase: 'failed', reason: { code: 'container-exited', detail: verbatim('exited') }, untilMs: T + 1 },
   removing: { phase: 'removing', call: 1, engineId, why: 'surplus' },
   removingUncreated: { phase: 'removing', call: 1, engineId: undefined, why: 'surplus' },
 } as const satisfies Record<string, Lifecycle>;
@@ -71,7 +77,7 @@ const observed = (state: ObservedState['state'], extra: Partial<ObservedState> =
 const power = (action: 'start' | 'stop' | 'restart' | 'kill'): ContainerEvent => ({ type: 'power', action });
 const done: ContainerEvent = { type: 'done', call: 1 };
 const created: ContainerEvent = { type: 'done', call: 1, engineId };
-const refused: ContainerEvent = { type: 'refused', call: 1, code: 'create-failed', detail: 'no' };
+const refused: ContainerEvent = { type: 'refused', call: 1, code: 'create-failed', detail: verbatim('no') };
 const remove: ContainerEvent = { type: 'remove', why: 'surplus' };
 const die: ContainerEvent = { type: 'engine-die', exitCode: 1, atMs: T };
 
@@ -87,15 +93,21 @@ describe('container state transitions', () => {
       [],
     ],
     ['pulling', 'it is there now', done, 'creating', ['create']],
-    ['pulling', 'nobody has it', refused, 'failed', ['free']],
-    ['creating', 'it is made', created, 'starting', ['start']],
+    ['pulling', 'the image does not exist', refused, 'failed', ['free']],
+    ['creating', 'it is created', created, 'starting', ['start']],
     ['creating', 'the engine refuses', refused, 'failed', ['free']],
     ['starting', 'it runs', done, 'running', []],
-    ['starting', 'the event is earlier than the answer', { type: 'engine-start', atMs: T }, 'running', []],
+    ['starting', 'the event is earlier than the response', { type: 'engine-start', atMs: T }, 'running', []],
     ['starting', 'an event of an earlier run', { type: 'engine-start', atMs: T - 1 }, 'starting', []],
     ['starting', 'an exit of an earlier run', die, 'starting', []],
     ['starting', 'the engine refuses', refused, 'discarding', ['discard']],
-    ['starting', 'it is gone', { type: 'refused', call: 1, code: 'not-found', detail: '' }, 'removed', ['free']],
+    [
+      'starting',
+      'it is gone',
+      { type: 'refused', call: 1, code: 'not-found', detail: verbatim('') },
+      'removed',
+      ['free'],
+    ],
     ['running', 'it exits', die, 'backoff', []],
     ['running', 'an exit of an earlier run', { type: 'engine-die', exitCode: 1, atMs: T - 61 }, 'running', []],
     [
@@ -105,19 +117,19 @@ describe('container state transitions', () => {
       'discarding',
       ['discard'],
     ],
-    ['running', 'removed by hand', { type: 'engine-destroy' }, 'removed', ['free']],
+    ['running', 'removed outside Shoal', { type: 'engine-destroy' }, 'removed', ['free']],
     ['running', 'stop', power('stop'), 'stopping', ['stop']],
     ['running', 'restart', power('restart'), 'stopping', ['stop']],
     ['running', 'kill', power('kill'), 'running', ['kill']],
     ['running', 'start', power('start'), 'running', []],
     ['running', 'remove', remove, 'removing', ['remove']],
     ['stopping', 'stopped', done, 'stopped', []],
-    ['stopping', 'its exit is told', die, 'stopping', []],
+    ['stopping', 'its exit is reported', die, 'stopping', []],
     ['restarting', 'stopped', done, 'starting', ['start']],
     ['stopped', 'start', power('start'), 'starting', ['start']],
     ['stopped', 'stop', power('stop'), 'stopped', []],
     ['stopped', 'kill', power('kill'), 'stopped', []],
-    ['stopped', 'started by hand', { type: 'engine-start', atMs: T }, 'running', []],
+    ['stopped', 'started outside Shoal', { type: 'engine-start', atMs: T }, 'running', []],
     ['backoff', 'its deadline has come', { type: 'tick' }, 'starting', ['start']],
     ['backoff', 'start', power('start'), 'starting', ['start']],
     ['backoff', 'stop', power('stop'), 'stopped', []],
@@ -140,7 +152,7 @@ describe('container state transitions', () => {
 
   it.each<[Name, ContainerEvent]>([
     ['claimed', { type: 'done', call: 7 }],
-    ['starting', { type: 'refused', call: 7, code: 'x', detail: '' }],
+    ['starting', { type: 'refused', call: 7, code: 'x', detail: verbatim('') }],
     ['removing', { type: 'done', call: 7 }],
   ])('%s ignores the result of another call', (from, event) => {
     expect(outcome(at(lives[from]), event)).toEqual({ phase: lives[from].phase, does: [] });
@@ -231,10 +243,8 @@ describe('exits', () => {
       step(late, { type: 'engine-die', exitCode: 137, atMs: T }, ctx);
     }
     step(late, oom, ctx);
-    expect(late.lifecycle).toMatchObject({
-      phase: 'discarding',
-      reason: { detail: expect.stringMatching(/more than its/) },
-    });
+    expect(late.lifecycle.phase).toBe('discarding');
+    expect(report(late).reason?.detail).toMatch(/more than its/);
     const childOnly = at(lives.running);
     step(childOnly, oom, ctx);
     expect(step(childOnly, { type: 'engine-die', exitCode: 0, atMs: T }, ctx)).toContainEqual(
@@ -299,11 +309,11 @@ describe('adoption', () => {
       string[],
     ]
   >([
-    ['made and never started', { state: 'created', startedAtMs: 0 }, 'running', {}, 'starting', ['start']],
-    ['made, and stopped by people', { state: 'created', startedAtMs: 0 }, 'stopped', {}, 'stopped', []],
+    ['created and never started', { state: 'created', startedAtMs: 0 }, 'running', {}, 'starting', ['start']],
+    ['created, and stopped by a user', { state: 'created', startedAtMs: 0 }, 'stopped', {}, 'stopped', []],
     ['up', { state: 'up', startedAtMs: T - M }, 'running', {}, 'running', []],
-    ['fallen with the host', { state: 'down', exitCode: 255 }, 'running', {}, 'starting', ['start']],
-    ['fallen, and stopped by people', { state: 'down', exitCode: 255 }, 'stopped', {}, 'stopped', []],
+    ['stopped by a host crash', { state: 'down', exitCode: 255 }, 'running', {}, 'starting', ['start']],
+    ['exited, and stopped by a user', { state: 'down', exitCode: 255 }, 'stopped', {}, 'stopped', []],
     ['ended well, policy on-failure', { state: 'down' }, 'running', { restart: 'on-failure' }, 'completed', []],
     [
       'ended badly, policy never',

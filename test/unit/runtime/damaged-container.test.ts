@@ -27,8 +27,8 @@ const inspected = {
 };
 
 /** A stub engine with a container that it lists but cannot inspect. */
-const engineServer = createServer(({ url }, answer) => {
-  const json = (status: number, body: unknown) => answer.writeHead(status).end(JSON.stringify(body));
+const engineServer = createServer(({ url }, response) => {
+  const json = (status: number, body: unknown) => response.writeHead(status).end(JSON.stringify(body));
   if (url?.startsWith('/containers/json')) json(200, [line('whole'), line('damaged')]);
   else if (url?.startsWith('/containers/whole/')) json(200, inspected);
   else json(500, { message: 'readlink /var/lib/docker/overlay2/l: invalid argument' });

@@ -45,7 +45,7 @@ describe('a container with configuration files', () => {
       phase: 'failed',
       reason: {
         code: 'create-failed',
-        detail: 'cannot get the file /etc/app.conf: no member that answers has its content',
+        detail: 'cannot get the file /etc/app.conf: no reachable member has its content',
       },
     });
     expect(await world.list()).toEqual([]);

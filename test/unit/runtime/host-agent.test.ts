@@ -84,7 +84,7 @@ describe('awarded containers', () => {
     const state = world.state(id);
     expect(state).toMatchObject({ phase: 'failed', memoryBytes: 0, reason: { code: 'container-exited' } });
     expect(state?.reason?.detail).toMatch(
-      /^exited with code 3 three times within .* s of its start; last output: no database/,
+      /^exited with code 3 within .* s of starting, 3 times in a row; last output: no database/,
     );
     expect(await world.list()).toEqual([]);
     expect(world.agent.record().capacity.promisedBytes).toBe(0);

@@ -9,6 +9,7 @@ import type { HostEvent } from '../../../agent/runtime/options.ts';
 import { FakeProber } from '../../../agent/runtime/prober-fake.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { FakeAuctioneer } from './auctioneer-fake.ts';
 
 const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo' as HostId;
@@ -55,7 +56,7 @@ export class HostWorld extends FakeAuctioneer {
       mountFiles: this.mountFiles,
       contentOf: async ({ sha256 }) => {
         const content = this.contents.get(sha256);
-        if (content === undefined) throw new ShoalError('not-found', 'no member that answers has its content');
+        if (content === undefined) throw new ShoalError('not-found', verbatim('no reachable member has its content'));
         return content;
       },
     });

@@ -1,3 +1,12 @@
 import type { docker as english } from '../../../../protocol/messages/docker.ts';
 
-export const docker: Record<keyof typeof english, string> = {};
+export const docker: Record<keyof typeof english, string> = {
+  'docker.call-cancelled': '对 Docker 的调用已取消。',
+  'docker.timeout': 'Docker 在 {seconds} 秒内没有响应。',
+  'docker.event-stream-ended': 'Docker 关闭了事件流。',
+  'docker.pull-stalled': '拉取 {reference} 长时间没有进展，已超时。',
+  'docker.image-tagged': '无法删除 {reference}：该镜像还有标签。',
+  'docker.mount-failed': '无法挂载到 {target}：{cause}',
+  'docker.mount-not-a-directory':
+    '无法挂载到 {target}：不是目录。在镜像中，该路径是目录，或其上级路径是文件。请换一个路径。',
+};

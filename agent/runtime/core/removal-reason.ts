@@ -1,0 +1,17 @@
+import { type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
+
+const reasons: ReadonlyMap<string, Message> = new Map([
+  ['on request', msg('runtime.removal-request')],
+  ['surplus', msg('runtime.removal-surplus')],
+  ['duplicate', msg('runtime.removal-duplicate')],
+  ['undeployed', msg('runtime.removal-undeployed')],
+  ['failed', msg('runtime.removal-failed')],
+  ['old-version', msg('runtime.removal-old-version')],
+  ['moved', msg('runtime.removal-moved')],
+  ['stop-first', msg('runtime.removal-stop-first')],
+  ['drain deadline', msg('runtime.removal-drain-deadline')],
+  ['the host was evicted from the mesh', msg('runtime.removal-evicted')],
+]);
+
+/** Returns the message for the `why` of a remove request. A value that this version does not know is shown as it is. */
+export const removalReason = (why: string): Message => reasons.get(why) ?? verbatim(why);
