@@ -5,5 +5,5 @@ import { may } from './core/access.ts';
 /** Checks a permission. @throws ShoalError forbidden */
 export const authorize: Authorize = (actor, action, resource) => {
   const access = may(actor, action, resource);
-  if (!access.ok) throw new ShoalError('forbidden', access.detail);
+  if (!access.ok) throw new ShoalError('forbidden', access.reason);
 };

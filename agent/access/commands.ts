@@ -1,3 +1,4 @@
+import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { createCredential, revokeCredential } from './core/credentials.ts';
@@ -15,7 +16,7 @@ export const accessCommands = [
     decide: createCredential,
     event: ({ credential, role }) => ({
       kind: 'credential.created',
-      message: `an API token was made for ${credential}, ${role}`,
+      message: msg('access.credential-created', { credential, role }),
     }),
   }),
   defineCommand('credential.revoke', {
@@ -24,6 +25,9 @@ export const accessCommands = [
     stewardKey,
     references: ({ credential }) => [credentialRecords.key(credential)],
     decide: revokeCredential,
-    event: ({ credential }) => ({ kind: 'credential.revoked', message: `the API token of ${credential} was revoked` }),
+    event: ({ credential }) => ({
+      kind: 'credential.revoked',
+      message: msg('access.credential-revoked', { credential }),
+    }),
   }),
 ];

@@ -1,5 +1,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Credential, CredentialRecord } from '../../protocol/schemas/credential.ts';
 import type { CommandContext, CommandResult } from '../catalog/api.ts';
@@ -10,7 +11,7 @@ import { hashOf, newApiToken } from './api-token.ts';
 import { credentialView } from './core/credentials.ts';
 import { credentialRecords } from './records.ts';
 
-/** Whom a token stood for, and which credential it was of. */
+/** Identifies the credential, and its revision, that a token authenticated as. */
 export type Holder = Pick<Actor, 'id' | 'revision'>;
 
 export interface CredentialsDeps {
@@ -18,7 +19,7 @@ export interface CredentialsDeps {
   readonly runner: Pick<CommandRunner, 'submit'>;
 }
 
-/** Whom API tokens stand for. */
+/** Issues and checks API tokens. */
 export class Credentials {
   readonly #deps: CredentialsDeps;
 
@@ -30,7 +31,7 @@ export class Credentials {
     return this.#all().map(({ value }) => credentialView(value));
   }
 
-  /** Looks at all of them, so that the time tells nothing of which was nearly right. */
+  /** Returns the actor of a token. Compares with every credential, so the timing does not reveal a near match. */
   authenticate(token: string): Actor | undefined {
     const offered = hashOf(token);
     let actor: Actor | undefined;
@@ -42,21 +43,20 @@ export class Credentials {
     return actor;
   }
 
-  /** Also when another was made under the same name since. A member that has not heard of the credential yet does not know. */
+  /** Checks whether a credential was revoked or recreated. Returns false on a member that has not received the credential yet. */
   isRevoked({ id, revision }: Holder): boolean {
     const known = this.#deps.catalog.record(credentialRecords.key(id))?.hlc;
     return known !== undefined && revision !== undefined && known > revision;
   }
 
-  /** Makes a token, which is shown once. */
+  /** Creates a credential and returns its token. The token cannot be retrieved later. */
   async create(command: CommandOf<'credential.create'>, context: CommandContext): Promise<CommandResult> {
     const { token, secretHash } = newApiToken();
     const result = await this.#deps.runner.submit(command, { ...context, tokenSecretHash: secretHash });
-    // A try of ours that was stored although no answer came counts as this one.
+    // If the stored hash is ours, the replay comes from an internal retry after a lost response, and the token is valid.
     const stored = this.#deps.catalog.get(credentialRecords.key(command.credential))?.value;
     if (result.replayed && stored?.secretHash !== secretHash) {
-      const detail = `"${command.credential}" was made by an earlier try; its token is shown only once. Revoke it and make another.`;
-      throw new ShoalError('conflict', detail);
+      throw new ShoalError('conflict', msg('access.token-already-shown', { credential: command.credential }));
     }
     return { ...result, replayed: false, body: { ...(result.body as Credential), token } };
   }

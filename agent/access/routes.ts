@@ -12,7 +12,7 @@ import { actionsOf } from './core/access.ts';
 const params = Type.Object({ credential: CredentialRequest.properties.id });
 const tags = ['credentials'];
 
-/** API tokens, and whom they stand for. */
+/** Routes that manage API tokens and identify the caller. */
 export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform }) => {
   app.get(
     '/v1/me',
@@ -20,7 +20,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'getMe',
-        description: 'Whom the token of this request stands for, and what that allows.',
+        description: "Returns the identity and role of the request's token, and the actions that it allows.",
         tags,
         response: responses({ 200: ref(Me) }),
       },
@@ -51,7 +51,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
       config: requires('credential.create', 'mesh'),
       schema: {
         operationId: 'createCredential',
-        description: 'The answer holds the API token itself, this once.',
+        description: 'Creates an API token. The token is returned only in this response.',
         tags,
         body: ref(CredentialRequest),
         response: responses({ 201: ref(CreatedCredential) }),
@@ -71,7 +71,7 @@ export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform
       schema: {
         operationId: 'revokeCredential',
         description:
-          'Its token is refused from then on; what was opened with it ends. The last admin cannot be revoked.',
+          "Revokes an API token and closes the streams and shells that were opened with it. The last admin's token cannot be revoked.",
         tags,
         params,
         response: responses({ 204: Type.Null() }),

@@ -44,7 +44,7 @@ export interface CommandResult {
 
 /** What routes use of the catalog. */
 export interface CatalogApi {
-  /** Authorizes a command, has it carried out and records it in the timeline. @throws ShoalError with the reason for a refusal */
+  /** Authorizes a command, executes it and records it in the timeline. @throws ShoalError with the reason for a refusal */
   run(command: Command, context: CommandContext): Promise<CommandResult>;
   /** Calls `onChange` after changes, at most 20 times a second. Returns a function that unsubscribes. */
   watch(onChange: (topics: ReadonlySet<Topic>) => void): () => void;

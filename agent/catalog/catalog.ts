@@ -2,22 +2,22 @@ import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
 import type { CatalogView, Write } from './core/verdict.ts';
 
-/** A record as services read it: parsed, with its stamp as revision. */
+/** A parsed and validated catalog record. */
 export interface Stored<T> {
   readonly key: RecordKey<T>;
   readonly value: T;
-  /** The catalog stamp; an ETag for people, `ifMatch` for writers. */
+  /** The record's hybrid logical clock timestamp. The API serves it as `ETag` and compares it with `If-Match`. */
   readonly revision: string;
 }
 
-/** This member's copy of what people want. Reads are local and immediate; writes go through the record's steward. */
+/** This member's copy of the desired state. Reads are local and synchronous. Writes go through the record's steward. */
 export interface Catalog {
   get<T>(key: RecordKey<T>): Stored<T> | undefined;
-  /** In key order. */
+  /** Returns the records under a prefix, sorted by key. */
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
-  /** The record as it travels; also a tombstone. */
+  /** Returns the raw record as it is replicated, which may be a tombstone. */
   record(key: string): CatalogRecord | undefined;
-  /** Stamps writes with this member's clock; changes nothing yet. */
+  /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. */
   draft(writes: readonly Write[]): readonly CatalogRecord[];
   /** Merges the records, syncs them to disk and gossips them. Resolves when they are on this member's disk. */
   commit(records: readonly CatalogRecord[]): Promise<void>;

@@ -30,7 +30,7 @@ export interface CommandRunnerDeps {
   readonly recordEvent: (event: CommandEvent & Pick<Event, 'actor' | 'operation'>) => void;
 }
 
-/** Runs users' commands on the member that took the request: checks access, carries the command out, and records an event. */
+/** Runs users' commands on the member that took the request: checks access, executes the command, and records an event. */
 export class CommandRunner {
   readonly #deps: CommandRunnerDeps;
   readonly #handlers = new Map<CommandKind, Handler<Command>>();
@@ -51,7 +51,7 @@ export class CommandRunner {
   /** Checks that this member takes commands and that the actor may send this one. @throws ShoalError evicted, forbidden */
   authorize(command: Command, actor: Actor): void {
     const { isEvicted, commandTable, authorize } = this.#deps;
-    if (isEvicted()) throw new ShoalError('evicted', 'Ask one of its members instead.');
+    if (isEvicted()) throw new ShoalError('evicted', msg('catalog.evicted'));
     const definition = commandTable.definitionOf(command);
     authorize(actor, definition.action, definition.resource(command));
   }
@@ -81,8 +81,7 @@ export class CommandRunner {
   /** Sends a command to its steward, without checking access or recording an event. For use in handlers. */
   async submit(command: Command, context: CommandContext): Promise<CommandResult> {
     const { isDiskFailing, name, commands } = this.#deps;
-    if (isDiskFailing())
-      throw new ShoalError('not-stored', `The disk of ${name} takes no writes; nothing was changed.`);
+    if (isDiskFailing()) throw new ShoalError('not-stored', msg('catalog.disk-failing', { host: name }));
     return commands.run(command, context);
   }
 }

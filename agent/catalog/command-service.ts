@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import type { Transport } from '../mesh/transport.ts';
@@ -12,18 +13,18 @@ import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest,
 import { RetrySlots } from './retry-slots.ts';
 import type { Steward } from './steward.ts';
 
-/** A lost steward is known dead within this; a request waits that long for the next one. */
+/** How long a request is retried. A failed steward is declared dead, and replaced, within this time. */
 const STEWARD_BUDGET_MS = 12_000;
 const STEWARD_CALL_MS = 3_000;
-/** The relay's own call to the steward, and a little more. */
+/** Covers the relay's own call to the steward, plus a margin. */
 const RELAY_CALL_MS = STEWARD_CALL_MS + 500;
 const RELAYS_MAX = 2;
 const RETRY_PAUSE_MS = 250;
 /**
- * The steward may be dying or starting, or the only other member that could keep a copy is: in seconds its heir is there, or
- * that member is known to be dead and not counted on.
+ * Errors that occur while the steward, or the only member that could store the second copy, is failing or starting.
+ * They clear within seconds, once that member is ready or has been declared dead.
  */
-const worthAnotherTry: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'not-replicated'];
+const retryableCodes: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'not-replicated'];
 
 export interface CommandServiceDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
@@ -34,7 +35,7 @@ export interface CommandServiceDeps {
   readonly clock: Clock;
 }
 
-/** Takes a request on any member and has it decided by the steward of what it changes. */
+/** Forwards a command from the member that took the request to its steward, with retries. */
 export class CommandService {
   readonly #deps: CommandServiceDeps;
   readonly #slots: RetrySlots;
@@ -44,19 +45,19 @@ export class CommandService {
     this.#slots = new RetrySlots(deps.catalog, deps.clock);
     deps.transport.handle('command', async (from, body) => {
       const request = decodeRequest(body);
-      if (request.acceptedBy !== from) throw new ShoalError('invalid-request', 'A member asks in its own name only.');
+      if (request.acceptedBy !== from) throw new ShoalError('invalid-request', msg('catalog.sender-mismatch'));
       return encodeJson(await deps.steward.execute(request, { isForwarded: true }));
     });
     deps.transport.handle('command.relay', async (from, body, signal) => {
       const request = decodeRequest(body);
-      if (request.acceptedBy !== from) throw new ShoalError('invalid-request', 'A member asks in its own name only.');
+      if (request.acceptedBy !== from) throw new ShoalError('invalid-request', msg('catalog.sender-mismatch'));
       return encodeJson(await this.#direct({ ...request, acceptedBy: deps.transport.hostId }, signal));
     });
   }
 
-  /** @throws ShoalError the code of the steward's refusal, or why no steward answered within 12 s */
+  /** Runs a command on its steward. @throws ShoalError the steward's refusal, or the last error after 12 s of retries */
   async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
-    const outcome = await this.#throughSteward(this.#requestOf(command, context), context.signal);
+    const outcome = await this.#runWithRetries(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
     return {
       body,
@@ -71,7 +72,7 @@ export class CommandService {
     const { catalog, transport } = this.#deps;
     const actor = { id: context.actor.id, role: context.actor.role };
     const identity = this.#identityOf(command, context);
-    // Also an answer given before: the steward that gave it may be gone.
+    // Include a stored response, if any: the steward that gave it may have failed, and its successor may not have it.
     const known = [
       responseKeyOf({ actor, ...identity }),
       ...this.#deps.commandTable.rulesOf(command).references(command),
@@ -87,20 +88,20 @@ export class CommandService {
     };
   }
 
-  /** By what a steward knows the request again. */
+  /** Returns the fields by which a steward recognizes a retry of this request. */
   #identityOf(
     command: AnyCommand,
     { idempotencyKey, originalRequest }: CommandContext,
   ): Pick<CommandRequest, 'idempotencyKey' | 'requestHash' | 'slot'> {
     if (idempotencyKey === undefined) {
-      const made = randomBytes(16).toString('hex');
-      return { idempotencyKey: made, requestHash: made, slot: this.#slots.take() };
+      const generated = randomBytes(16).toString('hex');
+      return { idempotencyKey: generated, requestHash: generated, slot: this.#slots.take() };
     }
     const sent = canonicalJson(originalRequest ?? command);
     return { idempotencyKey, requestHash: createHash('sha256').update(sent).digest('hex') };
   }
 
-  async #throughSteward(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
+  async #runWithRetries(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
     const { clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + STEWARD_BUDGET_MS;
     for (let isFirst = true; ; isFirst = false) {
@@ -109,14 +110,14 @@ export class CommandService {
         if (isFirst && !isRelayed && request.slot !== undefined) this.#slots.free(request.slot);
         return outcome;
       } catch (error) {
-        const canRetry = error instanceof ShoalError && worthAnotherTry.includes(error.code);
+        const canRetry = error instanceof ShoalError && retryableCodes.includes(error.code);
         if (!canRetry || signal.aborted || clock.monotonicMs() > deadlineMs) throw error;
       }
       await pause(clock, RETRY_PAUSE_MS * (0.5 + clock.random()), signal);
     }
   }
 
-  /** A steward that is alive but out of this member's reach alone is asked through others. */
+  /** Calls the steward directly. If it is unreachable from this member, tries to relay the call through other members. */
   async #attempt(
     request: CommandRequest,
     signal: AbortSignal,
@@ -124,8 +125,8 @@ export class CommandService {
     try {
       return { outcome: await this.#direct(request, signal), isRelayed: false };
     } catch (error) {
-      const isOutOfReach = error instanceof ShoalError && ['host-unreachable', 'timeout'].includes(error.code);
-      const outcome = isOutOfReach ? await this.#throughOthers(request, signal) : undefined;
+      const isUnreachable = error instanceof ShoalError && ['host-unreachable', 'timeout'].includes(error.code);
+      const outcome = isUnreachable ? await this.#relay(request, signal) : undefined;
       if (outcome === undefined) throw error;
       return { outcome, isRelayed: true };
     }
@@ -135,26 +136,26 @@ export class CommandService {
     const { transport, steward } = this.#deps;
     const target = this.#stewardOf(request);
     if (target === transport.hostId) return steward.execute(request, { isForwarded: false });
-    return this.#ask(target, 'command', request, signal);
+    return this.#call(target, 'command', request, signal);
   }
 
-  async #throughOthers(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome | undefined> {
+  async #relay(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome | undefined> {
     const { transport, view, clock } = this.#deps;
     const target = this.#stewardOf(request);
     const others = view.aliveIds().filter((hostId) => hostId !== transport.hostId && hostId !== target);
     const first = Math.floor(clock.random() * others.length);
     for (const other of [...others.slice(first), ...others.slice(0, first)].slice(0, RELAYS_MAX)) {
       try {
-        return await this.#ask(other, 'command.relay', request, signal);
+        return await this.#call(other, 'command.relay', request, signal);
       } catch (error) {
-        const isAnswer = error instanceof ShoalError && !worthAnotherTry.includes(error.code);
-        if (isAnswer || signal.aborted) throw error;
+        const isFinal = error instanceof ShoalError && !retryableCodes.includes(error.code);
+        if (isFinal || signal.aborted) throw error;
       }
     }
     return undefined;
   }
 
-  async #ask(
+  async #call(
     hostId: HostId,
     method: 'command' | 'command.relay',
     request: CommandRequest,
@@ -163,7 +164,7 @@ export class CommandService {
     const { transport, catalog } = this.#deps;
     const timeoutMs = method === 'command' ? STEWARD_CALL_MS : RELAY_CALL_MS;
     const outcome = decodeOutcome(await transport.call(hostId, method, encodeJson(request), { timeoutMs, signal }));
-    // The steward has it on disk; this is the second copy, and what makes the client read its own write here.
+    // The steward has the records on disk. This is the second copy, and it lets the client read its own write here.
     await catalog.commit(outcome.records);
     return outcome;
   }

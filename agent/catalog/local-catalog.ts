@@ -1,4 +1,5 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
+import { formatMessage, type Message, msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { type CatalogState, getRecord, listRecords } from '../mesh/core/records/catalog.ts';
@@ -17,12 +18,12 @@ export interface LocalCatalogDeps {
   readonly log: Log;
 }
 
-/** By record, so a value is parsed and judged once per version. `undefined`: it does not fit. */
+/** Caches the parsed value of each record version, so it is validated only once. `undefined` marks an invalid value. */
 const values = new WeakMap<CatalogRecord, object | undefined>();
 
 /**
- * The catalog of this member: reads from memory, commits through the mesh core. Values were written by any member of any
- * version, so each is checked once; one that does not fit is kept and passed on, but nobody here gets to see it.
+ * This member's catalog. It reads from memory and commits through the mesh. Any member, running any agent version, may have written
+ * a value, so each is validated. An invalid record is still stored and replicated, but reads treat it as absent.
  */
 export class LocalCatalog implements Catalog {
   readonly #deps: LocalCatalogDeps;
@@ -35,12 +36,12 @@ export class LocalCatalog implements Catalog {
     this.#validate = createRecordValidator(deps.recordKinds);
   }
 
-  /** Versions of records met since the start whose value does not fit. */
+  /** The number of invalid record versions read since the agent started. */
   get unreadable(): number {
     return this.#unreadable;
   }
 
-  /** Records held, tombstones and history included; at most `limits.catalogRecords`. */
+  /** The number of records, including tombstones and conflict history. At most `limits.catalogRecords`. */
   get size(): number {
     return this.#state.records.size;
   }
@@ -60,8 +61,8 @@ export class LocalCatalog implements Catalog {
 
   draft(writes: readonly Write[]): readonly CatalogRecord[] {
     for (const { key, value } of writes) {
-      const fault = value === undefined ? undefined : this.#validate(key, value);
-      if (fault !== undefined) throw unstorable('invalid-request', key, fault);
+      const violation = value === undefined ? undefined : this.#validate(key, value);
+      if (violation !== undefined) throw unstorable('invalid-request', key, violation);
     }
     const texts = writes.map(({ key, value, isFollowUp = false }) => ({
       ...{ key, isFollowUp },
@@ -69,8 +70,9 @@ export class LocalCatalog implements Catalog {
     }));
     const drafted = draft(this.#state, texts, this.#deps.mesh.state.self, this.#deps.clock.nowMs());
     if (!drafted.ok) {
-      if (drafted.reason === 'full') throw new ShoalError('catalog-full', FULL);
-      throw unstorable(drafted.reason === 'too-large' ? 'too-large' : 'invalid-request', drafted.key, drafted.reason);
+      if (drafted.reason === 'full') throw new ShoalError('catalog-full', msg('catalog.full'));
+      if (drafted.reason === 'too-large') throw unstorable('too-large', drafted.key, msg('catalog.record-too-large'));
+      throw unstorable('invalid-request', drafted.key, verbatim(drafted.reason));
     }
     return drafted.records;
   }
@@ -79,11 +81,11 @@ export class LocalCatalog implements Catalog {
     await this.#deps.mesh.commit(records);
     const refused = records.find(({ key, hlc, deleted }) => {
       const held = this.record(key);
-      // The deletion of what is not here may have been forgotten here.
+      // A tombstone may be absent because it has already been garbage-collected here.
       return held === undefined ? !deleted : held.hlc < hlc;
     });
     if (refused === undefined) return;
-    throw new ShoalError('not-replicated', `A member could not take in ${refused.key}; compare the hosts' clocks.`);
+    throw new ShoalError('not-replicated', msg('catalog.record-not-merged', { key: refused.key }));
   }
 
   onChange(handler: (keys: readonly string[]) => void): () => void {
@@ -91,7 +93,7 @@ export class LocalCatalog implements Catalog {
     return () => this.#handlers.delete(handler);
   }
 
-  /** The mesh core took in new versions of these keys. */
+  /** Notifies the change handlers that the mesh merged new versions of these keys. */
   changed(keys: readonly string[]): void {
     for (const handler of this.#handlers) handler(keys);
   }
@@ -109,20 +111,17 @@ export class LocalCatalog implements Catalog {
 
   #read(record: CatalogRecord): object | undefined {
     const value = JSON.parse(record.value) as object;
-    const fault = this.#validate(record.key, value);
-    if (fault !== undefined) {
+    const violation = this.#validate(record.key, value);
+    if (violation !== undefined) {
       this.#unreadable += 1;
-      this.#deps.log.warn({ key: record.key, author: record.author }, 'a catalog record does not fit and is ignored');
-      this.#deps.log.debug({ key: record.key, fault }, 'what is wrong with the record');
+      this.#deps.log.warn({ key: record.key, author: record.author }, 'ignoring an invalid catalog record');
+      this.#deps.log.debug({ key: record.key, reason: formatMessage(violation) }, 'catalog record failed validation');
     }
-    const read = fault === undefined ? value : undefined;
+    const read = violation === undefined ? value : undefined;
     values.set(record, read);
     return read;
   }
 }
 
-const FULL =
-  'The catalog of this mesh is full, so nothing was changed. Delete images that nobody needs, or set retention rules for their repositories.';
-
-const unstorable = (code: ErrorCode, key: string, why: string): ShoalError =>
-  new ShoalError(code, `The record ${key} cannot be stored: ${why}.`);
+const unstorable = (code: ErrorCode, key: string, reason: Message): ShoalError =>
+  new ShoalError(code, msg('catalog.record-invalid', { key, reason }));

@@ -2,10 +2,11 @@ import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { ANCESTORS_MAX } from '../mesh/core/records/check-record.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 
-/** Shape of catalog records inside the body of a call. Their contents are judged by the catalog's own merge. */
+/** The schema of a catalog record in the body of a call. Its content is validated when the catalog merges it. */
 export const CatalogRecordSchema = Type.Unsafe<CatalogRecord>(
   Type.Object({
     key: Type.String({ maxLength: 512 }),
@@ -21,21 +22,26 @@ const Records = Compile(Type.Array(CatalogRecordSchema, { maxItems: 4_096 }));
 
 export const encodeRecords = (records: readonly CatalogRecord[]): Uint8Array => encodeJson(records);
 
-/** @throws ShoalError invalid-request */
+/** Decodes a list of catalog records. @throws ShoalError invalid-request */
 export function decodeRecords(body: Uint8Array): readonly CatalogRecord[] {
   return decodeJson(body, (value) => Records.Check(value), 'catalog records');
 }
 
 export const encodeJson = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
-/** Parses a JSON body of a call from another member. @throws ShoalError invalid-request */
+/**
+ * Parses and checks JSON from another member or from disk.
+ *
+ * @param what identifies the payload in errors, and is not translated
+ * @throws ShoalError invalid-request
+ */
 export function decodeJson<T>(body: Uint8Array, check: (value: unknown) => boolean, what: string): T {
   let value: unknown;
   try {
     value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body));
   } catch (cause) {
-    throw new ShoalError('invalid-request', `${what}: not JSON`, { cause });
+    throw new ShoalError('invalid-request', msg('catalog.payload-not-json', { payload: what }), { cause });
   }
-  if (!check(value)) throw new ShoalError('invalid-request', `${what}: not of the expected shape`);
+  if (!check(value)) throw new ShoalError('invalid-request', msg('catalog.payload-invalid', { payload: what }));
   return value as T;
 }

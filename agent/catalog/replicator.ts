@@ -1,33 +1,34 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Log } from '../lib/log.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { Catalog } from './catalog.ts';
 import { decodeRecords, encodeRecords } from './record-body.ts';
 
-/** How many members must have a write on disk before it is answered; fewer only when fewer are alive. */
+/** How many members must have a write on disk before it is acknowledged. A member that is alone acknowledges with one copy. */
 const WRITE_COPIES = 2;
 const STORE_TIMEOUT_MS = 1_500;
-const TRIES_MAX = 4;
+const ATTEMPTS_MAX = 4;
 
 export interface ReplicatorDeps {
   readonly transport: Pick<Transport, 'call' | 'handle'>;
   readonly catalog: Pick<Catalog, 'commit'>;
-  /** Other alive members, the best place for a second copy first. */
+  /** Returns the other live members, starting with the preferred one for the second copy. */
   readonly others: () => readonly HostId[];
   readonly log: Log;
 }
 
-/** Who else has to do with a write. */
+/** Adjusts which copies count towards replication. */
 export interface CommitOptions {
-  /** Copies that somebody is about to keep anyway: the member that asked. */
+  /** Copies that another member will store anyway, namely the member that forwarded the request. */
   readonly copiesElsewhere?: number;
-  /** A member whose copy counts for nothing: it is being evicted. */
+  /** A member whose copy does not count, because it is being evicted. */
   readonly except?: HostId | undefined;
 }
 
-/** Puts records on the disks of W members before anybody is told that they are safe. */
+/** Writes records to the disks of two members before the write is acknowledged. */
 export class Replicator {
   readonly #deps: ReplicatorDeps;
 
@@ -40,11 +41,11 @@ export class Replicator {
   }
 
   /**
-   * Stores on another member first, then here, so that a failure changes nothing here. When this member's own disk takes
-   * nothing, others keep all copies: a full disk here must not stop those who work elsewhere.
+   * Stores the records on another member first and then locally, so a failure leaves the local catalog unchanged. If the local
+   * disk fails, other members store all copies: a full disk on the steward must not block requests to other members.
    *
-   * @throws ShoalError not-replicated when others are alive and none of them stored it, not-stored when this member's disk
-   * takes nothing and too few others are there to do without it
+   * @throws ShoalError not-replicated if other members are alive but none stored the records; not-stored if the local disk
+   * failed and too few other members stored them
    */
   async commit(records: readonly CatalogRecord[], { copiesElsewhere = 0, except }: CommitOptions = {}): Promise<void> {
     if (records.length === 0) return;
@@ -53,7 +54,7 @@ export class Replicator {
       await this.#deps.catalog.commit(records);
     } catch (error) {
       const isOwnDisk = error instanceof ShoalError && error.code === 'not-stored';
-      // All copies anew: whoever asked may be among the others, and counts once only.
+      // Store all copies again. The forwarding member may be one of the targets, and must not be counted twice.
       if (!isOwnDisk || (await this.#storeOnOthers(records, except, WRITE_COPIES)).stored < WRITE_COPIES) throw error;
     }
   }
@@ -61,9 +62,9 @@ export class Replicator {
   async #storeOnAnother(records: readonly CatalogRecord[], except: HostId | undefined): Promise<void> {
     const hadOthers = this.#alive(except).length > 0;
     const { stored, cause } = await this.#storeOnOthers(records, except, 1);
-    // Nobody was there, or the last one died while it was asked.
+    // One copy is enough if this member was alone, or if the last other member died during the call.
     if (stored > 0 || !hadOthers || this.#alive(except).length === 0) return;
-    throw new ShoalError('not-replicated', 'No other member stored the change; it was not made. Try again.', { cause });
+    throw new ShoalError('not-replicated', msg('catalog.not-replicated'), { cause });
   }
 
   async #storeOnOthers(
@@ -75,14 +76,14 @@ export class Replicator {
     const body = encodeRecords(records);
     let stored = 0;
     let cause: unknown;
-    for (const hostId of this.#alive(except).slice(0, TRIES_MAX)) {
+    for (const hostId of this.#alive(except).slice(0, ATTEMPTS_MAX)) {
       if (stored === wanted) break;
       try {
         await transport.call(hostId, 'catalog.store', body, { timeoutMs: STORE_TIMEOUT_MS });
         stored += 1;
       } catch (error) {
         cause = error;
-        log.debug({ hostId, error }, 'a member did not store a record');
+        log.debug({ hostId, error }, 'cannot replicate catalog records to a member');
       }
     }
     return { stored, cause };

@@ -13,29 +13,29 @@ import { type IdempotencyRecord, idempotencyRecords, retrySlotRecords, StoredRes
 export const CommandRequest = Type.Object({
   command: Type.Union([Command, AdmitCommand]),
   actor: Type.Object({ id: Type.String({ maxLength: 128 }), role: Role }),
-  /** Scopes the answer to one request: the client's Idempotency-Key, or one made for this request. */
+  /** The client's `Idempotency-Key`, or a key generated for this request. */
   idempotencyKey: Type.String({ minLength: 1, maxLength: 256 }),
-  /** With a key that was made: where the answer is remembered, in place of that to an earlier request (`retry-slots.ts`). */
+  /** Set with a generated key. The response is stored in this slot and replaces an earlier one (see `retry-slots.ts`). */
   slot: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
-  /** Tells a retry from another request with the same key or slot: SHA-256 of what the client sent, or the key that was made. */
+  /** Distinguishes a retry from another request with the same key or slot: the SHA-256 of the client's request, or the generated key. */
   requestHash: Type.String({ maxLength: 64 }),
   /** SHA-256 of a new token's secret; the secret stays with the member that took the request. */
   tokenSecretHash: Type.Optional(Type.String({ maxLength: 64 })),
   ifMatch: Type.Optional(Type.String({ maxLength: 128 })),
   acceptedBy: HostIdSchema,
-  /** What the command refers to, as the asking member has it. */
+  /** The forwarding member's copies of the records that the command refers to. */
   known: Type.Array(CatalogRecordSchema, { maxItems: 16 + limits.files }),
 });
 export type CommandRequest = Type.Static<typeof CommandRequest>;
 
-/** The steward's answer; the asking member stores `records` before it answers its client. */
+/** The steward's response. The forwarding member stores `records` before it responds to its client. */
 export const CommandOutcome = Type.Object({
   result: StoredResult,
   records: Type.Array(CatalogRecordSchema, { maxItems: 4_096 }),
 });
 export type CommandOutcome = Type.Static<typeof CommandOutcome>;
 
-/** Where the answer to a request is remembered. */
+/** Returns the catalog key under which the response to a request is stored. */
 export const responseKeyOf = (
   request: Pick<CommandRequest, 'actor' | 'idempotencyKey' | 'slot'>,
 ): RecordKey<IdempotencyRecord> =>
@@ -46,9 +46,9 @@ export const responseKeyOf = (
 const request = Compile(CommandRequest);
 const outcome = Compile(CommandOutcome);
 
-/** @throws ShoalError invalid-request */
+/** Decodes the body of a call to a steward. @throws ShoalError invalid-request */
 export const decodeRequest = (body: Uint8Array): CommandRequest =>
   decodeJson(body, (value) => request.Check(value), 'command');
-/** @throws ShoalError invalid-request */
+/** Decodes a steward's response. @throws ShoalError invalid-request */
 export const decodeOutcome = (body: Uint8Array): CommandOutcome =>
   decodeJson(body, (value) => outcome.Check(value), 'command outcome');

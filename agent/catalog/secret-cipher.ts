@@ -1,5 +1,6 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const NONCE_BYTES = 12;
@@ -7,23 +8,23 @@ const TAG_BYTES = 16;
 export const MESH_KEY_BYTES = 32;
 
 /**
- * Keeps secrets of the catalog unreadable outside the mesh: AES-256-GCM with a key that members hand on when a host joins and
- * that is in no record. Base64 of nonce, ciphertext and tag.
+ * Encrypts the secrets in the catalog with AES-256-GCM. The mesh key is passed to a host when it joins, and is never stored in a
+ * record. An encrypted secret is the base64 of nonce, ciphertext and tag.
  */
 export class SecretCipher {
   readonly #key: Uint8Array | undefined;
 
-  /** @param key 32 bytes; undefined on a host that was given none */
+  /** @param key the mesh key (32 bytes), or undefined on a host that did not receive one */
   constructor(key: Uint8Array | undefined) {
     this.#key = key;
   }
 
-  /** The key, for a host that joins. */
+  /** The mesh key, to pass to a joining host. */
   get key(): Uint8Array | undefined {
     return this.#key;
   }
 
-  /** @param purpose what the secret is for; it opens for nothing else */
+  /** Encrypts a secret. `purpose` is authenticated data: decryption succeeds only with the same value. */
   encrypt(secret: string, purpose: string): string {
     const nonce = randomBytes(NONCE_BYTES);
     const cipher = createCipheriv(ALGORITHM, this.#requireKey(), nonce).setAAD(Buffer.from(purpose));
@@ -31,7 +32,7 @@ export class SecretCipher {
     return Buffer.concat([nonce, encrypted, cipher.getAuthTag()]).toString('base64');
   }
 
-  /** @throws ShoalError not-ready when it was encrypted by another key, or was changed */
+  /** Decrypts a secret. @throws ShoalError not-ready if it was encrypted with another key or purpose, or was modified */
   decrypt(encrypted: string, purpose: string): string {
     const bytes = Buffer.from(encrypted, 'base64');
     const key = this.#requireKey();
@@ -41,12 +42,12 @@ export class SecretCipher {
       const plain = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
       return Buffer.concat([plain, decipher.final()]).toString('utf8');
     } catch (cause) {
-      throw new ShoalError('not-ready', `The login for ${purpose} can't be opened here. Set it again.`, { cause });
+      throw new ShoalError('not-ready', msg('catalog.decrypt-failed', { purpose }), { cause });
     }
   }
 
   #requireKey(): Uint8Array {
     if (this.#key !== undefined) return this.#key;
-    throw new ShoalError('not-ready', 'This host has no mesh key (mesh.key). Make it leave, and join again.');
+    throw new ShoalError('not-ready', msg('catalog.no-mesh-key'));
   }
 }

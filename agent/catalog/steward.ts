@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
@@ -19,14 +20,14 @@ export interface StewardDeps {
   readonly replicator: Pick<Replicator, 'commit'>;
   readonly commandTable: CommandTable;
   readonly clock: Clock;
-  /** False until this member has compared its catalog with another's (or is alone): it would decide on old facts. */
+  /** False until this member has synced its catalog with another member, or is alone. Before that, it would decide on stale data. */
   readonly isReady: () => boolean;
 }
 
 /**
- * Decides commands and changes records one after the other per steward key, and answers only when W members have the
- * result on disk. Whoever asks has chosen this member by its own view; two members that both decide for a moment are
- * sorted out by the catalog's clock and by the hosts' own checks.
+ * Decides commands and applies controller writes, one at a time per steward key, and responds only after two members have the
+ * result on disk. Each sender picks the steward from its own view of the mesh, so two members may briefly both act as steward.
+ * The catalog's timestamps and the hosts' own checks resolve the resulting conflicts.
  */
 export class Steward {
   readonly #deps: StewardDeps;
@@ -37,36 +38,38 @@ export class Steward {
   }
 
   /**
-   * @param options whether the asking member is another one, which stores the records before it answers its client
-   * @throws ShoalError with the code of the refusal; nothing is changed then
+   * Decides a command and replicates its writes.
+   *
+   * @param options `isForwarded` is true if another member sent the request. That member stores the records before it responds.
+   * @throws ShoalError with the code of the refusal, in which case nothing was changed
    */
   async execute(request: CommandRequest, options: { isForwarded: boolean }): Promise<CommandOutcome> {
     const { command } = request;
     const rules = this.#deps.commandTable.definitionOf(command).steward;
-    if (rules === undefined)
-      throw new ShoalError('invalid-request', `The command ${command.kind} is not decided by a steward.`);
+    if (rules === undefined) throw new ShoalError('invalid-request', msg('catalog.no-steward', { kind: command.kind }));
     return this.#queue.run(rules.stewardKey(command), async () => {
-      if (!this.#deps.isReady()) throw new ShoalError('not-ready', 'This member has not caught up with the mesh yet');
-      await this.#learn(request.known);
+      if (!this.#deps.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+      await this.#mergeKnown(request.known);
       const copies = copiesOf(request, options.isForwarded, rules.excludedMember?.(command));
       return (await this.#replay(request, copies)) ?? this.#decideAndStore(request, copies);
     });
   }
 
   /**
-   * Changes records of one steward key in step with its commands, by itself: that of the key follows what people said of it last.
+   * Applies a controller's writes, in the same queue as the commands for that steward key. A write to the steward key itself is
+   * marked as a follow-up, so it never overrides a user's edit.
    *
-   * @param draw reads the current records and returns the writes; none means nothing to do
+   * @param computeWrites reads the current records and returns the writes, or none if there is nothing to do
    */
-  change(stewardKey: string, draw: () => readonly Write[]): Promise<void> {
+  change(stewardKey: string, computeWrites: () => readonly Write[]): Promise<void> {
     return this.#queue.run(stewardKey, async () => {
-      const writes = draw().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
+      const writes = computeWrites().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
       if (writes.length > 0) await this.#deps.replicator.commit(this.#deps.catalog.draft(writes));
     });
   }
 
-  /** Whoever asks has these records on its disk, so they need not get to this one's. */
-  async #learn(records: readonly CatalogRecord[]): Promise<void> {
+  /** Merges the sender's records. A local disk failure is ignored, because the sender has them on its own disk. */
+  async #mergeKnown(records: readonly CatalogRecord[]): Promise<void> {
     try {
       await this.#deps.catalog.commit(records);
     } catch (error) {
@@ -74,7 +77,7 @@ export class Steward {
     }
   }
 
-  /** The first answer to this Idempotency-Key again. It is stored again too: the first try may have died half way. */
+  /** Returns the stored response to a retried request. Replicates its records again, because the first attempt may have failed midway. */
   async #replay(request: CommandRequest, copies: CommitOptions): Promise<CommandOutcome | undefined> {
     const { catalog, replicator } = this.#deps;
     const key = responseKeyOf(request);
@@ -82,10 +85,9 @@ export class Steward {
     if (known === undefined) return undefined;
     if (known.requestHash !== request.requestHash) {
       if (request.slot !== undefined) return undefined;
-      const detail = 'This Idempotency-Key was used with another request; use a new one.';
-      throw new ShoalError('idempotency-mismatch', detail);
+      throw new ShoalError('idempotency-mismatch', msg('catalog.idempotency-mismatch'));
     }
-    const records = this.#held([key, ...known.keys]);
+    const records = this.#recordsAt([key, ...known.keys]);
     await replicator.commit(records, copies);
     return { result: { ...known.result, replayed: true }, records };
   }
@@ -96,17 +98,17 @@ export class Steward {
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     const before = catalog.get(verdict.primaryKey as RecordKey<unknown>);
     if (request.ifMatch !== undefined && before?.revision !== request.ifMatch) {
-      throw new ShoalError('precondition-failed', 'It was changed meanwhile; read it again and repeat the change.');
+      throw new ShoalError('precondition-failed', msg('catalog.revision-mismatch'));
     }
     const drafts = catalog.draft(verdict.writes);
     const written = new Set(drafts.map(({ key }) => key));
-    // What the answer speaks of without writing it, such as an operation that was joined, has to be safe as well.
+    // Records that the response mentions but the command did not write, such as a joined operation, must be replicated too.
     const mentioned = [
       verdict.primaryKey,
       ...(verdict.operation === undefined ? [] : [operationRecords.key(verdict.operation.id)]),
       ...(commandTable.rulesOf(request.command).responseKeys?.(verdict) ?? []),
     ];
-    const others = this.#held(mentioned.filter((key) => !written.has(key)));
+    const others = this.#recordsAt(mentioned.filter((key) => !written.has(key)));
     const revision = drafts.find((record) => record.key === verdict.primaryKey)?.hlc ?? before?.revision;
     const result: CommandOutcome['result'] = {
       body: verdict.body,
@@ -115,17 +117,17 @@ export class Steward {
       ...(revision === undefined ? {} : { revision }),
       ...(verdict.operation === undefined ? {} : { operationId: verdict.operation.id }),
     };
-    const memory: IdempotencyRecord = {
+    const response: IdempotencyRecord = {
       requestHash: request.requestHash,
       result,
       keys: [...drafts, ...others].map((record) => record.key),
     };
-    const records = [...drafts, ...others, ...catalog.draft([{ key: responseKeyOf(request), value: memory }])];
+    const records = [...drafts, ...others, ...catalog.draft([{ key: responseKeyOf(request), value: response }])];
     await replicator.commit(records, copies);
     return { result, records };
   }
 
-  #held(recordKeys: readonly string[]): CatalogRecord[] {
+  #recordsAt(recordKeys: readonly string[]): CatalogRecord[] {
     return recordKeys.flatMap((key) => this.#deps.catalog.record(key) ?? []);
   }
 

@@ -2,10 +2,10 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { Topic } from './core/topics.ts';
 
-/** At most 20 calls a second, whatever the rate of changes. */
+/** Limits notifications to 20 per second, whatever the rate of changes. */
 const COALESCE_MS = 50;
 
-/** Tells watchers that something changed; the first change of a burst at once, the rest together. */
+/** Notifies watchers of changed topics. The first change of a burst is sent immediately, and later ones are coalesced. */
 export class Watchers {
   readonly #clock: Clock;
   readonly #log: Log;
@@ -28,17 +28,17 @@ export class Watchers {
     if (this.#handlers.size === 0) return;
     this.#topics.add(topic);
     const waitMs = Math.max(0, this.#lastMs + COALESCE_MS - this.#clock.monotonicMs());
-    this.#cancel ??= this.#clock.after(waitMs, () => this.#tell());
+    this.#cancel ??= this.#clock.after(waitMs, () => this.#notify());
   }
 
-  /** Nobody is told any more. */
+  /** Cancels any pending notification and removes all watchers. */
   stop(): void {
     this.#cancel?.();
     this.#cancel = undefined;
     this.#handlers.clear();
   }
 
-  #tell(): void {
+  #notify(): void {
     this.#cancel = undefined;
     this.#lastMs = this.#clock.monotonicMs();
     const topics = this.#topics;

@@ -1,34 +1,34 @@
 import type { Event } from '../../protocol/schemas/event.ts';
 
-/** Which events somebody wants to see. All that is said has to fit. */
+/** Selects events. An event must match all fields that are set. */
 export interface EventFilter {
-  /** Event id: only later ones. */
+  /** Matches events with a later id than this one. */
   readonly after?: string | undefined;
-  /** A whole kind, or its beginning with a `*`: `host.*`. */
+  /** An exact kind, or a prefix followed by `*`, such as `host.*`. */
   readonly kind?: string | undefined;
   readonly group?: string | undefined;
   readonly app?: string | undefined;
-  /** It is about this host, or this host saw it. */
+  /** Matches events that are about this host or were recorded by it. */
   readonly host?: string | undefined;
   readonly container?: string | undefined;
   readonly operation?: string | undefined;
   readonly actor?: string | undefined;
-  /** RFC 3339. */
+  /** An RFC 3339 time. `since` is inclusive and `until` is exclusive. */
   readonly since?: string | undefined;
   readonly until?: string | undefined;
-  /** Part of the message, in any case. */
+  /** A case-insensitive substring of the English message. */
   readonly text?: string | undefined;
 }
 
-/** Whether an event is one of those. */
+/** Returns a predicate that tests events against a filter. */
 export function matchesEvent(filter: EventFilter): (event: Event) => boolean {
   const { after, kind, group, app, host, container, operation, actor, since, until } = filter;
   const [sinceMs, untilMs] = [since, until].map((time) => (time === undefined ? undefined : Date.parse(time)));
   const text = filter.text?.toLowerCase();
-  const begins = kind?.endsWith('*') === true ? kind.slice(0, -1) : undefined;
+  const prefix = kind?.endsWith('*') === true ? kind.slice(0, -1) : undefined;
   return (event) =>
     (after === undefined || event.id > after) &&
-    (kind === undefined || (begins === undefined ? event.kind === kind : event.kind.startsWith(begins))) &&
+    (kind === undefined || (prefix === undefined ? event.kind === kind : event.kind.startsWith(prefix))) &&
     (group === undefined || event.group === group) &&
     (app === undefined || event.app === app) &&
     (host === undefined || event.host === host || event.source === host) &&

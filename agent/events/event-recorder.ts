@@ -1,5 +1,5 @@
 import { type HostId, newId } from '../../protocol/ids.ts';
-import { type MessageOrText, toDetail } from '../../protocol/messages/message.ts';
+import { type MessageOrText, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -7,12 +7,12 @@ import type { Log } from '../lib/log.ts';
 import { eventRecords } from './records.ts';
 
 const FLUSH_MS = 500;
-/** One host must not fill the timeline of the mesh, nor one app that of its host. */
+/** Rate limits, so that one host cannot flood the timeline and one app cannot use up its host's share. */
 const MAX_PER_MINUTE = 300;
 const MAX_PER_APP_AND_MINUTE = 60;
 const MESSAGE_LENGTH_MAX = 2_048;
 
-/** What happened; the recorder adds id, time and source. */
+/** An event to record. The recorder adds the id, the time and the source host. */
 export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
   readonly message: MessageOrText;
 };
@@ -24,16 +24,16 @@ export interface EventRecorderDeps {
   readonly hostId: HostId;
 }
 
-/** Appends to the timeline. Events are not worth a wait: they are written in batches and reach others by gossip. */
+/** Appends events to the timeline. Callers never wait: events are written in batches and reach other members by gossip. */
 export class EventRecorder {
   readonly #deps: EventRecorderDeps;
-  /** At most a minute's events: they are flushed far more often. */
+  /** Events that are not written yet. The rate limits and the flush interval keep this short. */
   #queue: Event[] = [];
   #cancelFlush: (() => void) | undefined;
   #isStopped = false;
-  /** What people did has room of its own, whatever their containers tell. */
-  readonly #minutes = { acts: newMinute(0), notes: newMinute(0) };
-  /** Time in the last event's id: each is later than the one before, so that their order is that of their ids. */
+  /** User actions have their own rate limit, so events from containers cannot crowd them out. */
+  readonly #minutes = { user: newMinute(0), system: newMinute(0) };
+  /** The time in the last event id. It strictly increases, so ids sort in the order of recording. */
   #lastIdMs = 0;
 
   constructor(deps: EventRecorderDeps) {
@@ -61,7 +61,7 @@ export class EventRecorder {
     this.#cancelFlush ??= clock.after(FLUSH_MS, () => void this.#flush());
   }
 
-  /** Writes what is left. Nothing is recorded any more. */
+  /** Flushes the queue. Later events are ignored. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancelFlush?.();
@@ -77,18 +77,17 @@ export class EventRecorder {
     try {
       await catalog.commit(catalog.draft(batch.map((event) => ({ key: eventRecords.key(event.id), value: event }))));
     } catch (error) {
-      log.warn({ error, count: batch.length }, 'events could not be stored');
+      log.warn({ error, count: batch.length }, 'cannot store events');
     }
   }
 
   #isWithinRate({ group = '', app = '', actor }: NewEvent): boolean {
-    const kind = actor === undefined ? 'notes' : 'acts';
+    const kind = actor === undefined ? 'system' : 'user';
     const index = Math.floor(this.#deps.clock.monotonicMs() / 60_000);
     if (index !== this.#minutes[kind].index) {
       const { dropped } = this.#minutes[kind];
       this.#minutes[kind] = newMinute(index);
-      if (dropped > 0)
-        this.#add({ kind: 'events.dropped', message: `${dropped} events in a minute were too many to keep` });
+      if (dropped > 0) this.#add({ kind: 'events.dropped', message: msg('events.dropped', { count: dropped }) });
     }
     const minute = this.#minutes[kind];
     const key = `${group}/${app}`;
@@ -108,7 +107,7 @@ interface Minute {
   readonly index: number;
   recorded: number;
   dropped: number;
-  /** At most as many entries as events are recorded. */
+  /** Recorded events per app. Has at most `MAX_PER_MINUTE` entries. */
   readonly byApp: Map<string, number>;
 }
 

@@ -19,17 +19,19 @@ const time = (description: string) =>
   });
 const filters = {
   kind: Type.Optional(
-    Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'a kind, or its beginning: host.*' }),
+    Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'An event kind, or a prefix such as `host.*`.' }),
   ),
   group: Type.Optional(Name),
   app: Type.Optional(Name),
-  host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'host id' })),
+  host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'A host id.' })),
   container: Type.Optional(ContainerIdSchema),
   operation: Type.Optional(OperationIdSchema),
   actor: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
-  since: Type.Optional(time('RFC 3339, or a duration ago such as 1h: this and later')),
-  until: Type.Optional(time('RFC 3339, or a duration ago: earlier than this')),
-  text: Type.Optional(Type.String({ minLength: 1, maxLength: 256, description: 'part of the message, in any case' })),
+  since: Type.Optional(time('Only events at or after this time: RFC 3339, or a duration ago such as `1h`.')),
+  until: Type.Optional(time('Only events before this time: RFC 3339, or a duration ago such as `1h`.')),
+  text: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 256, description: 'A case-insensitive substring of the English message.' }),
+  ),
 };
 const tags = ['events'];
 type Filter = Parameters<EventsApi['events']>[0];
@@ -42,7 +44,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       schema: {
         operationId: 'listEvents',
         description:
-          'Oldest first: the ones after `after`, or those before `before`, or else the newest ones. All filters have to fit.',
+          'Lists the events that match all filters, oldest first. Returns the most recent events, unless `after` or `before` gives an event id to page from.',
         tags,
         querystring: query({
           ...filters,
@@ -55,8 +57,8 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       },
     },
     (request): Page<Event> => {
-      const { limit = limits.pageItems, cursor, after, before, ...asked } = request.query;
-      const filter = filterOf(asked);
+      const { limit = limits.pageItems, cursor, after, before, ...filterQuery } = request.query;
+      const filter = filterOf(filterQuery);
       const from = cursor ?? after;
       if (from === undefined) {
         const all = platform.events(filter);
@@ -75,7 +77,8 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'watchEvents',
-        description: 'Server-sent events named `event`, from now on, or after `after` or the header `Last-Event-ID`.',
+        description:
+          'Streams new events as server-sent events named `event`. To resume, pass an event id as `after` or `Last-Event-ID`.',
         tags,
         querystring: query({ ...filters, after: Type.Optional(EventIdSchema) }),
         headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
@@ -83,9 +86,9 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       },
     },
     (request, reply) => {
-      const { after, ...asked } = request.query;
+      const { after, ...filterQuery } = request.query;
       const from = request.headers['last-event-id'] ?? after;
-      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(asked), from, stream));
+      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(filterQuery), from, stream));
     },
   );
 };
@@ -96,10 +99,10 @@ const filterOf = ({ since, until, ...filter }: NonNullable<Filter>): Filter => (
   ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
 });
 
-/** Events from hosts whose clocks differ arrive out of order; one may be late by this many others and is still sent. */
+/** Events arrive out of order when clocks differ. An event is still sent if at most this many later ones arrived before it. */
 const LATE_EVENTS_MAX = 256;
 
-/** Sends what is new. Ids are sorted by their author's clock, so what was sent lately is remembered one by one. */
+/** Streams new events. Ids are ordered by their author's clock, so a single cursor is not enough: recently sent ids are kept in a set. */
 function follow(
   platform: EventsApi & CatalogApi,
   filter: Filter,

@@ -2,6 +2,7 @@ import rateLimit from '@fastify/rate-limit';
 import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Actor, Authorize } from '../catalog/core/permission.ts';
 import { actorOf } from './command.ts';
 import { resourceOf } from './permission.ts';
@@ -9,11 +10,11 @@ import type { Api } from './typed.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Who asks. Undefined only on the two routes that are open to all. */
+    /** The authenticated sender. Undefined only on public routes. */
     actor: Actor | undefined;
   }
   interface FastifyContextConfig {
-    /** Changes no record: it takes neither `Idempotency-Key` nor `If-Match`. */
+    /** Marks a route that changes no catalog record, and so accepts neither `Idempotency-Key` nor `If-Match`. */
     isNoCommand?: boolean;
   }
 }
@@ -27,13 +28,13 @@ export interface Authenticator {
 }
 
 const WINDOW_MS = 60_000;
-/** Addresses whose failures are counted at once; the least recent are forgotten. */
+/** How many addresses have their failed logins counted. The least recently used address is dropped first. */
 const ADDRESSES_MAX = 5_000;
 const TOKEN_MAX = 512;
 
 /**
- * Requires a bearer token (RFC 6750) on everything but open routes, also on routes that don't exist: a stranger can't
- * tell what is there. Only failures count against an address, so a valid token works behind a shared one.
+ * Requires a bearer token (RFC 6750) on all but public routes. This includes unknown paths, so an unauthenticated client cannot
+ * discover which routes exist. Only failures are rate-limited, so a valid token keeps working behind a shared address.
  */
 export async function registerAuth(app: Api, platform: Authenticator, authorize: Authorize): Promise<void> {
   await app.register(rateLimit, { global: false, cache: ADDRESSES_MAX });
@@ -50,10 +51,13 @@ export async function registerAuth(app: Api, platform: Authenticator, authorize:
     const count = await countFailure(request);
     if (!count.isAllowed && count.isExceeded) {
       reply.header('retry-after', count.ttlInSeconds);
-      throw new ShoalError('rate-limited', `Too many failed tries from ${request.ip}. Wait ${count.ttlInSeconds} s.`);
+      throw new ShoalError(
+        'rate-limited',
+        msg('http.too-many-failures', { address: request.ip, seconds: count.ttlInSeconds }),
+      );
     }
     reply.header('www-authenticate', 'Bearer');
-    throw new ShoalError('unauthenticated', 'Send "Authorization: Bearer TOKEN" with a valid API token.');
+    throw new ShoalError('unauthenticated', msg('http.token-required'));
   });
   app.addHook('preHandler', async (request) => {
     const { permission } = request.routeOptions.config;

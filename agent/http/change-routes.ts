@@ -19,8 +19,8 @@ export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (
       schema: {
         operationId: 'watchChanges',
         description:
-          'Server-sent events named `changes`: `topics`, what may look different now, and this member with how many ' +
-          'members it sees. All topics at first, then at most 20 events a second. Readers read again what they show.',
+          'Streams change notifications as server-sent events named `changes`, at most 20 per second. Each has the `topics` ' +
+          "that may have changed and this member's view of the mesh. The first lists all topics. Reload the data of a listed topic.",
         tags: ['mesh'],
         response: responses({ 200: eventStream({ changes: Changes }) }),
       },
@@ -29,7 +29,7 @@ export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (
   );
 };
 
-/** A reader that lags gets what it missed as one event: topics add up, so nothing is lost and nothing piles up. */
+/** Streams changed topics. For a slow client, missed topics are merged into one event, so none is lost and no backlog grows. */
 function follow(
   { platform }: RouteContext<ServingMember & Pick<CatalogApi, 'watch'>>,
   stream: EventStream,

@@ -1,9 +1,10 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 
-/** Answers what is no HTTP request with a problem document too, and closes: nothing after it on the connection makes sense. */
+/** Responds to invalid HTTP with a problem document, and closes the connection because the rest of it cannot be parsed. */
 export function onClientError(error: Error & { readonly code?: string }, socket: Socket): void {
   if (socket.writable && error.code !== 'ECONNRESET') {
     const problem = problemOfError(asShoalError(error.code));
@@ -19,14 +20,14 @@ export function onClientError(error: Error & { readonly code?: string }, socket:
   socket.destroy();
 }
 
-/** By Node's codes and those of its parser. */
+/** Maps the error codes of Node.js and its HTTP parser. */
 function asShoalError(code: string | undefined): ShoalError {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
-      return new ShoalError('too-large', 'The headers are too large.');
+      return new ShoalError('too-large', msg('http.headers-too-large'));
     case 'ERR_HTTP_REQUEST_TIMEOUT':
-      return new ShoalError('invalid-request', 'The request took too long to arrive.');
+      return new ShoalError('invalid-request', msg('http.request-timeout'));
     default:
-      return new ShoalError('invalid-request', 'This is not an HTTP request.');
+      return new ShoalError('invalid-request', msg('http.not-http'));
   }
 }

@@ -2,12 +2,13 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { MessageOrText } from '../../protocol/messages/message.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 
-/** Runs a request's command with what its headers say: who, once only (`Idempotency-Key`), and only if (`If-Match`). */
+/** Runs a command as the request's actor, honouring the `Idempotency-Key` and `If-Match` headers. */
 export async function run(
   platform: Pick<CatalogApi, 'run'>,
   request: FastifyRequest,
@@ -30,13 +31,13 @@ export async function run(
   return result;
 }
 
-/** Who asks. */
+/** Returns the authenticated sender of a request. */
 export function actorOf(request: FastifyRequest): Actor {
-  if (request.actor === undefined) throw new ShoalError('unauthenticated', 'This needs an API token.');
+  if (request.actor === undefined) throw new ShoalError('unauthenticated', msg('http.token-required'));
   return request.actor;
 }
 
-/** Answers with one thing and its revision, or 404. */
+/** Responds with an object and its `ETag`, or with 404. */
 export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefined, what: MessageOrText): FastifyReply {
   if (found === undefined) throw noSuch(what);
   return reply.header('etag', `"${found.revision}"`).send(found.item);
@@ -50,18 +51,18 @@ function idempotencyKeyOf(request: FastifyRequest): string | undefined {
   const key = request.headers['idempotency-key'];
   if (request.method !== 'POST' || key === undefined) return undefined;
   if (typeof key === 'string' && /^[\x21-\x7e]{1,128}$/.test(key)) return key;
-  throw new ShoalError('invalid-request', 'Idempotency-Key must be 1 to 128 visible ASCII characters.', {
-    fieldErrors: [{ pointer: '/idempotency-key', detail: 'header is not valid' }],
+  throw new ShoalError('invalid-request', msg('http.invalid-idempotency-key'), {
+    fieldErrors: [{ pointer: '/idempotency-key', detail: msg('http.field-invalid') }],
   });
 }
 
-/** One strong entity tag. */
+/** Parses `If-Match`, which must be a single strong entity tag. */
 function ifMatchOf(request: FastifyRequest): string | undefined {
   const header = request.headers['if-match'];
   if (request.method === 'POST' || header === undefined) return undefined;
   const tag = /^"([\x21\x23-\x7e]{1,128})"$/.exec(header)?.[1];
   if (tag !== undefined) return tag;
-  throw new ShoalError('invalid-request', 'If-Match must be one quoted ETag as this API gave it.', {
-    fieldErrors: [{ pointer: '/if-match', detail: 'header is not valid' }],
+  throw new ShoalError('invalid-request', msg('http.invalid-if-match'), {
+    fieldErrors: [{ pointer: '/if-match', detail: msg('http.field-invalid') }],
   });
 }

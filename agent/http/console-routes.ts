@@ -1,10 +1,11 @@
 import { gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import { publicRoute } from './permission.ts';
 import type { Api } from './typed.ts';
 
-/** The built console: path below the root, such as `index.html` or `assets/main-3fa9.js`, and what the file holds. */
+/** The files of the built console, by relative path, such as `index.html` or `assets/main-3fa9.js`. */
 export type ConsoleFiles = ReadonlyMap<string, Buffer>;
 
 const types: Readonly<Record<string, string>> = {
@@ -14,7 +15,7 @@ const types: Readonly<Record<string, string>> = {
   svg: 'image/svg+xml',
 };
 
-/** Only what this member serves runs and is asked: no inline script, no other origin, no frame around it. */
+/** The Content Security Policy: no inline scripts, no other origins and no embedding in frames. */
 const policy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -29,8 +30,8 @@ const policy = [
 const YEAR_S = 365 * 86_400;
 
 /**
- * Serves the console at `/`, to anybody: it holds nothing but code, and asks for a token itself. Files come from a table, so no
- * path leads out of it. Each file is compressed once, when it is asked for first.
+ * Serves the console at `/` without authentication: it contains only code, and prompts for a token itself. Files come from a map
+ * in memory, so path traversal is impossible. Each file is compressed once, on its first request.
  */
 export function consoleRoutes(app: Api, files: ConsoleFiles): void {
   const compressed = new Map<string, Buffer>();
@@ -64,7 +65,5 @@ export function consoleRoutes(app: Api, files: ConsoleFiles): void {
   }
 }
 
-const missing = (name: string, files: number): string =>
-  files === 0
-    ? 'This agent was built without the console: npm run build makes it.'
-    : `The console has no file ${name}.`;
+const missing = (name: string, files: number): Message =>
+  files === 0 ? msg('http.console-not-built') : msg('http.console-file-not-found', { name });

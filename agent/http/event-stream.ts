@@ -2,11 +2,12 @@ import { Readable } from 'node:stream';
 import type { FastifyReply } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Authenticator } from './auth.ts';
 
-/** A comment keeps proxies from closing a quiet stream, tells us when the client is gone, and the client when we hang. */
+/** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
 export const HEARTBEAT_MS = 5_000;
 const TEXT_BUFFER_BYTES = 64 * 1024;
 
@@ -17,11 +18,11 @@ export interface StreamEvent {
   readonly data: unknown;
 }
 
-/** As the wire wants it. */
+/** Serializes an event in the `text/event-stream` format. */
 export const eventText = ({ id, event, data }: StreamEvent): string =>
   `${id === undefined ? '' : `id: ${id}\n`}event: ${event}\ndata: ${JSON.stringify(data)}\n\n`;
 
-/** One client's event stream (WHATWG HTML, server-sent events). A client that does not keep up is cut off. */
+/** One client's stream of server-sent events (WHATWG HTML). A client that reads too slowly is disconnected. */
 export class EventStream extends Readable {
   readonly #heartbeat = setInterval(() => this.#write(': still here\n\n'), HEARTBEAT_MS);
   #onRead: (() => void) | undefined;
@@ -29,7 +30,7 @@ export class EventStream extends Readable {
 
   constructor() {
     super();
-    // Without a first byte the client would not even see the status before something happens.
+    // Send a first byte now. Otherwise the client would not receive the status and headers until the first event.
     this.#write(': begin\n\n');
   }
 
@@ -48,17 +49,17 @@ export class EventStream extends Readable {
     this.#write(eventText({ ...(id === undefined ? {} : { id }), event, data }));
   }
 
-  /** Whether the client has enough to read: whoever has a backlog to send sends the rest `whenRead`. */
+  /** Signals backpressure. A sender with a backlog should stop, and continue from `whenRead`. */
   get isFull(): boolean {
     return this.readableLength > limits.apiStreamQueueBytes / 2;
   }
 
-  /** Calls once, when the client has read most of what is queued. A later call takes the place of an earlier one. */
+  /** Calls `onRead` once, when the client has read most of the queue. Replaces any earlier callback. */
   whenRead(onRead: () => void): void {
     this.#onRead = onRead;
   }
 
-  /** Sends what is queued and closes. What is sent after it is dropped: a slow client still gets all that came before. */
+  /** Flushes the queue, even to a slow client, and closes the stream. Later events are dropped. */
   end(): void {
     clearInterval(this.#heartbeat);
     if (this.#isEnded || this.destroyed) return;
@@ -73,10 +74,10 @@ export class EventStream extends Readable {
   }
 }
 
-/** The open streams of a server, so that it can end them all when it stops. */
+/** Tracks a server's open streams, limits their number, and ends them when the server stops. */
 export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
-  /** Each with whom it is for. */
+  /** The open streams and the actor of each. */
   readonly #open = new Map<EventStream | Readable, Actor | undefined>();
   #unwatch: (() => void) | undefined;
   #isClosed = false;
@@ -86,9 +87,9 @@ export class EventStreams {
   }
 
   /**
-   * Answers a request with an event stream.
+   * Responds with a stream of server-sent events.
    *
-   * @param begin sends the first events and returns what to do when the stream is over
+   * @param begin sends the first events and returns a cleanup function, which is called when the stream closes
    */
   sendEvents(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
     this.#checkCanOpen(reply.request.actor);
@@ -99,9 +100,9 @@ export class EventStreams {
   }
 
   /**
-   * Answers with text that is made as fast as the client reads it.
+   * Responds with streamed text, which is produced only as fast as the client reads it.
    *
-   * @param make is told by its signal when nobody reads any more
+   * @param make produces the text. Its signal aborts when the stream closes.
    */
   sendText(reply: FastifyReply, type: string, make: (signal: AbortSignal) => AsyncIterable<string>): FastifyReply {
     this.#checkCanOpen(reply.request.actor);
@@ -117,7 +118,7 @@ export class EventStreams {
     for (const stream of this.#open.keys()) end(stream);
   }
 
-  /** Until it closes; it ends with its answer (that to a HEAD has no body) and when the token that it was asked for with is revoked. */
+  /** Tracks a stream until it closes. Ends it when its response closes (at once for HEAD) or when its API token is revoked. */
   #track(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
     this.#open.set(stream, request.actor);
     raw.once('close', () => stream.destroy());
@@ -133,17 +134,17 @@ export class EventStreams {
     });
   }
 
-  /** Guests can't take all of them. A token may have been revoked while its request was under way. */
+  /** Enforces the stream limit, of which guests may use half. Also catches a token that was revoked after authentication. */
   #checkCanOpen(actor: Actor | undefined): void {
-    if (this.#isClosed) throw new ShoalError('not-ready', 'This member is stopping.');
+    if (this.#isClosed) throw new ShoalError('not-ready', msg('http.stopping'));
     if (actor !== undefined && this.#platform.isRevoked(actor)) {
-      throw new ShoalError('unauthenticated', 'The API token was revoked.');
+      throw new ShoalError('unauthenticated', msg('http.token-revoked'));
     }
     const guests = () => [...this.#open.values()].filter((other) => other?.role === 'guest').length;
     const isFull =
       this.#open.size >= limits.apiStreams || (actor?.role === 'guest' && guests() >= limits.apiStreams / 2);
     if (!isFull) return;
-    throw new ShoalError('rate-limited', `This member serves ${limits.apiStreams} streams already. Use another.`);
+    throw new ShoalError('rate-limited', msg('http.too-many-streams', { max: limits.apiStreams }));
   }
 }
 

@@ -2,19 +2,19 @@ import { randomBytes } from 'node:crypto';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Topic } from '../catalog/core/topics.ts';
 
-/** More than this is not sent as changes: reading the list again costs no more. */
+/** The largest delta that is sent. Above this size, reloading the list is just as cheap. */
 const CHANGES_MAX = 500;
-/** What went is remembered for so many items. */
+/** How many removed ids are remembered. */
 const REMOVED_MAX = 1_000;
-/** Nobody has asked for so long: what was remembered is let go. Milliseconds. */
+/** The tracked state is dropped after this long without a request. */
 const IDLE_MS = 60_000;
 
-/** What changed in a list since an earlier answer of this member. */
+/** The changes to a list since an earlier response from this member. */
 export interface ListSince<T> {
   readonly items: readonly T[];
   readonly revision: string;
   readonly removed: readonly string[];
-  /** Too much has changed, or this member doesn't know that revision: nothing is told, and the list is to be read again. */
+  /** True if too much has changed or the revision is unknown. No changes are included, and the client must reload the list. */
   readonly stale: boolean;
 }
 
@@ -32,17 +32,17 @@ interface ListOptions<T> {
 }
 
 /**
- * Revisions of a list, kept while somebody asks for them. The list is compared once after each announced change, whoever many
- * ask. A change is told at the latest to whoever asks after it was announced.
+ * Tracks the revisions of a list while clients poll it. The list is compared once per change notification, however many clients
+ * there are. A request that arrives after a notification always sees that change.
  */
 export class ListChanges<T> {
   readonly #options: ListOptions<T>;
   readonly #known = new Map<string, Known<T>>();
-  /** When it went, oldest first. */
+  /** The revision at which each id was removed, oldest first. */
   readonly #removed = new Map<string, number>();
   #epoch = '';
-  #now = 0;
-  /** Before this it is not known any more what went. */
+  #revision = 0;
+  /** Removals up to this revision have been forgotten. */
   #floor = 0;
   #isDirty = true;
   #unwatch: (() => void) | undefined;
@@ -52,22 +52,22 @@ export class ListChanges<T> {
     this.#options = options;
   }
 
-  /** @param revision of an earlier answer; anything else begins anew */
+  /** Returns the changes since the `revision` of an earlier response. Any other revision gives a stale result. */
   since(revision: string): ListSince<T> {
     this.#begin();
     if (this.#isDirty) this.#compare();
-    const answer = { revision: `${this.#epoch}.${this.#now}`, stale: false };
+    const current = { revision: `${this.#epoch}.${this.#revision}`, stale: false };
     const [epoch, number] = revision.split('.');
     const at = Number(number);
-    if (epoch !== this.#epoch || at < this.#floor || at > this.#now)
-      return { ...answer, items: [], removed: [], stale: true };
+    if (epoch !== this.#epoch || at < this.#floor || at > this.#revision)
+      return { ...current, items: [], removed: [], stale: true };
     const items = [...this.#known.values()].filter(({ changedAt }) => changedAt > at).map(({ item }) => item);
     const removed = [...this.#removed].filter(([, removedAt]) => removedAt > at).map(([id]) => id);
-    if (items.length + removed.length > CHANGES_MAX) return { ...answer, items: [], removed: [], stale: true };
-    return { ...answer, items, removed };
+    if (items.length + removed.length > CHANGES_MAX) return { ...current, items: [], removed: [], stale: true };
+    return { ...current, items, removed };
   }
 
-  /** Forgets everything; whoever asks next begins anew. */
+  /** Drops the tracked state. The next request starts a new epoch. */
   stop(): void {
     clearTimeout(this.#idle);
     this.#unwatch?.();
@@ -82,7 +82,7 @@ export class ListChanges<T> {
     if (this.#unwatch !== undefined) return;
     this.#epoch = randomBytes(8).toString('hex');
     this.#isDirty = true;
-    [this.#now, this.#floor] = [0, 0];
+    [this.#revision, this.#floor] = [0, 0];
     this.#unwatch = this.#options.platform.watch((topics) => {
       this.#isDirty ||= this.#options.topics.some((topic) => topics.has(topic));
     });
@@ -90,7 +90,7 @@ export class ListChanges<T> {
 
   #compare(): void {
     this.#isDirty = false;
-    const next = this.#now + 1;
+    const next = this.#revision + 1;
     const seen = new Set<string>();
     for (const item of this.#options.items()) {
       const id = this.#options.idOf(item);
@@ -99,13 +99,13 @@ export class ListChanges<T> {
       if (this.#known.get(id)?.text === text) continue;
       this.#known.set(id, { item, text, changedAt: next });
       this.#removed.delete(id);
-      this.#now = next;
+      this.#revision = next;
     }
     for (const id of this.#known.keys()) {
       if (seen.has(id)) continue;
       this.#known.delete(id);
       this.#removed.set(id, next);
-      this.#now = next;
+      this.#revision = next;
     }
     for (const [id, removedAt] of this.#removed) {
       if (this.#removed.size <= REMOVED_MAX) break;

@@ -1,6 +1,6 @@
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 
-/** How the OpenAPI document is made from the routes. Schemas keep their names instead of `def-0`. */
+/** Options for generating the OpenAPI document from the routes. Schemas keep their names instead of `def-0`. */
 export const openApiOptions: FastifyDynamicSwaggerOptions = {
   openapi: {
     openapi: '3.1.0',
@@ -8,9 +8,10 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
       title: 'Shoal',
       version: '1',
       description:
-        'Any member answers any request. Headers: `x-shoal-host` names the member, `x-shoal-view` says how many members it ' +
-        'sees alive of how many admitted. Most POSTs may carry an `Idempotency-Key`, most other changes an `If-Match`. What ' +
-        'takes long is answered 202 with the `Location` of an operation. Errors are problem documents (RFC 9457).',
+        'Any member can serve any request. The response header `x-shoal-host` names the member, and `x-shoal-view` gives the ' +
+        'members that it sees alive and the total, as `alive/total`. Most POST requests accept `Idempotency-Key`, and most other ' +
+        'writes accept `If-Match`. Long-running requests return 202 with the `Location` of an operation. Errors are problem ' +
+        'documents (RFC 9457).',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
@@ -27,12 +28,15 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
   },
 };
 
-/** The headers that every command understands, whatever its route. */
+/** Documents the request header that all commands with this HTTP method accept. */
 function changeHeaders(method: string | string[]): { headers?: object } {
   if (method === 'GET') return {};
   const [name, description] =
     method === 'POST'
-      ? ['idempotency-key', 'The same key and body again give the first answer again, through any member, for a day.']
-      : ['if-match', 'The ETag of what is changed; 412 when somebody else changed it meanwhile.'];
+      ? [
+          'idempotency-key',
+          'A retry with the same key and body returns the first response, from any member, for 24 hours.',
+        ]
+      : ['if-match', 'The ETag of the object to change. The request fails with 412 if the object has changed since.'];
   return { headers: { type: 'object', properties: { [name]: { type: 'string', maxLength: 130, description } } } };
 }

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { compareText } from '../lib/core/order.ts';
 
 export interface PageQuery {
@@ -13,10 +14,10 @@ export interface Page<T> {
 }
 
 /**
- * One page of a list in the order of its keys. The cursor is the last key seen, so items that come or go between two
- * pages neither repeat nor hide others.
+ * Returns one page of a list, sorted by key. The cursor is the last key of the previous page, so adding or removing items between
+ * requests never repeats or skips other items.
  *
- * @param keyOf unique per item
+ * @param keyOf must be unique per item
  */
 export function pageOfItems<T>(
   items: readonly T[],
@@ -44,7 +45,7 @@ const encodeCursor = (key: string): string => Buffer.from(key).toString('base64u
 function decodeCursor(cursor: string): string {
   const key = Buffer.from(cursor, 'base64url').toString();
   if (encodeCursor(key) === cursor) return key;
-  throw new ShoalError('invalid-request', 'The cursor is not one that this API gave.', {
-    fieldErrors: [{ pointer: '/cursor', detail: 'not a cursor' }],
+  throw new ShoalError('invalid-request', msg('http.invalid-cursor'), {
+    fieldErrors: [{ pointer: '/cursor', detail: msg('http.field-invalid') }],
   });
 }

@@ -23,7 +23,7 @@ function idOf(schema: object): string {
   throw new Error('a schema without $id has no name');
 }
 
-/** A copy of the schema in which every other named schema is replaced by a reference. */
+/** Copies a schema, replacing every nested named schema with a reference. */
 function withReferences(part: object, root: object): object {
   if (part !== root && '$id' in part) return referenceTo(part);
   const copy = (value: unknown): unknown =>
@@ -32,64 +32,79 @@ function withReferences(part: object, root: object): object {
   return Object.fromEntries(Object.entries(part).map(([key, value]) => [key, copy(value)]));
 }
 
-/** One page of a list. */
+/** Returns the schema of one page of a list. */
 export const pageOf = (schema: TSchema) =>
   Type.Object({
     items: Type.Array(ref(schema), { maxItems: limits.pageItems }),
-    nextCursor: Type.Optional(Type.String({ description: 'for `cursor`; absent on the last page' })),
+    nextCursor: Type.Optional(
+      Type.String({ description: 'Pass as `cursor` to get the next page. Absent on the last page.' }),
+    ),
   });
 
-/** Query of a list that tells changes too. */
+/** The query parameter of a list that can also return only its changes. */
 export const sinceQuery = {
   since: Type.Optional(
     Type.String({
       pattern: '^(0|[0-9a-f]{16}\\.[0-9]{1,15})$',
-      description: 'revision of an earlier answer, 0 to begin: only what has changed since',
+      description: 'Return only the changes since this `revision` of an earlier response. Start with 0.',
     }),
   ),
 };
 
-/** A page, or with `since` what has changed; a client that begins asks with 0 first, then reads the list, then asks on. */
+/** Returns the schema of a page or, with `since`, a delta. A client first sends `since=0`, then reads the list, then polls. */
 export const pageOrChangesOf = (schema: TSchema) =>
   Type.Object({
     ...pageOf(schema).properties,
-    revision: Type.Optional(Type.String({ description: 'for `since`; with `since` only, as all below' })),
-    removed: Type.Optional(Type.Array(Type.String(), { description: 'ids of what went' })),
+    revision: Type.Optional(
+      Type.String({ description: 'Pass as `since` in the next request. Only returned with `since`.' }),
+    ),
+    removed: Type.Optional(
+      Type.Array(Type.String(), { description: 'Ids of the removed items. Only returned with `since`.' }),
+    ),
     stale: Type.Optional(
-      Type.Boolean({ description: 'too much has changed, or that revision is unknown here: read the list again' }),
+      Type.Boolean({
+        description:
+          'If true, reload the list: too much has changed, or this member does not know the revision. Only returned with `since`.',
+      }),
     ),
   });
 
-/** Path of everything that a container has. */
+/** The path parameters of all routes below a container. */
 export const containerParams = Type.Object({
   container: Type.String({
     pattern: '^[a-zA-Z0-9][a-zA-Z0-9_.-]*$',
     maxLength: 200,
-    description: 'container id, its first characters (6 or more), or its name',
+    description: 'A container id, a prefix of it (at least 6 characters), or a container name.',
   }),
 });
 
-/** Query of every list, next to its filters. */
+/** The paging parameters that every list accepts in addition to its filters. */
 export const pageQuery = {
   limit: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.pageItems, default: limits.pageItems })),
-  cursor: Type.Optional(Type.String({ pattern: '^[A-Za-z0-9_-]+$', maxLength: 1_024, description: 'nextCursor' })),
+  cursor: Type.Optional(
+    Type.String({
+      pattern: '^[A-Za-z0-9_-]+$',
+      maxLength: 1_024,
+      description: 'The `nextCursor` of the previous page.',
+    }),
+  ),
 };
 
 export const query = <P extends Type.TProperties>(properties: P) =>
   Type.Object(properties, { additionalProperties: false });
 
-/** `?name=true`. */
+/** Returns the schema of a boolean query parameter, such as `?force=true`. */
 export const flag = (description: string) =>
   Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')], { description }));
 
-export const force = { force: flag('deletes also what is in use') };
+export const force = { force: flag('Delete even if it is in use.') };
 
 const problem = {
-  description: 'What went wrong (RFC 9457)',
+  description: 'An error, as a problem document (RFC 9457)',
   content: { 'application/problem+json': { schema: ref(Problem) } },
 };
 
-/** Answers by status; every route may answer with a problem. */
+/** Declares a route's responses by status, and adds the problem document that any route may return. */
 export function responses(byStatus: Readonly<Record<number, object>>): Record<string, object> {
   const described = Object.entries(byStatus).map(([status, schema]) => {
     return [status, { 'x-response-description': STATUS_CODES[status], ...schema }] as const;

@@ -4,6 +4,7 @@ import websocket from '@fastify/websocket';
 import Fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Authorize } from '../catalog/core/permission.ts';
 import type { Log } from '../lib/log.ts';
@@ -19,10 +20,10 @@ import { namedSchemas } from './schemas.ts';
 import type { Api, SchemaTypes } from './typed.ts';
 import { lazyValidation } from './validation.ts';
 
-/** A client that sends its request more slowly than this is cut off. Milliseconds. */
-const REQUEST_MS = 30_000;
-/** How often slow clients are looked for. Milliseconds. */
-const LOOK_MS = 5_000;
+/** A client that takes longer than this to send its request is disconnected. */
+const REQUEST_TIMEOUT_MS = 30_000;
+/** How often the server checks for such clients. */
+const TIMEOUT_CHECK_MS = 5_000;
 /** The largest WebSocket message that a client may send. */
 const WEBSOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
@@ -34,32 +35,29 @@ export interface ServerOptions<P> {
   readonly routes: readonly Routes<P>[];
   readonly authorize: Authorize;
   readonly log: Log;
-  /** The built console; absent: the API alone. */
+  /** The built console. If absent, only the API is served. */
   readonly console?: ConsoleFiles;
 }
 
-/** The HTTP API of one member: `listen()` on it, or `inject()` requests into it; `close()` ends streams and connections. */
+/** Creates a member's HTTP server. Call `listen()` or `inject()` on it. `close()` ends all streams and connections. */
 export async function createServer<P extends ServerPlatform>(options: ServerOptions<P>): Promise<Api> {
   const { platform, routes, authorize, log, console = new Map() } = options;
   const app = newServer(log);
   const streams = new EventStreams(platform);
   app.addHook('preClose', async () => streams.close());
   app.addHook('onRequest', async (request, reply) => {
-    markAnswer(platform, reply);
+    setMemberHeaders(platform, reply);
     checkUrl(request);
   });
   await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
   await registerAuth(app, platform, authorize);
-  app.addHook('preValidation', async (request) => readLoosely(request));
+  app.addHook('preValidation', async (request) => normalizeInput(request));
   await app.register(swagger, openApiOptions);
   for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
   for (const schema of namedSchemas()) app.addSchema(schema);
   consoleRoutes(app, console);
   app.setNotFoundHandler((request, reply) =>
-    sendProblem(
-      reply,
-      new ShoalError('not-found', `There is no ${request.method} at this path; /v1/openapi.json lists all.`),
-    ),
+    sendProblem(reply, new ShoalError('not-found', msg('http.route-not-found', { method: request.method }))),
   );
   await app.ready();
   return app;
@@ -69,8 +67,8 @@ function newServer(log: Log): Api {
   const app: Api = Fastify({
     logger: false,
     bodyLimit: limits.apiBodyBytes,
-    requestTimeout: REQUEST_MS,
-    http: { connectionsCheckingInterval: LOOK_MS },
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    http: { connectionsCheckingInterval: TIMEOUT_CHECK_MS },
     clientErrorHandler: onClientError,
     genReqId: () => `req_${randomUUID()}`,
     routerOptions: { maxParamLength: 256 },
@@ -81,18 +79,18 @@ function newServer(log: Log): Api {
   app.server.maxConnections = limits.apiConnections;
   app.setErrorHandler(errorHandler(log));
   app.setValidatorCompiler(lazyValidation(() => app.getSchemas()));
-  // Schemas of answers document; what a newer member added is passed on, not dropped.
-  app.setSerializerCompiler(() => (answer) => JSON.stringify(answer));
+  // Response schemas are only documentation. Fields that a newer member added are passed on, not dropped.
+  app.setSerializerCompiler(() => (body) => JSON.stringify(body));
   acceptOnlyJson(app);
   app.addHook('onResponse', async (request, reply) => {
     const { operationId } = request.routeOptions.schema ?? {};
     const tookMs = Math.round(reply.elapsedTime);
-    log.debug({ operationId, status: reply.statusCode, tookMs, requestId: request.id }, 'answered an API request');
+    log.debug({ operationId, status: reply.statusCode, tookMs, requestId: request.id }, 'API request completed');
   });
   return app;
 }
 
-/** Clients that always send a content type may leave the body empty where none is needed. */
+/** Accepts only JSON bodies. An empty body is allowed, because some clients always send a content type. */
 function acceptOnlyJson(app: Api): void {
   const parse = app.getDefaultJsonParser('error', 'error');
   app.removeAllContentTypeParsers();
@@ -102,20 +100,20 @@ function acceptOnlyJson(app: Api): void {
   });
 }
 
-/** Says on every answer whose view of the mesh it is: the member, and how many of how many members it sees alive. */
-function markAnswer(platform: ServingMember, reply: FastifyReply): void {
+/** Sets the headers that name the serving member and say how many members it sees alive. */
+function setMemberHeaders(platform: ServingMember, reply: FastifyReply): void {
   const { alive, members } = platform.view();
   reply.header('x-shoal-host', platform.hostName).header('x-shoal-view', `${alive}/${members}`);
 }
 
 function checkUrl(request: FastifyRequest): void {
   if (request.url.length > limits.apiUrlBytes) {
-    throw new ShoalError('too-large', `The URL is longer than ${limits.apiUrlBytes} characters.`);
+    throw new ShoalError('too-large', msg('http.url-too-long', { max: limits.apiUrlBytes }));
   }
 }
 
-/** What schemas can't say: whole numbers in queries are text on the wire, and a missing body is an empty one. */
-function readLoosely(request: FastifyRequest): void {
+/** Converts integer query parameters from text, and treats a missing body as `{}`. Ajv's own coercion is off. */
+function normalizeInput(request: FastifyRequest): void {
   const query = request.query as Record<string, unknown>;
   const { properties = {} } = (request.routeOptions.schema?.querystring ?? {}) as { properties?: Properties };
   for (const [name, value] of Object.entries(query)) {

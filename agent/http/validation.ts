@@ -5,16 +5,16 @@ type NamedSchemas = Parameters<BuildCompilerFromPool>[0];
 type Validate = ReturnType<FastifySchemaCompiler<object>>;
 
 /**
- * Coercion would turn "3" into 3 and null into "" in bodies too. Faults come one at a time: collecting all of them would let
- * one hostile megabyte grow into a million of them.
+ * Coercion is off because it would also apply to bodies, turning "3" into 3 and null into "". Validation stops at the first
+ * error, because a malicious 1 MB body could otherwise produce a million of them.
  */
 const customOptions = { coerceTypes: false, removeAdditional: false, allErrors: false, useDefaults: true } as const;
 
 /**
- * Compiles the schema of a request when the first one comes. Fastify by itself compiles those of all routes at the start: a
- * third of the time that an agent needs to start, and most routes of most agents are never called.
+ * Compiles a route's schema on its first request. By default Fastify compiles all schemas at startup, which takes a third of the
+ * agent's start time, although most routes of most agents are never called.
  *
- * @param namedSchemas those that others refer to; asked for by the first request
+ * @param namedSchemas returns the schemas that others refer to. It is called on the first request.
  */
 export function lazyValidation(namedSchemas: () => Record<string, unknown>): FastifySchemaCompiler<object> {
   let compile: ReturnType<BuildCompilerFromPool> | undefined;

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import { Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import {
@@ -34,7 +35,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'listOperations',
-        description: 'Newest first. With a group or an app, none on images.',
+        description: 'Lists operations, newest first. Filtering by group or app excludes image operations.',
         tags,
         querystring: query({
           ...pageQuery,
@@ -73,7 +74,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       config: requires('read', 'operation'),
       schema: {
         operationId: 'listDecisions',
-        description: 'Why here and why not there: the offers, refusals and awards of each auction.',
+        description: 'Explains placement: returns the offers, refusals and awards of each auction.',
         tags,
         params,
         response: responses({ 200: pageOf(Decision) }),
@@ -92,7 +93,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       schema: {
         operationId: 'watchOperation',
         description:
-          'Server-sent events: `operation` with the whole operation now and at each change, and `end` when it has finished.',
+          'Streams server-sent events: `operation` with the full operation, immediately and on every change, and `end` when it finishes.',
         tags,
         params,
         response: responses({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
@@ -111,7 +112,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       schema: {
         operationId: 'cancelOperation',
         description:
-          'What was deployed before is restored. Hosts stop their part of an operation on images; what was moved stays there.',
+          'Cancels an operation. A deploy is reverted to the previous state. Hosts stop their part of an image operation. Containers that have already moved stay on their new hosts.',
         tags,
         params,
         body: ref(NoRequest),
@@ -139,11 +140,11 @@ function cancellationOf(operation: Operation): Command {
 
 function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {
   const operation = platform.operation(id);
-  if (operation === undefined) throw noSuch(`operation ${id}`);
+  if (operation === undefined) throw noSuch(msg('operations.not-found', { id }));
   return operation;
 }
 
-/** Sends the operation whenever it looks different, until it has finished. Returns what ends the watch. */
+/** Sends the operation on every change until it finishes. Returns a function that unsubscribes. */
 function follow({ platform }: RouteContext<OperationsPlatform>, id: string, stream: EventStream): () => void {
   let sent = '';
   let sequence = 0;

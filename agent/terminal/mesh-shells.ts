@@ -58,7 +58,7 @@ export class MeshShells implements ShellPlatform {
     if (container === undefined) throw new ShoalError('not-found', `There is no container "${idOrName}".`);
     const { group, app } = container;
     const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { type: 'app', group, app });
-    if (!access.ok) throw new ShoalError('forbidden', access.detail);
+    if (!access.ok) throw new ShoalError('forbidden', access.reason);
     checkHostAvailable(container);
     return container;
   }

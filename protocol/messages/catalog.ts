@@ -1,4 +1,27 @@
 /** English templates for the messages of `agent/catalog`. */
 export const catalog = {
   'catalog.command-refused': 'refused: {command}: {reason}',
+  'catalog.evicted': 'Send the request to a current member of the mesh.',
+  'catalog.disk-failing':
+    '{host} cannot write to its disk, so nothing was changed. Check its free disk space, or use another member.',
+  'catalog.sender-mismatch': 'A member may forward only commands that it accepted itself.',
+  'catalog.write-too-large':
+    'Record {key} would be {sizeBytes} bytes, but the limit is {maxBytes}. Shorten the environment variables, labels or description.',
+  'catalog.full':
+    'Nothing was changed because the catalog has reached its record limit. Delete unused images, or set retention rules for their repositories.',
+  'catalog.record-too-large': 'it is too large',
+  'catalog.record-not-merged': 'A member rejected record {key}. Check that the clocks of the hosts are in sync.',
+  'catalog.record-invalid': 'Cannot store record {key}: {reason}.',
+  'catalog.unknown-record-kind': 'the record kind is unknown',
+  'catalog.wrong-key': 'the value belongs under another key',
+  'catalog.schema-mismatch': 'the value does not match its schema ({details})',
+  'catalog.payload-not-json': 'The payload "{payload}" is not valid JSON.',
+  'catalog.payload-invalid': 'The payload "{payload}" has missing or invalid fields.',
+  'catalog.not-replicated': 'The change was not applied because no other member could store it. Try again.',
+  'catalog.decrypt-failed': 'This host cannot decrypt the secret for {purpose}. Set the secret again.',
+  'catalog.no-mesh-key': 'This host has no mesh key (mesh.key). Remove it from the mesh and join it again.',
+  'catalog.no-steward': 'The command {kind} cannot be sent to a steward.',
+  'catalog.not-synced': 'This member is still syncing its catalog. Try again shortly.',
+  'catalog.idempotency-mismatch': 'Use a new Idempotency-Key for each distinct request.',
+  'catalog.revision-mismatch': 'The object has changed since you read it. Read it again, then repeat your change.',
 } as const;

@@ -1,2 +1,4 @@
 /** English templates for the messages of `agent/operations`. */
-export const operations = {} as const;
+export const operations = {
+  'operations.not-found': 'Operation {id} does not exist.',
+} as const;

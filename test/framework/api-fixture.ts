@@ -9,7 +9,7 @@ afterEach(async () => {
   for (const app of opened.splice(0)) await app.close();
 });
 
-/** An API on a fake platform; `ask` sends a request with the admin's token. Closed after the test. */
+/** Creates an API server on a fake platform, and closes it after the test. `ask` sends a request with the admin token. */
 export async function openApi() {
   const platform = new FakePlatform();
   const app = await createApi({ platform, log: silentLog });
@@ -21,7 +21,7 @@ export async function openApi() {
 
 export type Ask = Awaited<ReturnType<typeof openApi>>['ask'];
 
-/** A deploy of `web/shop` that makes the app. */
+/** Deploys `web/shop`, which creates the app if needed. */
 export const deploy = (ask: Ask, replicas = 2, headers: Record<string, string> = {}) =>
   ask({
     method: 'POST',

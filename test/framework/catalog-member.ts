@@ -9,11 +9,11 @@ import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { createMesh } from '../../agent/mesh/core/state.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
-/** An id that reads nearly as its name: base 58 has neither `0` nor `l`. */
+/** Returns a host id that resembles the name. `0` and `l` are replaced because base 58 lacks them. */
 export const hostIdOf = (name: string): HostId =>
   `12D3KooW${name.replaceAll('0', 'z').replaceAll('l', 'L').padEnd(20, 'x')}` as HostId;
 
-/** One member's catalog without a mesh around it: what is committed is merged, and nothing else happens. */
+/** One member's catalog without a mesh. A commit only merges the records: there is no disk and no gossip. */
 export class CatalogMember {
   readonly hostId: HostId;
   readonly clock: FakeClock;
@@ -44,7 +44,7 @@ export class CatalogMember {
     await this.catalog.commit(this.catalog.draft([{ key, value }]));
   }
 
-  /** Takes in a record that some other member wrote, whatever is in it. */
+  /** Merges a record from another member, without validating its value. */
   async receive(key: string, value: object, from = 'other'): Promise<CatalogRecord> {
     const author = hostIdOf(from);
     const stamp = this.clock.nowMs().toString(16).padStart(12, '0');

@@ -9,7 +9,7 @@ import type { Command } from '../../protocol/schemas/commands.ts';
 const hostIds = ['a', 'b', 'c'].map((tail) => `12D3KooWhost${'1'.repeat(30)}${tail}` as HostId);
 export const [hostA, hostB, hostC] = hostIds as [HostId, HostId, HostId];
 
-/** A catalog in memory on which commands are decided and carried out, one second apart unless somebody else has the clock. */
+/** An in-memory catalog that decides and applies commands. Without a clock, time advances by one second per command. */
 export class World implements CatalogView {
   readonly records = new Map<string, object>();
   #nowMs = Date.parse('2030-01-01T00:00:00Z');
@@ -43,25 +43,25 @@ export class World implements CatalogView {
     };
   }
 
-  /** Park and Miller's generator: the same ids in every run. */
+  /** The Park-Miller generator, so that every run has the same ids. */
   #random(): number {
     this.#seed = (this.#seed * 16_807) % 2_147_483_647;
     return this.#seed / 2_147_483_647;
   }
 
-  /** Decides a command without carrying it out. */
+  /** Decides a command without applying its writes. */
   ask(command: Command): Verdict {
     return commandTable.decide(command, this, this.context());
   }
 
-  /** Decides a command and makes its writes. */
+  /** Decides a command and applies its writes. */
   try(command: Command): Verdict {
     const verdict = this.ask(command);
     if (verdict.ok) this.apply(verdict.writes);
     return verdict;
   }
 
-  /** As `try`, for commands that a test needs to be accepted. */
+  /** Like `try`, but throws if the command is refused. */
   do(command: Command): Accepted {
     const verdict = this.try(command);
     if (!verdict.ok) throw new Error(`${command.kind} was refused: ${verdict.code} ${verdict.detail}`);
@@ -83,8 +83,11 @@ export class World implements CatalogView {
   }
 }
 
-/** A world with group `web`, which gives its apps 64 MiB, and three members. */
-/** @param clock milliseconds since the epoch */
+/**
+ * Creates a world with three members and the group `web`, whose apps default to 64 MiB.
+ *
+ * @param clock returns milliseconds since the epoch
+ */
 export function newWorld(clock?: () => number): World {
   const world = new World(clock);
   for (const [index, hostId] of hostIds.entries()) {

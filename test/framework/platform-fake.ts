@@ -43,7 +43,7 @@ import { hostA, newWorld, type World } from './model-world.ts';
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
 export const GUEST_TOKEN = 'shoal_secret-of-a-guest';
 
-/** A mesh in one object: commands are decided by the real core on a catalog in memory; hosts and containers are given. */
+/** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
 export class FakePlatform implements Platform {
   readonly hostId: HostId = hostA;
   readonly hostName: string = 'h1';
@@ -55,11 +55,11 @@ export class FakePlatform implements Platform {
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
   readonly moves: Move[] = [];
-  /** Every command that was run, and in which context. */
+  /** Every command that was run, with its context. */
   readonly commands: { readonly command: Command; readonly context: CommandContext }[] = [];
   ready = { ready: true, reason: 'ready' };
   readonly #watchers = new Set<(topics: ReadonlySet<Topic>) => void>();
-  readonly #answers = new Map<string, CommandResult>();
+  readonly #responses = new Map<string, CommandResult>();
   readonly #revisions = new Map<string, number>();
 
   get watchers(): number {
@@ -70,19 +70,19 @@ export class FakePlatform implements Platform {
   usageHistory: Platform['usageHistory'] = async () => {
     throw new ShoalError('not-found', 'nothing is known');
   };
-  /** Set by tests of shells. */
+  /** Shell tests replace this. */
   shells = {} as ShellPlatform;
   recordings = {} as Platform['recordings'];
   forwards = {} as Platform['forwards'];
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
-  previousLogs: Platform['previousLogs'] = async (...asked) => this.logs(...asked);
-  /** Entries of every log. */
+  previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);
+  /** The entries that every log request returns. */
   readonly logEntries: LogEntry[] = [];
-  /** What was asked of logs. */
-  readonly logsAsked: Parameters<Platform['logs']>[] = [];
+  /** The arguments of each log request. */
+  readonly logRequests: Parameters<Platform['logs']>[] = [];
 
-  async *logs(...asked: Parameters<Platform['logs']>): AsyncIterable<readonly LogEntry[]> {
-    this.logsAsked.push(asked);
+  async *logs(...args: Parameters<Platform['logs']>): AsyncIterable<readonly LogEntry[]> {
+    this.logRequests.push(args);
     yield this.logEntries;
   }
 
@@ -109,13 +109,13 @@ export class FakePlatform implements Platform {
 
   async run(command: Command, context: CommandContext): Promise<CommandResult> {
     this.commands.push({ command, context });
-    const known = context.idempotencyKey === undefined ? undefined : this.#answers.get(context.idempotencyKey);
+    const known = context.idempotencyKey === undefined ? undefined : this.#responses.get(context.idempotencyKey);
     if (known !== undefined) return { ...known, replayed: true };
     if (command.kind === 'container.power') {
       return { body: this.container(command.containerId), isNew: false, replayed: false };
     }
     const access = may(context.actor, command.kind, { type: 'mesh' });
-    if (!access.ok) throw new ShoalError('forbidden', access.detail);
+    if (!access.ok) throw new ShoalError('forbidden', access.reason);
     const verdict = this.world.ask(command);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     if (context.ifMatch !== undefined && this.#revisionOf(verdict.primaryKey) !== context.ifMatch) {
@@ -131,7 +131,7 @@ export class FakePlatform implements Platform {
       replayed: false,
       ...(verdict.operation === undefined ? {} : { operationId: verdict.operation.id }),
     };
-    if (context.idempotencyKey !== undefined) this.#answers.set(context.idempotencyKey, result);
+    if (context.idempotencyKey !== undefined) this.#responses.set(context.idempotencyKey, result);
     return result;
   }
 
@@ -171,7 +171,7 @@ export class FakePlatform implements Platform {
                 nameOf: (hostId) => hostId,
               }),
       );
-  /** Every plan that was asked for. */
+  /** Every plan request. */
   readonly plans: { readonly command: CommandOf<'app.deploy'>; readonly withGroup: boolean }[] = [];
 
   plan = async (command: CommandOf<'app.deploy'>, { withGroup }: PlanContext): Promise<DeploymentPlan> => {
@@ -207,7 +207,7 @@ export class FakePlatform implements Platform {
     return this.app(group, app)?.item.deployments.find(({ operationId }) => operationId === id);
   }
 
-  /** Tasks are not part of what the API shows of a host. */
+  /** Returns a host without its record, because the API's `Host` has no image tasks. */
   #seen(hostId: HostId): SeenHost | undefined {
     const host = this.allHosts.find(({ id }) => id === hostId);
     return host === undefined ? undefined : { name: host.name, status: host.status, record: undefined };
@@ -222,7 +222,7 @@ export class FakePlatform implements Platform {
   }
 }
 
-/** Those whose tokens are let in. */
+/** Creates a world with the credentials of the admin and guest tokens. */
 function worldWithCredentials(): World {
   const world = newWorld();
   const about = { secretHash: '', createdAt: '2030-01-01T00:00:00.000Z' };
@@ -233,7 +233,7 @@ function worldWithCredentials(): World {
   return world;
 }
 
-/** What the shell adds to the answer, once. */
+/** Adds the token to the response of a command that creates one, as the real services do. */
 function bodyOf({ kind }: Command, body: object): object {
   if (kind === 'token.create') return { ...body, token: 'shoal-join-secret' };
   return kind === 'credential.create' ? { ...body, token: 'shoal_new' } : body;

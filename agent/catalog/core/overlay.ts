@@ -2,7 +2,7 @@ import { compareText } from '../../lib/core/order.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import type { CatalogView, Write } from './verdict.ts';
 
-/** The catalog as it would be after these writes. */
+/** Returns a view of the catalog as it would be after the given writes. */
 export function overlay(view: CatalogView, writes: readonly Write[]): CatalogView {
   const written = new Map(writes.map(({ key, value }) => [key, value]));
   return {

@@ -1,47 +1,47 @@
 import type { ErrorCode, FieldError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { formatMessage, type Message, type MessageOrText, toMessage } from '../../../protocol/messages/message.ts';
+import { formatMessage, type Message, type MessageOrText, msg, toMessage } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 
-/** The steward's copy of the catalog as decisions read it: parsed values, in key order. */
+/** The steward's copy of the catalog, as pure decisions read it. Values are parsed, and lists are sorted by key. */
 export interface CatalogView {
   get<T>(key: RecordKey<T>): T | undefined;
   list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
 }
 
-/** Who asks, through which member, and the parts of a decision that need randomness or cryptography. */
+/** The inputs of a decision besides the catalog: the sender, the member that took the request, time, randomness and hashing. */
 export interface DecideContext extends Context {
   readonly actorId: string;
   readonly acceptedBy: HostId;
-  /** SHA-256 of a text or of bytes, in hex. */
+  /** Returns the SHA-256 of a text or of bytes, in hex. */
   readonly hash: (content: string | Uint8Array) => string;
-  /** SHA-256 of a new token's secret. Needed by `token.create` and `credential.create`; the secret itself stays in the shell. */
+  /** SHA-256 of a new token's secret, for `token.create` and `credential.create`. Decisions never see the secret itself. */
   readonly tokenSecretHash?: string;
 }
 
-/** One catalog write. `undefined` deletes. */
+/** One catalog write. A `value` of `undefined` deletes the record. */
 export interface Write {
   readonly key: string;
   readonly value: object | undefined;
-  /** As in the catalog's own writes. */
+  /** Marks a controller's write, which never overrides a concurrent edit by a user. */
   readonly isFollowUp?: boolean;
 }
 
-/** All writes of an accepted command are made in one step, or none. */
+/** An accepted command. Its writes are applied atomically. */
 export interface Accepted {
   readonly ok: true;
   readonly writes: readonly Write[];
   /**
-   * The thing created or changed, in the shape in which it is stored. Every member keeps the answer for a while, so it is empty
-   * where nobody reads it.
+   * The created or changed object, in its stored shape. Every member stores the response for retries, so leave this empty if no
+   * caller reads it.
    */
   readonly body: object;
-  /** The record whose revision `If-Match` is compared with and the answer's ETag shows. */
+  /** The key of the record whose revision is compared with `If-Match` and returned as `ETag`. */
   readonly primaryKey: string;
-  /** Set when work goes on: the operation to watch, new or joined. */
+  /** The operation that the command started or joined, if its work continues after the response. */
   readonly operation?: OperationRecord;
 }
 
@@ -66,19 +66,18 @@ export const refuse = (code: ErrorCode, message: MessageOrText, fieldErrors: rea
   fieldErrors,
 });
 
-/** RFC 3339 UTC of a decision's moment. */
+/** Returns the time of a decision as an RFC 3339 timestamp in UTC. */
 export const timestamp = (context: Context): string => new Date(context.nowMs).toISOString();
 
 const utf8 = new TextEncoder();
 
-/** A record that the catalog could not carry is refused before anything is written. */
+/** Turns an accepted command into a refusal if one of its writes exceeds the size limit of a record. */
 export function refuseOversizedWrites(verdict: Verdict): Verdict {
   if (!verdict.ok) return verdict;
   for (const { key, value } of verdict.writes) {
     const sizeBytes = value === undefined ? 0 : utf8.encode(JSON.stringify(value)).length;
     if (sizeBytes > limits.recordBytes) {
-      const detail = `${key} would take ${sizeBytes} bytes, more than the ${limits.recordBytes} a record may have. Shorten env, labels or description.`;
-      return refuse('too-large', detail);
+      return refuse('too-large', msg('catalog.write-too-large', { key, sizeBytes, maxBytes: limits.recordBytes }));
     }
   }
   return verdict;

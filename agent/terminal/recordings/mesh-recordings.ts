@@ -65,7 +65,7 @@ export class MeshRecordings implements RecordingPlatform {
     actor: Actor,
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
     const access = may(actor, 'recording.read', { type: 'mesh' });
-    if (!access.ok) throw new ShoalError('forbidden', access.detail);
+    if (!access.ok) throw new ShoalError('forbidden', access.reason);
     const { responses, missing } = await queryAllHosts(this.#parts.view, (hostId) => this.#listOf(hostId));
     const items = responses
       .flatMap(({ hostId, response }) => response.filter((recording) => recording.hostId === hostId))
@@ -104,7 +104,7 @@ export class MeshRecordings implements RecordingPlatform {
       );
     }
     const access = may(actor, action, { type: 'app', group: found.group, app: found.app });
-    if (!access.ok) throw new ShoalError('forbidden', access.detail);
+    if (!access.ok) throw new ShoalError('forbidden', access.reason);
     return found;
   }
 

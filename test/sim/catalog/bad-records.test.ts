@@ -9,7 +9,7 @@ import type { OperationId } from '../../../protocol/ids.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh, settledAt } from '../framework/agent-scenario.ts';
 
-/** A value that no agent of this version writes, as h1 might have signed for it. */
+/** Builds a record, authored by h1, with a value that this agent version would never write. */
 function recordOf(mesh: MemoryMesh, key: string, value: string): CatalogRecord {
   const author = mesh.host(1).id;
   const stamp = mesh.clock.nowMs().toString(16).padStart(12, '0');
@@ -27,20 +27,20 @@ async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
 const operation = operationRecords.key('op_01J00000000000000000000000' as OperationId);
 const bad: Record<string, readonly [key: string, value: string]> = {
   'an app without deployments': [appRecords.key('team', 'odd'), '{"group":"team","name":"odd"}'],
-  'an app under another name': [appRecords.key('team', 'odd'), '{"name":7}'],
-  'an operation of nobody': [operation, '{"state":"running","group":7}'],
+  'an app with an invalid name': [appRecords.key('team', 'odd'), '{"name":7}'],
+  'an operation with an invalid group': [operation, '{"state":"running","group":7}'],
   'a version without a spec': [versionRecords.key('team', 'web', 2), '{"number":2}'],
-  'an event from nowhere': [eventRecords.key('ev_1'), '{"message":[]}'],
-  'a cluster without rules': [clusterRecords.key('odd'), '{"name":"odd","selector":null}'],
-  'a host that is wanted oddly': [hostIntentRecords.key('12D3KooWOdd' as never), '{"labels":[1]}'],
-  'a token without an end': [tokenRecords.key('tk_1'), '{"id":"tk_1","expiresAt":{}}'],
-  'a key that is none': ['nonsense', '{}'],
-  'a value that is no object': [appRecords.key('team', 'odd'), '[1]'],
+  'an event without a source': [eventRecords.key('ev_1'), '{"message":[]}'],
+  'a cluster with a null selector': [clusterRecords.key('odd'), '{"name":"odd","selector":null}'],
+  'a host with invalid labels': [hostIntentRecords.key('12D3KooWOdd' as never), '{"labels":[1]}'],
+  'a token with an invalid expiry': [tokenRecords.key('tk_1'), '{"id":"tk_1","expiresAt":{}}'],
+  'a key of no record kind': ['nonsense', '{}'],
+  'a value that is not an object': [appRecords.key('team', 'odd'), '[1]'],
 };
 
 describe('one bad record', () => {
   for (const [what, [key, value]] of Object.entries(bad)) {
-    it(`${what}: everything else goes on`, async () => {
+    it(`${what}: everything else keeps working`, async () => {
       await onMesh({ hosts: 3 }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 2));
         await give(mesh, recordOf(mesh, key, value));

@@ -11,16 +11,16 @@ import {
   settledAt,
 } from '../framework/agent-scenario.ts';
 
-/** The agent that took the request, or the one that decided it. */
+/** Picks the agent to kill: the one that took the request, or the steward. */
 const victims = {
   'the agent that took the request': (_mesh: MemoryMesh, via: number) => via,
   'the steward': (mesh: MemoryMesh) => mesh.stewardOf('apps/team/web'),
 };
 
-/** Without its content no container runs. */
+/** A file whose content the containers need in order to start. */
 const files = [{ path: '/etc/app.conf', content: 'port = 80' }];
 
-describe('an accepted deploy survives the loss of any one agent right after the answer', () => {
+describe('an accepted deploy survives the loss of any one agent right after the response', () => {
   for (const hosts of [2, 3, 5]) {
     for (const [who, victimOf] of Object.entries(victims)) {
       it(`${hosts} hosts, ${who} dies`, async () => {
@@ -30,7 +30,7 @@ describe('an accepted deploy survives the loss of any one agent right after the 
             const operationId = await begin(mesh, via, deployOf('web', hosts, { files }));
             const victim = victimOf(mesh, via);
             mesh.kill(victim);
-            // Its engine ends too: what it was awarded has to run elsewhere.
+            // Its engine stops too, so the replicas awarded to it must run elsewhere.
             mesh.host(victim).engine.crash();
 
             const [survivor] = mesh.running;
@@ -49,7 +49,7 @@ describe('an accepted deploy survives the loss of any one agent right after the 
     }
   }
 
-  it('and is answered again to the same key, through whomever', async () => {
+  it('and a retry with the same key gets the same response from any member', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
         const idempotencyKey = 'one-and-the-same';
@@ -63,7 +63,7 @@ describe('an accepted deploy survives the loss of any one agent right after the 
     }
   });
 
-  it('also when what was looked up for the request has changed since, but not to another request', async () => {
+  it('even if looked-up values have changed since, but a different request is refused', async () => {
     await onMesh({ hosts: 2, seed: 1, latencyMs: 2 }, async (mesh) => {
       const standing = (digit: string) => ({ resolvedImage: `team/web@sha256:${digit.repeat(64)}` });
       const context = { idempotencyKey: 'one-and-the-same', asked: { image: 'team/web' } };
@@ -80,13 +80,13 @@ describe('an accepted deploy survives the loss of any one agent right after the 
   });
 });
 
-describe('a host that was away for nine days, since before a deploy had ended', () => {
+describe('a host that went offline during a deploy and returns after nine days', () => {
   const DAYS_MS = 9 * 24 * 3_600_000;
 
   it.each([
     ['the first one', 0, 2],
     ['a scale', 1, 3],
-  ])('takes nothing of %s back', async (_, before, wanted) => {
+  ])('does not revert %s', async (_, before, wanted) => {
     await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
       if (before > 0) await deployed(mesh, 1, deployOf('web', before));
       const id = await begin(mesh, 1, before > 0 ? scaleOf('web', wanted) : deployOf('web', wanted));

@@ -3,7 +3,7 @@ import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh, replicasOn } from '../framework/agent-scenario.ts';
 
 const three = { hosts: 3, seed: 1 };
-/** A name whose record has the host as its steward. */
+/** Returns a name whose record has the given host as its steward. */
 function nameFor(mesh: MemoryMesh, family: 'groups' | 'apps/team', steward: number): string {
   const names = Array.from({ length: 100 }, (_, index) => `n${index}`);
   const name = names.find((each) => mesh.stewardOf(`${family}/${each}`) === steward);
@@ -12,7 +12,7 @@ function nameFor(mesh: MemoryMesh, family: 'groups' | 'apps/team', steward: numb
 }
 
 describe('a host whose disk is full', () => {
-  it('refuses changes in words, says that it is not ready, and takes them again when there is room', async () => {
+  it('refuses changes with a clear error, reports not ready, and recovers when there is disk space', async () => {
     await onMesh(three, async (mesh) => {
       const host = mesh.host(3);
       host.disk.isFull = true;
@@ -32,7 +32,7 @@ describe('a host whose disk is full', () => {
     });
   });
 
-  it('starts again and looks after its containers, and takes changes once there is room', async () => {
+  it('restarts and manages its containers, and accepts changes once there is disk space', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const host = mesh.host(3);
@@ -56,7 +56,7 @@ describe('a host whose disk is full', () => {
     });
   });
 
-  it('does not keep others from changing what it is the steward of, and two disks have the change', async () => {
+  it('does not block changes to keys that it is the steward of, which are stored on two other disks', async () => {
     await onMesh(three, async (mesh) => {
       mesh.host(3).disk.isFull = true;
       const group = nameFor(mesh, 'groups', 3);
@@ -68,7 +68,7 @@ describe('a host whose disk is full', () => {
     });
   });
 
-  it('lets a change fail when no second disk is there to keep it', async () => {
+  it('fails a change when no second disk can store it', async () => {
     await onMesh({ hosts: 2, seed: 1 }, async (mesh) => {
       mesh.host(2).disk.isFull = true;
       const group = nameFor(mesh, 'groups', 2);

@@ -8,18 +8,18 @@ const key = 'apps/team/web';
 const asks = (mesh: MemoryMesh): number => mesh.host(mesh.stewardOf(key)).traffic.get('call host.ask') ?? 0;
 const containers = (mesh: MemoryMesh, via: number) => mesh.host(via).platform.containers({ app: 'web' });
 
-/** Moments of a deploy, as the member that is not its steward sees them. */
+/** Stages of a deploy, as seen from a member that is not its steward. */
 const moments: Record<string, (mesh: MemoryMesh, via: number) => boolean> = {
   'before its auction': () => true,
-  'with its asks under way': (mesh) => asks(mesh) > 0,
+  'while it requests bids': (mesh) => asks(mesh) > 0,
   'after the awards': (mesh, via) => containers(mesh, via).length === 5,
-  'when all works, before the operation is closed': (mesh, via) => {
+  'when all replicas are healthy, before the operation finishes': (mesh, via) => {
     const all = containers(mesh, via);
     return all.length === 5 && all.every((c) => c.ready);
   },
 };
 
-/** Time in steps as small as the wire, until the moment has come. */
+/** Advances time in steps of one network delay until the stage is reached. */
 async function reach(mesh: MemoryMesh, moment: () => boolean): Promise<void> {
   for (let steps = 0; !moment(); steps++) {
     if (steps > 2_000) throw new Error('the moment never came');
@@ -27,7 +27,7 @@ async function reach(mesh: MemoryMesh, moment: () => boolean): Promise<void> {
   }
 }
 
-describe('the heir of a steward finishes its deploy, when the steward dies', () => {
+describe('the successor finishes a deploy when its steward dies', () => {
   for (const [when, moment] of Object.entries(moments)) {
     for (const fate of ['its containers go on', 'its host is lost']) {
       it(`${when}; ${fate}`, async () => {
@@ -48,7 +48,7 @@ describe('the heir of a steward finishes its deploy, when the steward dies', () 
             await settledAt(mesh, 'web', 5);
             await mesh.advance(11_000);
             expect(onEngines(mesh, 'web')).toHaveLength(5);
-            // No reservation is left: what is not taken by the app can be had to the last byte.
+            // No reservation has leaked: all memory that the app does not use is available.
             await deployed(mesh, via, deployOf('rest', (5 * 1024) / 64 - 5));
           });
         }
@@ -58,7 +58,7 @@ describe('the heir of a steward finishes its deploy, when the steward dies', () 
 });
 
 describe('a steward that is stopped for an upgrade', () => {
-  it('fails nothing: its heir goes on with the auction it was in', async () => {
+  it('fails nothing, because its successor continues the auction', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ hosts: 5, seed, latencyMs: LATENCY_MS }, async (mesh) => {
         const steward = mesh.stewardOf(key);

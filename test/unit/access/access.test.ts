@@ -15,7 +15,7 @@ describe('an admin', () => {
     },
   );
 
-  it('may give every command', () => {
+  it('may run every command', () => {
     expect(actionsOf(admin)).toEqual(expect.arrayContaining([...commandKinds]));
   });
 });
@@ -25,15 +25,15 @@ describe('a guest', () => {
     expect(actionsOf(guest)).toEqual(['read', 'image.pull']);
   });
 
-  it('is told which role it takes', () => {
+  it('gets a denial that names the required role', () => {
     expect(may(guest, 'app.deploy', { type: 'app', group: 'web' })).toEqual({
       ok: false,
-      detail: 'grafana is a guest, who may look only: app.deploy needs the role admin.',
+      reason: { code: 'access.admin-required', params: { action: 'app.deploy', actor: 'grafana' } },
     });
   });
 });
 
-/** Shows that a role this version does not know is not let through in silence. */
-it('stops at an unknown role', () => {
+/** An unknown role must never be allowed silently. */
+it('throws for an unknown role', () => {
   expect(() => may({ id: 'x', role: 'owner' as 'admin' }, 'read', { type: 'mesh' })).toThrow();
 });

@@ -5,7 +5,7 @@ const create = (credential: string, role: 'admin' | 'guest' = 'guest') =>
   ({ kind: 'credential.create', credential, role, description: 'for dashboards' }) as const;
 
 describe('credentials', () => {
-  it('are kept with the hash of their token, which nobody is shown', () => {
+  it('store the hash of their token and never return it', () => {
     const world = newWorld();
     const { body } = world.do(create('grafana'));
     expect(body).toMatchObject({ id: 'grafana', role: 'guest', description: 'for dashboards' });
@@ -13,18 +13,18 @@ describe('credentials', () => {
     expect(world.get('credentials/grafana')).toMatchObject({ role: 'guest', secretHash: 'f'.repeat(64) });
   });
 
-  it('have names of their own', () => {
+  it('have unique names', () => {
     const world = newWorld();
     world.do(create('grafana'));
     expect(world.ask(create('grafana', 'admin'))).toMatchObject({
       ok: false,
       code: 'already-exists',
-      fieldErrors: [{ pointer: '/id', detail: 'this name is taken' }],
+      fieldErrors: [{ pointer: '/id', detail: { code: 'access.name-taken' } }],
     });
     expect(world.get('credentials/grafana')).toMatchObject({ role: 'guest' });
   });
 
-  it('are gone when they are revoked, and can be made again', () => {
+  it('are deleted when revoked, and can be created again', () => {
     const world = newWorld();
     world.do(create('boss', 'admin'));
     world.do(create('grafana'));
@@ -34,7 +34,7 @@ describe('credentials', () => {
     expect(world.ask(create('grafana'))).toMatchObject({ ok: true });
   });
 
-  it('stay when they are the last admin: guests are no help', () => {
+  it('cannot be revoked for the last admin, even if guests exist', () => {
     const world = newWorld();
     world.do(create('ann', 'admin'));
     world.do(create('bob', 'admin'));
@@ -44,7 +44,7 @@ describe('credentials', () => {
     expect(world.get('credentials/bob')).toBeDefined();
   });
 
-  it('need a token that the shell made', () => {
+  it('require the hash of a generated token', () => {
     const world = new World();
     const { tokenSecretHash: _none, ...without } = world.context();
     world.context = () => without;

@@ -7,7 +7,7 @@ import { GUEST_TOKEN } from '../../framework/platform-fake.ts';
 const asGuest = { authorization: `Bearer ${GUEST_TOKEN}` };
 
 describe('credentials', () => {
-  it('are made with a token that is shown this once, listed and revoked', async () => {
+  it('are created with a token that is shown once, then listed and revoked', async () => {
     const { ask } = await openApi();
     const payload = { id: 'ci', role: 'admin', description: 'the pipeline' };
     const made = await ask({ method: 'POST', url: '/v1/credentials', payload });
@@ -28,31 +28,31 @@ describe('credentials', () => {
     { payload: { id: 'Ann Smith', role: 'guest' }, pointer: '/id' },
     { payload: { id: 'ann', role: 'owner' }, pointer: '/role' },
     { payload: { id: 'ann', role: 'guest', secretHash: 'x' }, pointer: '/secretHash' },
-  ])('are not made of $payload', async ({ payload, pointer }) => {
+  ])('are not created from $payload', async ({ payload, pointer }) => {
     const { ask, platform } = await openApi();
-    const answer = await ask({ method: 'POST', url: '/v1/credentials', payload });
-    expect(answer.statusCode).toBe(400);
-    expect(answer.json().errors.map((fault: { pointer: string }) => fault.pointer)).toContain(pointer);
+    const response = await ask({ method: 'POST', url: '/v1/credentials', payload });
+    expect(response.statusCode).toBe(400);
+    expect(response.json().errors.map((error: { pointer: string }) => error.pointer)).toContain(pointer);
     expect(platform.commands).toEqual([]);
   });
 
-  it('keep one admin', async () => {
+  it('always include one admin', async () => {
     const { ask } = await openApi();
-    const answer = await ask({ method: 'DELETE', url: '/v1/credentials/admin' });
-    expect(answer.statusCode).toBe(409);
-    expect(answer.json().detail).toContain('last admin');
+    const response = await ask({ method: 'DELETE', url: '/v1/credentials/admin' });
+    expect(response.statusCode).toBe(409);
+    expect(response.json().detail).toContain('last admin');
   });
 });
 
 describe('a guest', () => {
-  it('is told who it is and what that allows', async () => {
+  it('can read its identity and allowed actions', async () => {
     const { app, ask } = await openApi();
     const me = await app.inject({ url: '/v1/me', headers: asGuest });
     expect(me.json()).toEqual({ id: 'grafana', role: 'guest', actions: ['read', 'image.pull'] });
     expect((await ask({ url: '/v1/me' })).json().actions).toContain('app.deploy');
   });
 
-  it('reads, and changes nothing', async () => {
+  it('can read but not write', async () => {
     const { app, platform } = await openApi();
     for (const url of ['/v1', '/v1/groups', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
       expect((await app.inject({ url, headers: asGuest })).statusCode, url).toBe(200);
@@ -64,14 +64,19 @@ describe('a guest', () => {
       ['POST', '/v1/credentials', { id: 'me', role: 'admin' }],
       ['DELETE', '/v1/credentials/admin', undefined],
     ] as const) {
-      const answer = await app.inject({ method, url, headers: asGuest, ...(payload === undefined ? {} : { payload }) });
-      expect(answer.statusCode, `${method} ${url}`).toBe(403);
-      expect(answer.json()).toMatchObject({ code: 'forbidden', detail: expect.stringContaining('role admin') });
+      const response = await app.inject({
+        method,
+        url,
+        headers: asGuest,
+        ...(payload === undefined ? {} : { payload }),
+      });
+      expect(response.statusCode, `${method} ${url}`).toBe(403);
+      expect(response.json()).toMatchObject({ code: 'forbidden', detail: expect.stringContaining('role admin') });
     }
     expect(platform.world.list('')).toEqual(before);
   });
 
-  it('makes the mesh ask no registry, and no host for recordings', async () => {
+  it('cannot trigger requests to upstream registries or for recordings', async () => {
     const { app, platform } = await openApi();
     const spec = { image: '10.0.0.7:8443/a/b:1', memoryBytes: 64 * 1024 ** 2 };
     const asked: unknown[] = [];
@@ -89,7 +94,7 @@ describe('a guest', () => {
     expect(asked).toEqual([]);
   });
 
-  it('sees of a collector where it is, not the secrets of its address', async () => {
+  it("sees a collector's address without the secrets in it", async () => {
     const { app, ask, platform } = await openApi();
     const url = 'https://logs.corp:8443/push/s3cret?token=s3cret';
     platform.forwards = { list: async () => [{ name: 'siem', url, hosts: [] }] } as unknown as typeof platform.forwards;
@@ -98,13 +103,13 @@ describe('a guest', () => {
     expect((await ask({ url: '/v1/log-forwards/siem' })).json()).toMatchObject({ url });
   });
 
-  it('leaves room for streams of others', async () => {
+  it('cannot use up all streams', async () => {
     const { app, ask } = await openApi();
     const address = await app.listen({ port: 0, host: '127.0.0.1' });
     const gone = new AbortController();
     const stream = () => fetch(`${address}/v1/events/stream`, { headers: asGuest, signal: gone.signal });
-    const answers = await Promise.all(Array.from({ length: limits.apiStreams / 2 }, stream));
-    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
+    const responses = await Promise.all(Array.from({ length: limits.apiStreams / 2 }, stream));
+    expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([200]));
     expect((await stream()).status).toBe(429);
     const admins = await ask({ url: '/v1/events/stream', payloadAsStream: true });
     expect(admins.statusCode).toBe(200);

@@ -26,7 +26,7 @@ function stewardOn({ catalog, clock }: CatalogMember): Steward {
   });
 }
 
-/** A member that asks others, who hear of each other only by what it tells them. */
+/** Creates a member that forwards commands to stewards. The stewards share no state except what it sends them. */
 function world() {
   const clock = new FakeClock();
   const [asker, first, second] = ['asker', 'first', 'second'].map((name) => new CatalogMember(name, clock)) as [
@@ -43,7 +43,7 @@ function world() {
     const outcome = await deliver(request);
     if (!state.isAnswerLost) return encodeJson(outcome);
     state.isAnswerLost = false;
-    throw new ShoalError('timeout', 'No answer.');
+    throw new ShoalError('timeout', 'No response.');
   };
   const alive = [asker.hostId, first.hostId];
   const service = new CommandService({
@@ -54,35 +54,35 @@ function world() {
   });
   const run = (command: Command) =>
     service.run(command, { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal });
-  const answers = () => asker.catalog.list(retrySlotRecords.prefix()).length;
-  return { asker, first, second, clock, state, sent, alive, deliver, run, answers };
+  const responses = () => asker.catalog.list(retrySlotRecords.prefix()).length;
+  return { asker, first, second, clock, state, sent, alive, deliver, run, responses };
 }
 
 describe('requests without an Idempotency-Key', () => {
-  it('leave one answer in the catalog, however many follow each other and whoever decides them', async () => {
-    const { run, answers, state, asker, first, second } = world();
+  it('reuse one stored response when they are sequential, whichever steward decides them', async () => {
+    const { run, responses, state, asker, first, second } = world();
     for (let count = 0; count < 20; count++) {
       state.steward = count % 2 === 0 ? first : second;
       await run(described('ours', `team-${count}`));
     }
-    expect(answers()).toBe(1);
+    expect(responses()).toBe(1);
     expect(asker.catalog.list(HISTORY_PREFIX as KeyPrefix<unknown>)).toEqual([]);
   });
 
-  it('are each decided, also when they say the same', async () => {
+  it('are each decided, even if they are identical', async () => {
     const { run } = world();
     await run(described('ours'));
     expect(await run(described('ours'))).toMatchObject({ replayed: false, isNew: false });
   });
 
-  it('have an answer each while they are under way together', async () => {
-    const { run, answers } = world();
+  it('each get their own slot while they run concurrently', async () => {
+    const { run, responses } = world();
     for (const round of ['a', 'b']) await Promise.all([1, 2, 3].map((n) => run(described(round, `team-${n}`))));
-    expect(answers()).toBe(3);
+    expect(responses()).toBe(3);
   });
 
   it.each(['again', 'through another member'])(
-    'are not done twice when one is sent %s and a copy comes late',
+    'are not executed twice when one is sent %s and a duplicate arrives late',
     async (how) => {
       const { run, state, sent, alive, deliver, clock, first, second } = world();
       if (how !== 'again') alive.push(second.hostId);
@@ -96,7 +96,7 @@ describe('requests without an Idempotency-Key', () => {
     },
   );
 
-  it('do not rest on an answer that a steward whose clock is ahead may have forgotten', async () => {
+  it('do not reuse a slot that a steward with a fast clock may have expired', async () => {
     const { run, sent, clock } = world();
     await run(described('earlier'));
     await clock.advance(limits.retryMs - limits.clockAheadMs);

@@ -8,7 +8,7 @@ import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
 
 describe('LocalCatalog', () => {
-  it('reads what was written, with a revision that changes with it', async () => {
+  it('reads back what was written, with a new revision after each write', async () => {
     const { catalog, put } = bound(new CatalogMember());
     await put(groupRecords.key('team'), group);
     const first = catalog.get(groupRecords.key('team'));
@@ -31,8 +31,12 @@ describe('LocalCatalog', () => {
       key: groupRecords.key('team'),
       value: { ...group, name: 'other' },
     },
-    { name: 'a value of a family that this version does not know', key: 'stars/sirius', value: { name: 'sirius' } },
-  ])('treats $name as absent, but keeps the record, counts it and says so once', async ({ key, value }) => {
+    {
+      name: 'a value of a record kind that this version does not know',
+      key: 'stars/sirius',
+      value: { name: 'sirius' },
+    },
+  ])('treats $name as absent, but keeps the record, counts it and logs it once', async ({ key, value }) => {
     const member = new CatalogMember();
     const { catalog } = member;
     await member.receive(key, value);
@@ -42,29 +46,29 @@ describe('LocalCatalog', () => {
     }
     expect(catalog.record(key)?.value).toBe(JSON.stringify(value));
     expect(catalog.unreadable).toBe(1);
-    expect(member.logged).toEqual(['a catalog record does not fit and is ignored']);
+    expect(member.logged).toEqual(['ignoring an invalid catalog record']);
   });
 
-  it('takes an eviction for one, whatever it says', async () => {
+  it('accepts an eviction record with any content', async () => {
     const { catalog, receive } = bound(new CatalogMember());
     await receive(evictionRecords.key(hostIdOf('bad')), { nonsense: true });
     expect(catalog.get(evictionRecords.key(hostIdOf('bad')))).toBeDefined();
   });
 
-  it('writes nothing that it could not read again', () => {
+  it('refuses to write an invalid value', () => {
     const { catalog } = new CatalogMember();
-    const wish = () => catalog.draft([{ key: groupRecords.key('team'), value: { name: 7 } }]);
-    expect(wish).toThrow(expect.objectContaining({ code: 'invalid-request' }));
+    const write = () => catalog.draft([{ key: groupRecords.key('team'), value: { name: 7 } }]);
+    expect(write).toThrow(expect.objectContaining({ code: 'invalid-request' }));
   });
 
-  it('refuses a value that is too large by its own code', () => {
+  it('refuses an oversized value with the code too-large', () => {
     const { catalog } = new CatalogMember();
     const large = { requestHash: 'x', result: { body: 'x'.repeat(300_000), replayed: false }, keys: [] };
-    const wish = () => catalog.draft([{ key: idempotencyRecords.key('admin', 'k'), value: large }]);
-    expect(wish).toThrow(expect.objectContaining({ code: 'too-large' }));
+    const write = () => catalog.draft([{ key: idempotencyRecords.key('admin', 'k'), value: large }]);
+    expect(write).toThrow(expect.objectContaining({ code: 'too-large' }));
   });
 
-  it('tells who listens of the keys that changed, until they stop listening', async () => {
+  it('notifies listeners of changed keys until they unsubscribe', async () => {
     const { catalog, put } = bound(new CatalogMember());
     const heard: string[] = [];
     const stop = catalog.onChange((changed) => heard.push(...changed));
@@ -75,7 +79,7 @@ describe('LocalCatalog', () => {
   });
 });
 
-/** Methods that can be taken apart from their member. */
+/** Returns the member's methods, bound so that they can be destructured. */
 const bound = (member: CatalogMember) => ({
   catalog: member.catalog,
   put: (key: string, value: object | undefined) => member.put(key, value),

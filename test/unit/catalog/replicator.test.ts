@@ -9,7 +9,7 @@ import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 type Serve = (body: Uint8Array) => Promise<Uint8Array>;
 
-/** A member with two others, each of which serves its catalog or is away; its own disk may fail. */
+/** Creates a member and two peers. Each peer can be unreachable, and the member's own disk can fail. */
 function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalError) {
   const startMs = Date.UTC(2030, 0, 1);
   const self = new CatalogMember('self', new FakeClock({ startMs: startMs + aheadMs }));
@@ -52,26 +52,26 @@ describe('Replicator', () => {
     expect(holders()).toEqual([self.hostId, one]);
   });
 
-  it('asks the next member when one is away', async () => {
+  it('tries the next member when one is unreachable', async () => {
     const { commit, holders, self } = world(['one']);
     await commit();
     expect(holders()).toEqual([self.hostId, two]);
   });
 
-  it('changes nothing, here neither, when no other member stored it', async () => {
+  it('changes nothing locally when no other member stored the write', async () => {
     const { commit, holders } = world(['one', 'two']);
     await expect(commit()).rejects.toMatchObject({ code: 'not-replicated' });
     expect(holders()).toEqual([]);
   });
 
-  it('is content with itself when it is alone', async () => {
+  it('accepts a single copy when it is the only member', async () => {
     const { commit, holders, alive, self } = world();
     alive.length = 0;
     await commit();
     expect(holders()).toEqual([self.hostId]);
   });
 
-  it('is content with itself when the last other one turns out to be dead', async () => {
+  it('accepts a single copy when the last other member dies during the call', async () => {
     const { commit, holders, alive, self, asked } = world(['one', 'two']);
     const push = asked.push.bind(asked);
     asked.push = (...ids) => {
@@ -82,38 +82,38 @@ describe('Replicator', () => {
     expect(holders()).toEqual([self.hostId]);
   });
 
-  it('leaves the second copy to the member that asked', async () => {
+  it('leaves the second copy to the forwarding member', async () => {
     const { commit, asked, holders, self } = world();
     await commit({ copiesElsewhere: 1 });
     expect(asked).toEqual([]);
     expect(holders()).toEqual([self.hostId]);
   });
 
-  it('trusts no copy to a member that is being evicted', async () => {
+  it('does not count a copy on a member that is being evicted', async () => {
     const { commit, asked } = world();
     await commit({ except: one });
     expect(asked).toEqual([two]);
   });
 
-  it('lets two others keep the copies when its own disk takes nothing, also when one of them asked', async () => {
+  it('stores both copies on other members when its own disk fails, even if one of them forwarded the request', async () => {
     const { commit, holders, self } = world([], 0, new ShoalError('not-stored', 'No space left on device.'));
     await commit({ copiesElsewhere: 1 });
     expect(holders()).toEqual([one, two]);
     expect(self.catalog.get(groupRecords.key('team'))).toBeUndefined();
   });
 
-  it('fails with its own disk when too few others are there to do without it', async () => {
+  it('fails with the disk error when too few other members are available', async () => {
     const { commit } = world(['two'], 0, new ShoalError('not-stored', 'No space left on device.'));
     await expect(commit()).rejects.toMatchObject({ code: 'not-stored' });
   });
 
-  it('does not take another failure for one of its disk', async () => {
+  it('does not treat other errors as a disk failure', async () => {
     const { commit, holders } = world([], 0, new ShoalError('not-ready', 'The store is closed'));
     await expect(commit()).rejects.toMatchObject({ code: 'not-ready' });
     expect(holders()).toEqual([one]);
   });
 
-  it('counts no copy that a member could not take in, because it lies in its future', async () => {
+  it('does not count a copy that a member rejected because its timestamp is in the future', async () => {
     const { commit, holders } = world([], 20 * 60_000);
     await expect(commit()).rejects.toMatchObject({ code: 'not-replicated' });
     expect(holders()).toEqual([]);

@@ -24,7 +24,7 @@ const deploy: Command = {
   spec: { image: 'test:1', memoryBytes: 64 * MiB },
 };
 
-/** A steward whose writes go to its own catalog at once, noting who else was to have a copy. */
+/** Creates a steward that commits directly to its own catalog and records the replication options. */
 function world() {
   const member = new CatalogMember();
   const commits: { keys: string[]; options: CommitOptions }[] = [];
@@ -58,7 +58,7 @@ function world() {
 }
 
 describe('Steward', () => {
-  it('decides, stores and answers with the revision of what it wrote', async () => {
+  it('decides, stores and returns the revision that it wrote', async () => {
     const { run, member } = world();
     const { result, records } = await run(putGroup);
     expect(result).toMatchObject({ replayed: false, body: { name: 'team' } });
@@ -66,7 +66,7 @@ describe('Steward', () => {
     expect(records.map(({ key }) => key)).toContain(groupRecords.key('team'));
   });
 
-  it('tells what is new from what it changed, also who asks without having heard of it', async () => {
+  it('distinguishes creation from update, even if the sender has not seen the record', async () => {
     const { run } = world();
     expect((await run(putGroup)).result.isNew).toBe(true);
     expect((await run({ ...putGroup, description: 'us' }, { known: [] })).result.isNew).toBe(false);
@@ -86,7 +86,7 @@ describe('Steward', () => {
     await expect(run(putGroup)).rejects.toMatchObject({ code: 'not-ready' });
   });
 
-  it('decides on what the asking member knows, too', async () => {
+  it('uses the records that the forwarding member sent', async () => {
     const { run } = world();
     const asking = new CatalogMember('asking');
     await asking.put(groupRecords.key('team'), { name: 'team', createdAt: 'now' });
@@ -95,7 +95,7 @@ describe('Steward', () => {
     await expect(run(deploy, { known })).resolves.toMatchObject({ result: { body: { kind: 'deploy' } } });
   });
 
-  it('takes one change at a time of what belongs together', async () => {
+  it('decides commands with the same steward key one at a time', async () => {
     const { run, member } = world();
     await run(putGroup);
     await run(deploy);
@@ -110,14 +110,14 @@ describe('Steward', () => {
   });
 
   describe('with If-Match', () => {
-    it('lets the change of what is still the same through', async () => {
+    it('accepts a change if the record is unchanged', async () => {
       const { run } = world();
       const { result } = await run(putGroup);
       const change = { ifMatch: result.revision ?? '' };
       await expect(run({ ...putGroup, description: 'us' }, change)).resolves.toBeDefined();
     });
 
-    it('refuses the change of what was changed meanwhile', async () => {
+    it('refuses a change if the record has changed since', async () => {
       const { run } = world();
       const { result } = await run(putGroup);
       await run({ ...putGroup, description: 'us' });
@@ -126,11 +126,11 @@ describe('Steward', () => {
     });
   });
 
-  describe('asked again with the same Idempotency-Key', () => {
+  describe('retried with the same Idempotency-Key', () => {
     const again = { idempotencyKey: 'same' };
     const slot = 'a'.repeat(32);
 
-    it('gives the first answer and does nothing twice', async () => {
+    it('returns the first response and executes nothing twice', async () => {
       const { run } = world();
       await run(putGroup);
       const first = await run(deploy, again);
@@ -138,7 +138,7 @@ describe('Steward', () => {
       expect(second.result).toEqual({ ...first.result, replayed: true });
     });
 
-    it('hands out and stores again what the answer rests on: the first try may have died half way', async () => {
+    it('returns and replicates the records again, because the first attempt may have failed midway', async () => {
       const { run, commits } = world();
       await run(putGroup);
       const first = await run(deploy, again);
@@ -155,7 +155,7 @@ describe('Steward', () => {
       await expect(other).rejects.toMatchObject({ code: 'idempotency-mismatch' });
     });
 
-    it('gives it to the retries of a request without one, apart from what clients may name', async () => {
+    it('also replays retries of a request without a key, in a separate key space', async () => {
       const { run, member } = world();
       const retried = { ...again, slot };
       await run(putGroup, retried);
@@ -164,7 +164,7 @@ describe('Steward', () => {
       expect(member.catalog.list(retrySlotRecords.prefix())).toHaveLength(1);
     });
 
-    it('does not set a tag back when a push is repeated after that of somebody else', async () => {
+    it("does not revert a tag when a push is retried after another user's push", async () => {
       const { run, member } = world();
       const push = (hex: string): Command => {
         const digest = `sha256:${hex.repeat(64)}` as Digest;
@@ -181,7 +181,7 @@ describe('Steward', () => {
       expect(tag()).toEqual(newest);
     });
 
-    it('does not mix up two people with the same key', async () => {
+    it('keeps the same key of two users separate', async () => {
       const { run } = world();
       await run(putGroup, again);
       const other = await run(putGroup, { ...again, actor: { id: 'other', role: 'admin' } });
@@ -189,7 +189,7 @@ describe('Steward', () => {
     });
   });
 
-  it('makes safe what it answers without writing it: an operation that is under way already', async () => {
+  it('replicates a running operation that the response mentions but the command did not write', async () => {
     const { run } = world();
     await run(putGroup);
     const first = await run(deploy);
@@ -199,7 +199,7 @@ describe('Steward', () => {
     expect(safe).toEqual(expect.arrayContaining(['apps', 'operations', 'versions']));
   });
 
-  it('counts the copy of the member that asked, unless that one is being evicted', async () => {
+  it("counts the forwarding member's copy, unless that member is being evicted", async () => {
     const { run, commits, member } = world();
     await run(putGroup, {}, there);
     expect(commits.at(-1)?.options).toMatchObject({ copiesElsewhere: 1, except: undefined });
@@ -212,7 +212,7 @@ describe('Steward', () => {
     expect(commits.at(-1)?.options).toEqual({ copiesElsewhere: 0, except: evicted });
   });
 
-  it('runs changes of its controllers in the same order', async () => {
+  it('runs controller writes in the same queue as commands', async () => {
     const { run, steward, member, state } = world();
     await run(putGroup);
     const { promise, resolve } = Promise.withResolvers<void>();

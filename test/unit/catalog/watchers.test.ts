@@ -6,14 +6,14 @@ import { silentLog } from '../../../agent/lib/log.ts';
 function world() {
   const clock = new FakeClock();
   const watchers = new Watchers(clock, silentLog);
-  const told: string[] = [];
-  const watch = () => watchers.watch((topics) => told.push(`${clock.monotonicMs()} ${[...topics].sort()}`));
-  return { clock, watchers, told, watch };
+  const notified: string[] = [];
+  const watch = () => watchers.watch((topics) => notified.push(`${clock.monotonicMs()} ${[...topics].sort()}`));
+  return { clock, watchers, notified, watch };
 }
 
 describe('Watchers', () => {
-  it('tells of the first change at once and of those close behind it together', async () => {
-    const { clock, watchers, told, watch } = world();
+  it('notifies of the first change immediately and coalesces the following ones', async () => {
+    const { clock, watchers, notified, watch } = world();
     watch();
     watchers.touch('apps');
     await clock.advance(10);
@@ -21,32 +21,32 @@ describe('Watchers', () => {
     watchers.touch('events');
     watchers.touch('hosts');
     await clock.advance(200);
-    expect(told).toEqual(['0 apps', '50 events,hosts']);
+    expect(notified).toEqual(['0 apps', '50 events,hosts']);
   });
 
-  it('calls at most 20 times a second, however much changes', async () => {
-    const { clock, watchers, told, watch } = world();
+  it('notifies at most 20 times per second, whatever the rate of changes', async () => {
+    const { clock, watchers, notified, watch } = world();
     watch();
     const stop = clock.every(1, () => watchers.touch('containers'));
     await clock.advance(1_000);
     stop();
-    expect(told.length).toBeGreaterThan(15);
-    expect(told.length).toBeLessThanOrEqual(20);
+    expect(notified.length).toBeGreaterThan(15);
+    expect(notified.length).toBeLessThanOrEqual(20);
   });
 
-  it('keeps the others going when one of them fails', async () => {
-    const { clock, watchers, told, watch } = world();
+  it('still notifies the other watchers when one throws', async () => {
+    const { clock, watchers, notified, watch } = world();
     watchers.watch(() => {
       throw new Error('mine');
     });
     watch();
     watchers.touch('apps');
     await clock.advance(100);
-    expect(told).toEqual(['0 apps']);
+    expect(notified).toEqual(['0 apps']);
   });
 
-  it('keeps no timer when nobody watches, or nobody does any more', async () => {
-    const { clock, watchers, told, watch } = world();
+  it('keeps no timer when there are no watchers', async () => {
+    const { clock, watchers, notified, watch } = world();
     watchers.touch('apps');
     expect(clock.pending).toBe(0);
     const unwatch = watch();
@@ -59,6 +59,6 @@ describe('Watchers', () => {
     watchers.touch('apps');
     expect(clock.pending).toBe(0);
     await clock.advance(100);
-    expect(told).toEqual([]);
+    expect(notified).toEqual([]);
   });
 });

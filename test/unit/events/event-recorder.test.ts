@@ -28,7 +28,7 @@ function world() {
 }
 
 describe('EventRecorder', () => {
-  it('writes what comes together as one batch, with time and source, in order', async () => {
+  it('writes a burst as one batch, in order, with time and source', async () => {
     const { member, record, events, commits } = world();
     for (const message of ['one', 'two', 'three']) record(message);
     expect(events()).toEqual([]);
@@ -38,7 +38,7 @@ describe('EventRecorder', () => {
     expect(events()[0]).toMatchObject({ source: member.hostId, at: '2030-01-01T00:00:00.000Z' });
   });
 
-  it('takes only so many in a minute, and says how many it dropped', async () => {
+  it('limits events per minute and reports how many it dropped', async () => {
     const { member, record, events } = world();
     for (let count = 0; count < 1_000; count++) record(`${count}`);
     await member.clock.advance(60_000);
@@ -49,10 +49,10 @@ describe('EventRecorder', () => {
       events()
         .slice(300)
         .map(({ message }) => message),
-    ).toEqual(['700 events in a minute were too many to keep', 'after']);
+    ).toEqual(['700 events were dropped in one minute because of the rate limit', 'after']);
   });
 
-  it('leaves room for others when one app has much to tell', async () => {
+  it('still records other apps when one app floods the timeline', async () => {
     const { member, recorder, record, events } = world();
     const of = { kind: 'container.exited', group: 'team', app: 'loop' };
     for (let count = 0; count < 500; count++) recorder.record({ ...of, message: `${count}` });
@@ -62,7 +62,7 @@ describe('EventRecorder', () => {
     expect(events().filter(({ message }) => message === 'other')).toHaveLength(100);
   });
 
-  it('has room for what people do, however much their containers have to tell', async () => {
+  it('still records user actions when containers flood the timeline', async () => {
     const { member, recorder, events } = world();
     const of = { group: 'team', app: 'loop' };
     for (let count = 0; count < 500; count++) recorder.record({ kind: 'container.exited', ...of, message: `${count}` });
@@ -71,14 +71,14 @@ describe('EventRecorder', () => {
     expect(events().at(-1)).toMatchObject({ kind: 'shell.opened', actor: 'ann' });
   });
 
-  it('cuts a message that is too long to be stored', async () => {
+  it('truncates a message that is too long to store', async () => {
     const { member, record, events } = world();
     record('x'.repeat(10_000));
     await member.clock.advance(1_000);
     expect(events()[0]?.message).toHaveLength(2_048);
   });
 
-  it('goes on after events could not be stored', async () => {
+  it('keeps working after a failed write', async () => {
     const { member, record, events, state } = world();
     state.isBroken = true;
     record('lost');
@@ -87,10 +87,10 @@ describe('EventRecorder', () => {
     record('kept');
     await member.clock.advance(1_000);
     expect(events().map(({ message }) => message)).toEqual(['kept']);
-    expect(member.logged).toEqual(['events could not be stored']);
+    expect(member.logged).toEqual(['cannot store events']);
   });
 
-  it('writes the rest when it stops, and nothing after', async () => {
+  it('flushes when it stops, and records nothing afterwards', async () => {
     const { member, recorder, record, events } = world();
     record('last');
     await recorder.stop();

@@ -3,7 +3,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { openApi } from '../../framework/api-fixture.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 
-/** Shows that nothing but liveness and readiness is told to somebody without a token, not even what exists. */
+/** Without a token, a client learns only liveness and readiness, not even which routes exist. */
 describe('without a valid token', () => {
   it.each([
     '/v1',
@@ -15,11 +15,11 @@ describe('without a valid token', () => {
     '/v1/groups/../x',
   ])('%s is 401', async (url) => {
     const { app } = await openApi();
-    const answer = await app.inject({ url });
-    expect(answer.statusCode).toBe(401);
-    expect(answer.headers['www-authenticate']).toBe('Bearer');
-    expect(answer.headers['content-type']).toContain('application/problem+json');
-    expect(answer.json()).toMatchObject({
+    const response = await app.inject({ url });
+    expect(response.statusCode).toBe(401);
+    expect(response.headers['www-authenticate']).toBe('Bearer');
+    expect(response.headers['content-type']).toContain('application/problem+json');
+    expect(response.json()).toMatchObject({
       code: 'unauthenticated',
       status: 401,
       instance: expect.stringMatching(/^req_/),
@@ -27,36 +27,36 @@ describe('without a valid token', () => {
   });
 
   it.each(['Bearer wrong', 'Basic c2hvYWw6eA==', 'Bearer', ADMIN_TOKEN, `Bearer ${'x'.repeat(10_000)}`])(
-    'neither does "%s" help',
+    'the header "%s" is rejected',
     async (authorization) => {
       const { app } = await openApi();
       expect((await app.inject({ url: '/v1', headers: { authorization } })).statusCode).toBe(401);
     },
   );
 
-  it('/livez and /readyz answer', async () => {
+  it('/livez and /readyz respond', async () => {
     const { app, platform } = await openApi();
     expect((await app.inject({ url: '/livez' })).json()).toEqual({ status: 'ok' });
     expect((await app.inject({ url: '/readyz' })).statusCode).toBe(200);
     platform.ready = { ready: false, reason: 'catching up with the mesh' };
-    const answer = await app.inject({ url: '/readyz' });
-    expect(answer.statusCode).toBe(503);
-    expect(answer.json()).toMatchObject({ code: 'not-ready', retryable: true, detail: 'catching up with the mesh' });
+    const response = await app.inject({ url: '/readyz' });
+    expect(response.statusCode).toBe(503);
+    expect(response.json()).toMatchObject({ code: 'not-ready', retryable: true, detail: 'catching up with the mesh' });
   });
 
-  it('a change is refused before its body is looked at', async () => {
+  it('a write is refused before its body is parsed', async () => {
     const { app, platform } = await openApi();
-    const answer = await app.inject({
+    const response = await app.inject({
       method: 'PUT',
       url: '/v1/groups/x',
       payload: 'x'.repeat(limits.apiBodyBytes * 2),
     });
-    expect(answer.statusCode).toBe(401);
+    expect(response.statusCode).toBe(401);
     expect(platform.commands).toEqual([]);
   });
 });
 
-it('too many failures of one address are 429 with a time to wait, while a valid token goes on working', async () => {
+it('too many failures from one address give 429 with Retry-After, while a valid token keeps working', async () => {
   const { app, ask } = await openApi();
   for (let i = 0; i < limits.apiFailedLogins; i++) expect((await app.inject({ url: '/v1' })).statusCode).toBe(401);
   const refused = await app.inject({ url: '/v1' });
@@ -67,7 +67,7 @@ it('too many failures of one address are 429 with a time to wait, while a valid 
   expect((await ask({ url: '/v1' })).statusCode).toBe(200);
 });
 
-it('every answer says whose view it is', async () => {
+it('every response names the serving member and its view', async () => {
   const { ask } = await openApi();
   for (const url of ['/v1', '/v1/groups/none', '/nowhere']) {
     expect((await ask({ url })).headers).toMatchObject({ 'x-shoal-host': 'h1', 'x-shoal-view': '2/3' });

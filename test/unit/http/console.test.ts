@@ -19,37 +19,37 @@ async function openConsole(
   return app;
 }
 
-/** Shows that anybody gets the page, that it can run nothing but itself, and that a new build is seen at once. */
-it('serves the page to anybody under a strict policy, not cached', async () => {
+/** The page is public, can run only its own scripts, and is not cached, so a new build takes effect immediately. */
+it('serves the page without a token, under a strict policy, uncached', async () => {
   const app = await openConsole();
-  const answer = await app.inject({ url: '/' });
-  expect(answer.statusCode).toBe(200);
-  expect(answer.body).toBe('<!doctype html>');
-  expect(answer.headers).toMatchObject({
+  const response = await app.inject({ url: '/' });
+  expect(response.statusCode).toBe(200);
+  expect(response.body).toBe('<!doctype html>');
+  expect(response.headers).toMatchObject({
     'content-type': 'text/html; charset=utf-8',
     'cache-control': 'no-cache',
     'x-content-type-options': 'nosniff',
   });
-  const policy = String(answer.headers['content-security-policy']);
+  const policy = String(response.headers['content-security-policy']);
   for (const rule of ["default-src 'none'", "script-src 'self'", "connect-src 'self'", "frame-ancestors 'none'"]) {
     expect(policy).toContain(rule);
   }
   expect(policy).not.toMatch(/unsafe|\*|https?:/);
 });
 
-it('serves hashed files for ever, compressed to who takes that', async () => {
+it('serves hashed files as immutable, with gzip if the client accepts it', async () => {
   const app = await openConsole();
-  const answer = await app.inject({ url: '/assets/main-1a2b3c4d.js', headers: { 'accept-encoding': 'br, gzip' } });
-  expect(answer.headers).toMatchObject({
+  const response = await app.inject({ url: '/assets/main-1a2b3c4d.js', headers: { 'accept-encoding': 'br, gzip' } });
+  expect(response.headers).toMatchObject({
     'content-encoding': 'gzip',
     'cache-control': 'public, max-age=31536000, immutable',
     'content-type': 'text/javascript; charset=utf-8',
   });
-  expect(gunzipSync(answer.rawPayload).toString()).toBe('let a;');
+  expect(gunzipSync(response.rawPayload).toString()).toBe('let a;');
 });
 
 it.each(['/assets/none.js', '/assets/../package.json', '/assets/%2e%2e/package.json', '/index.htm', '/v1/hosts'])(
-  '%s is not one of the files: a stranger is told nothing of it',
+  '%s is not a console file, so it requires a token',
   async (url) => {
     const app = await openConsole();
     expect((await app.inject({ url })).statusCode).toBe(401);
@@ -58,7 +58,7 @@ it.each(['/assets/none.js', '/assets/../package.json', '/assets/%2e%2e/package.j
 
 it('an agent that was built without the console says so', async () => {
   const app = await openConsole({});
-  const answer = await app.inject({ url: '/' });
-  expect(answer.statusCode).toBe(404);
-  expect(answer.json()).toMatchObject({ code: 'not-found', detail: expect.stringContaining('npm run build') });
+  const response = await app.inject({ url: '/' });
+  expect(response.statusCode).toBe(404);
+  expect(response.json()).toMatchObject({ code: 'not-found', detail: expect.stringContaining('npm run build') });
 });

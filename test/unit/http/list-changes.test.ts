@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Topic } from '../../../agent/catalog/core/topics.ts';
 import { ListChanges } from '../../../agent/http/list-changes.ts';
 
-/** A list that changes, and whoever follows it. */
+/** Creates a mutable list and its change tracker. */
 function follow() {
   const items = new Map<string, number>();
   const watchers = new Set<(topics: ReadonlySet<Topic>) => void>();
@@ -18,16 +18,16 @@ function follow() {
     items: () => [...items].map(([id, value]) => ({ id, value })),
     idOf: ({ id }) => id,
   });
-  const tell = (topic: Topic = 'containers'): void => {
+  const notify = (topic: Topic = 'containers'): void => {
     for (const watcher of watchers) watcher(new Set([topic]));
   };
-  return { items, watchers, changes, tell };
+  return { items, watchers, changes, notify };
 }
 
 afterEach(() => vi.useRealTimers());
 
 describe('changes of a list', () => {
-  it('whoever begins, and whoever comes with a revision of another member, is told to read the list', () => {
+  it('are stale for a new client and for a revision from another member', () => {
     const { changes } = follow();
     for (const revision of ['0', 'f'.repeat(16).concat('.1'), '', '.', 'x.y']) {
       expect(changes.since(revision)).toMatchObject({ stale: true, items: [], removed: [] });
@@ -35,45 +35,45 @@ describe('changes of a list', () => {
     changes.stop();
   });
 
-  it('one item that changed is told alone, one that went by its id, and nothing when nothing did', () => {
-    const { items, changes, tell } = follow();
+  it('contain only changed items and removed ids, and are empty when nothing changed', () => {
+    const { items, changes, notify } = follow();
     items.set('a', 1).set('b', 1);
     const { revision } = changes.since('0');
     expect(changes.since(revision)).toEqual({ items: [], removed: [], revision, stale: false });
     items.set('b', 2);
     items.delete('a');
-    tell();
+    notify();
     const next = changes.since(revision);
     expect(next).toMatchObject({ items: [{ id: 'b', value: 2 }], removed: ['a'], stale: false });
-    tell('events');
-    tell();
+    notify('events');
+    notify();
     expect(changes.since(next.revision)).toEqual({ items: [], removed: [], revision: next.revision, stale: false });
     changes.stop();
   });
 
-  it('too many at once are not told, nor what went too long ago', () => {
-    const { items, changes, tell } = follow();
+  it('are stale after too many changes, or when removals have been forgotten', () => {
+    const { items, changes, notify } = follow();
     const { revision } = changes.since('0');
     for (let at = 0; at < 501; at++) items.set(`i${at}`, at);
-    tell();
+    notify();
     expect(changes.since(revision).stale).toBe(true);
     const before = changes.since(changes.since('0').revision).revision;
     for (let round = 0; round < 1_100; round++) {
       items.set('came', round);
-      tell();
+      notify();
       changes.since('0');
       items.delete('came');
       items.set(`kept${round}`, 0);
-      tell();
+      notify();
       changes.since('0');
       items.delete(`kept${round}`);
-      tell();
+      notify();
     }
     expect(changes.since(before).stale).toBe(true);
     changes.stop();
   });
 
-  it('are forgotten when nobody asks for a minute', () => {
+  it('are forgotten after a minute without requests', () => {
     vi.useFakeTimers();
     const { changes, watchers } = follow();
     const { revision } = changes.since('0');
@@ -84,7 +84,7 @@ describe('changes of a list', () => {
     changes.stop();
   });
 
-  it('add up to the list, whatever happens and whenever somebody asks', () => {
+  it('always reproduce the list, for any sequence of changes and requests', () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c', 'd'),
       value: fc.option(fc.nat(3)),
@@ -92,20 +92,20 @@ describe('changes of a list', () => {
     });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const { items, changes, tell } = follow();
+        const { items, changes, notify } = follow();
         let seen = new Map<string, number>();
         let { revision } = changes.since('0');
         const ask = (): void => {
-          const answer = changes.since(revision);
-          revision = answer.revision;
-          if (answer.stale) seen = new Map(items);
-          for (const { id, value } of answer.items) seen.set(id, value);
-          for (const id of answer.removed) seen.delete(id);
+          const response = changes.since(revision);
+          revision = response.revision;
+          if (response.stale) seen = new Map(items);
+          for (const { id, value } of response.items) seen.set(id, value);
+          for (const id of response.removed) seen.delete(id);
         };
         for (const { id, value, asks } of steps) {
           if (value === null) items.delete(id);
           else items.set(id, value);
-          tell();
+          notify();
           if (asks) ask();
         }
         ask();

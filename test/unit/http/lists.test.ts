@@ -24,7 +24,7 @@ async function allPages(ask: Ask, path: string, limit: number): Promise<string[]
 }
 
 describe('pages', () => {
-  it('give every item once, in order, in pages of the asked size', async () => {
+  it('return every item once, in order, in pages of the requested size', async () => {
     const { ask } = await openApi();
     for (const name of ['e', 'c', 'a', 'd', 'b']) await ask({ method: 'PUT', url: `/v1/groups/${name}`, payload: {} });
     expect(await allPages(ask, '/v1/groups', 2)).toEqual([
@@ -35,7 +35,7 @@ describe('pages', () => {
     expect(await allPages(ask, '/v1/groups', 500)).toEqual([['a', 'b', 'c', 'd', 'e', 'web']]);
   });
 
-  it('go on where they were when items come and go between them', () => {
+  it('continue at the cursor when items are added or removed between requests', () => {
     const page = pageOfItems(['a', 'b', 'c', 'd'], String, { limit: 2 });
     expect(page.items).toEqual(['a', 'b']);
     const { nextCursor = '' } = page;
@@ -75,7 +75,7 @@ describe('events', () => {
     expect(messages((await ask({ url: '/v1/events?app=mail' })).json())).toEqual(['event 4']);
   });
 
-  it("of the last hour are those of the member's last hour, whatever the client takes for the time", async () => {
+  it("of the last hour are selected by the member's clock, not the client's", async () => {
     const { ask, platform } = await openApi();
     const ago = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
     platform.allEvents.push({ ...eventAt(1), at: ago(90) }, { ...eventAt(2), at: ago(30) });

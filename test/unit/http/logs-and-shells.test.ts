@@ -35,7 +35,7 @@ async function opened() {
 }
 
 describe('logs', () => {
-  it('are lines of JSON, and events of a stream when they are followed', async () => {
+  it('are JSON lines, or server-sent events when followed', async () => {
     const { ask } = await opened();
     const read = await ask({ url: `${logsUrl}?tail=5&replica=0` });
     expect([read.statusCode, read.headers['content-type']]).toEqual([200, 'application/x-ndjson']);
@@ -50,20 +50,20 @@ describe('logs', () => {
     'refuse %s with the field',
     async (query) => {
       const { ask } = await opened();
-      const answer = await ask({ url: `${logsUrl}?${query}` });
-      expect([answer.statusCode, answer.json().code]).toEqual([400, 'invalid-request']);
-      expect(answer.json().errors).toHaveLength(1);
+      const response = await ask({ url: `${logsUrl}?${query}` });
+      expect([response.statusCode, response.json().code]).toEqual([400, 'invalid-request']);
+      expect(response.json().errors).toHaveLength(1);
     },
   );
 
-  it('since some time ago are asked for by that duration too, as clocks of hosts differ', async () => {
+  it('since a duration ago are requested by that duration too, because host clocks differ', async () => {
     const { ask, platform } = await opened();
     await ask({ url: `${logsUrl}?since=10m` });
     await ask({ url: `${logsUrl}?since=2026-01-01T00:00:00Z` });
-    expect(platform.logsAsked.map(([, { agoMs }]) => agoMs)).toEqual([600_000, undefined]);
+    expect(platform.logRequests.map(([, { agoMs }]) => agoMs)).toEqual([600_000, undefined]);
   });
 
-  it('of what is not there are not found', async () => {
+  it('of an unknown container or app are 404', async () => {
     const { ask } = await opened();
     for (const url of ['/v1/groups/web/apps/none/logs', '/v1/containers/none/logs']) {
       expect((await ask({ url })).statusCode).toBe(404);
@@ -72,7 +72,7 @@ describe('logs', () => {
 });
 
 describe('the socket of a shell', () => {
-  it('passes frames on, one message each', async () => {
+  it('forwards each frame as one message', async () => {
     const { app, platform } = await opened();
     const [near, far] = duplexPair();
     platform.shells = { attach: async () => near } as unknown as ShellPlatform;
@@ -88,7 +88,7 @@ describe('the socket of a shell', () => {
     socket.terminate();
   });
 
-  it('shows a page that it lives, though nothing happens in the shell', async () => {
+  it('sends heartbeats while the shell is idle', async () => {
     vi.useFakeTimers({ toFake: ['setInterval'] });
     try {
       const { app, platform } = await opened();
@@ -107,8 +107,8 @@ describe('the socket of a shell', () => {
   });
 
   it.each([
-    ['a ticket that is not good', streamUrl, {}, 403],
-    ['a page of another site', streamUrl, { origin: 'https://evil.example', host: 'h1:7420' }, 403],
+    ['an invalid ticket', streamUrl, {}, 403],
+    ['a page from another origin', streamUrl, { origin: 'https://evil.example', host: 'h1:7420' }, 403],
     ['no ticket', streamUrl.replace(/\?.*/, ''), {}, 400],
   ])('is not opened for %s', async (_, url, headers, status) => {
     const { app, platform } = await opened();
@@ -120,7 +120,7 @@ describe('the socket of a shell', () => {
     await expect(app.injectWS(url, { headers })).rejects.toThrow(String(status));
   });
 
-  it('is let go when its client is gone before the upgrade is done', async () => {
+  it('is released when its client disconnects before the upgrade completes', async () => {
     const { app, platform } = await opened();
     const [near] = duplexPair();
     const asked = Promise.withResolvers<void>();
@@ -141,7 +141,7 @@ describe('the socket of a shell', () => {
     await waitFor('the shell to be let go', () => near.destroyed);
   });
 
-  it('is nothing for a request that asks for no upgrade, and leaves its ticket unused', async () => {
+  it('rejects a request without an upgrade, and leaves its ticket unused', async () => {
     const { app } = await opened();
     expect((await app.inject({ url: streamUrl })).statusCode).toBe(400);
   });

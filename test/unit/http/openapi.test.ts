@@ -23,7 +23,7 @@ async function served(): Promise<Document> {
   return (await ask({ url: '/v1/openapi.json' })).json();
 }
 
-/** Shows that the document is an OpenAPI 3.1 one that tools can read: every reference leads somewhere by a name. */
+/** Tools must be able to read the document, so every reference must resolve to a named schema. */
 it('is OpenAPI 3.1 with named schemas, and every reference resolves', async () => {
   const document = await served();
   expect(document.openapi).toBe('3.1.0');
@@ -40,8 +40,8 @@ it('is OpenAPI 3.1 with named schemas, and every reference resolves', async () =
   expect(JSON.stringify(document)).not.toContain('"$id"');
 });
 
-/** Shows that each route has a name of its own, its path parameters, and says what a failure looks like. */
-it('every operation has a unique id, its path parameters and a problem', async () => {
+/** Each route needs a unique operation id, its path parameters and an error response. */
+it('every operation has a unique id, its path parameters and an error response', async () => {
   const { paths } = await served();
   const methods = Object.entries(paths).flatMap(([path, byMethod]) =>
     Object.values(byMethod).map((method) => ({ path, method })),
@@ -57,7 +57,7 @@ it('every operation has a unique id, its path parameters and a problem', async (
   }
 });
 
-it('documents the headers of changes, on routes that take them', async () => {
+it('documents Idempotency-Key and If-Match on the routes that accept them', async () => {
   const { paths } = await served();
   const headers = (path: string, method: string) =>
     (paths[path]?.[method]?.parameters ?? []).filter((p) => p.in === 'header').map(({ name }) => name);
@@ -67,7 +67,7 @@ it('documents the headers of changes, on routes that take them', async () => {
   expect(headers('/v1/containers/{container}/shells', 'post')).toEqual([]);
 });
 
-it('is the one in the repository', async () => {
+it('matches protocol/openapi.json', async () => {
   const text = await readFile(new URL('../../../protocol/openapi.json', import.meta.url), 'utf8');
   expect(JSON.parse(text)).toEqual(await served());
 });

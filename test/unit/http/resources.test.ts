@@ -16,7 +16,7 @@ const container = {
 } as Container;
 
 describe('revisions', () => {
-  it('a thing carries an ETag; a change with an old one is 412 and changes nothing', async () => {
+  it('an object has an ETag; a write with a stale one is 412 and changes nothing', async () => {
     const { ask } = await openApi();
     const url = '/v1/groups/team';
     expect((await ask({ method: 'PUT', url, payload: {} })).statusCode).toBe(201);
@@ -35,24 +35,24 @@ describe('revisions', () => {
     expect((await ask({ url })).statusCode).toBe(404);
   });
 
-  it('a conflict is a problem of its own', async () => {
+  it('a conflict has its own error code', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const answer = await ask({ method: 'DELETE', url: '/v1/groups/web' });
-    expect(answer.statusCode).toBe(409);
-    expect(answer.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('shop') });
+    const response = await ask({ method: 'DELETE', url: '/v1/groups/web' });
+    expect(response.statusCode).toBe(409);
+    expect(response.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('shop') });
   });
 });
 
-describe('a plan of a deployment', () => {
+describe('a deployment plan', () => {
   const url = '/v1/groups/web/apps/shop/deployments/plan';
   const spec = { image: 'nginx:1' };
 
-  it('is asked for with the body of the deploy, and runs no command', async () => {
+  it('takes the same body as a deploy, and runs no command', async () => {
     const { ask, platform } = await openApi();
-    const answer = await ask({ method: 'POST', url, payload: { replicas: 3, spec } });
-    expect(answer.statusCode).toBe(200);
-    expect(answer.json()).toMatchObject({ cluster: 'default', replicas: 3, fits: true, auctions: [] });
+    const response = await ask({ method: 'POST', url, payload: { replicas: 3, spec } });
+    expect(response.statusCode).toBe(200);
+    expect(response.json()).toMatchObject({ cluster: 'default', replicas: 3, fits: true, auctions: [] });
     const command = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 3, spec };
     expect(platform.plans).toMatchObject([{ command, withGroup: false }]);
     await ask({ method: 'POST', url: `${url}?withGroup=true`, payload: { spec } });
@@ -60,15 +60,15 @@ describe('a plan of a deployment', () => {
     expect(platform.commands).toEqual([]);
   });
 
-  it('is refused like the deploy: by its schema, and for its image', async () => {
+  it('is refused like a deploy, for an invalid body or image', async () => {
     const { ask, platform } = await openApi();
-    const answers = (payload: object) =>
+    const responses = (payload: object) =>
       Promise.all([url, url.replace('/plan', '')].map((to) => ask({ method: 'POST', url: to, payload })));
     platform.images.known.set('nginx:2', new ShoalError('image-not-found', 'because'));
     for (const payload of [{ replicas: -1 }, { typo: 1 }, { spec: { image: 'nginx:2' } }]) {
-      const [plan, deployed] = (await answers(payload)).map((answer) => {
-        const { instance: _instance, ...problem } = answer.json();
-        return { ...problem, status: answer.statusCode };
+      const [plan, deployed] = (await responses(payload)).map((response) => {
+        const { instance: _instance, ...problem } = response.json();
+        return { ...problem, status: response.statusCode };
       });
       expect(plan?.status).toBeGreaterThanOrEqual(400);
       expect(plan).toEqual(deployed);
@@ -78,14 +78,14 @@ describe('a plan of a deployment', () => {
 });
 
 describe('deployments', () => {
-  it('a deploy is 202 with the operation, and where to watch it', async () => {
+  it('a deploy returns 202 with the operation and its Location', async () => {
     const { ask, platform } = await openApi();
-    const answer = await deploy(ask, 2, { 'idempotency-key': 'k1' });
-    expect(answer.statusCode).toBe(202);
-    const operation = answer.json();
+    const response = await deploy(ask, 2, { 'idempotency-key': 'k1' });
+    expect(response.statusCode).toBe(202);
+    const operation = response.json();
     expect(operation).toMatchObject({ kind: 'deploy', state: 'running', replicas: 2, done: 0, total: 2 });
-    expect(answer.headers.location).toBe(`/v1/operations/${operation.id}`);
-    expect((await ask({ url: String(answer.headers.location) })).json()).toEqual(operation);
+    expect(response.headers.location).toBe(`/v1/operations/${operation.id}`);
+    expect((await ask({ url: String(response.headers.location) })).json()).toEqual(operation);
     expect(platform.commands[0]).toMatchObject({
       command: { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default' },
       context: { actor: { id: 'admin' }, idempotencyKey: 'k1' },
@@ -95,7 +95,7 @@ describe('deployments', () => {
     expect(again.json().id).toBe(operation.id);
   });
 
-  it('work on images is an operation that can be watched and cancelled, and holds no auctions', async () => {
+  it('an image operation can be watched and cancelled, and has no auctions', async () => {
     const { ask, platform } = await openApi();
     const id = platform.world.do({ kind: 'image.verify', hosts: [hostA] }).operation?.id;
     expect((await ask({ url: `/v1/operations/${id}` })).json()).toMatchObject({ kind: 'verify', done: 0, total: 1 });
@@ -125,7 +125,7 @@ describe('deployments', () => {
     expect(deleted.json()).toMatchObject({ kind: 'delete-app' });
   });
 
-  it('tells why here and why not there', async () => {
+  it('explains the placement decisions', async () => {
     const { ask, platform } = await openApi();
     const { id } = (await deploy(ask)).json();
     const decision = { at: '', auctioneer: hostB, wanted: 2, offers: [], refusals: [], placed: [] };
@@ -135,7 +135,7 @@ describe('deployments', () => {
 });
 
 describe('versions', () => {
-  it('are made once, listed newest first and read by number', async () => {
+  it('are created once, listed newest first and read by number', async () => {
     const { ask } = await openApi();
     await ask({ method: 'PUT', url: '/v1/groups/web/apps/shop', payload: {} });
     const url = '/v1/groups/web/apps/shop/versions';
@@ -154,7 +154,7 @@ describe('versions', () => {
 });
 
 describe('containers', () => {
-  it('are found by id or name and given orders', async () => {
+  it('are found by id or name and accept power actions', async () => {
     const { ask, platform } = await openApi();
     platform.allContainers.push(container);
     expect((await ask({ url: `/v1/containers/${container.name}` })).json()).toMatchObject({ id: containerId });
@@ -172,7 +172,7 @@ describe('containers', () => {
 });
 
 describe('clusters, hosts, members and tokens', () => {
-  it('a cluster is made, shown and deleted', async () => {
+  it('a cluster is created, shown and deleted', async () => {
     const { ask } = await openApi();
     const url = '/v1/clusters/edge';
     const selector = [{ label: 'zone', op: '==', values: ['a'] }];
@@ -186,20 +186,20 @@ describe('clusters, hosts, members and tokens', () => {
     const { ask, platform } = await openApi();
     platform.allHosts.push({ id: hostB, name: 'h2' } as Host);
     const payload = { labels: { disk: 'ssd', old: null }, cordoned: true };
-    const answer = await ask({ method: 'PATCH', url: '/v1/hosts/h2', payload });
-    expect(answer.json()).toMatchObject({ id: hostB, name: 'h2' });
+    const response = await ask({ method: 'PATCH', url: '/v1/hosts/h2', payload });
+    expect(response.json()).toMatchObject({ id: hostB, name: 'h2' });
     expect(platform.commands[0]?.command).toEqual({ kind: 'host.set', hostId: hostB, ...payload });
   });
 
-  it('a member is evicted with a reason, or without', async () => {
+  it('a member is evicted with or without a reason', async () => {
     const { ask, platform } = await openApi();
-    const answer = await ask({ method: 'DELETE', url: `/v1/members/${hostB}`, payload: { reason: 'stolen' } });
-    expect(answer.statusCode).toBe(204);
+    const response = await ask({ method: 'DELETE', url: `/v1/members/${hostB}`, payload: { reason: 'stolen' } });
+    expect(response.statusCode).toBe(204);
     expect(platform.world.get(`evictions/${hostB}`)).toMatchObject({ reason: 'stolen', by: 'tk_admin' });
     expect((await ask({ method: 'DELETE', url: `/v1/members/${hostB}` })).statusCode).toBe(409);
   });
 
-  it('a join token is shown whole once, and never the hash of its secret', async () => {
+  it('a join token is returned once, and the hash of its secret never', async () => {
     const { ask } = await openApi();
     const made = await ask({ method: 'POST', url: '/v1/tokens', payload: { expiresInMs: 60_000, maxUses: 1 } });
     expect(made.statusCode).toBe(201);
@@ -214,8 +214,8 @@ describe('clusters, hosts, members and tokens', () => {
 
   it('metrics are Prometheus text', async () => {
     const { ask } = await openApi();
-    const answer = await ask({ url: '/metrics' });
-    expect(answer.headers['content-type']).toContain('text/plain; version=0.0.4');
-    expect(answer.body).toBe('shoal_members 3\n');
+    const response = await ask({ url: '/metrics' });
+    expect(response.headers['content-type']).toContain('text/plain; version=0.0.4');
+    expect(response.body).toBe('shoal_members 3\n');
   });
 });

@@ -37,7 +37,7 @@ class Reader {
     this.#chunks = stream[Symbol.asyncIterator]();
   }
 
-  /** The next message, or undefined when the stream has ended. */
+  /** Returns the next message, or undefined when the stream has ended. */
   async next(): Promise<Message | undefined> {
     for (;;) {
       const block = await this.#block();
@@ -64,15 +64,15 @@ class Reader {
 }
 
 async function open(ask: Ask, url: string, headers: Record<string, string> = {}) {
-  const answer = await ask({ url, headers, payloadAsStream: true });
-  return { answer, reader: new Reader(answer.stream()) };
+  const response = await ask({ url, headers, payloadAsStream: true });
+  return { response, reader: new Reader(response.stream()) };
 }
 
 describe('the stream of changes', () => {
-  it('begins with all topics and whose view it is, then names what changed', async () => {
+  it("starts with all topics and the member's view, then lists the changed topics", async () => {
     const { ask, platform } = await openApi();
-    const { answer, reader } = await open(ask, '/v1/changes');
-    expect(answer.headers['content-type']).toBe('text/event-stream');
+    const { response, reader } = await open(ask, '/v1/changes');
+    expect(response.headers['content-type']).toBe('text/event-stream');
     const first = JSON.parse((await reader.next())?.data ?? '');
     expect(first).toMatchObject({ hostName: 'h1', meshId: 'mesh-1', alive: 2, members: 3, isolated: false });
     expect(first.topics).toEqual(['apps', 'containers', 'events', 'hosts', 'images', 'members', 'operations']);
@@ -86,8 +86,8 @@ describe('an operation stream', () => {
   it('sends the whole operation now and at each change, and ends when it has finished', async () => {
     const { ask, platform } = await openApi();
     const { id } = (await deploy(ask)).json();
-    const { answer, reader } = await open(ask, `/v1/operations/${id}/events`);
-    expect(answer.headers['content-type']).toBe('text/event-stream');
+    const { response, reader } = await open(ask, `/v1/operations/${id}/events`);
+    expect(response.headers['content-type']).toBe('text/event-stream');
     const first = await reader.next();
     expect(first).toMatchObject({ id: '1', event: 'operation' });
     expect(JSON.parse(first?.data ?? '')).toMatchObject({ id, state: 'running', total: 2 });
@@ -107,18 +107,18 @@ describe('an operation stream', () => {
     expect(platform.watchers).toBe(0);
   });
 
-  it('of a finished operation ends at once; of none is 404', async () => {
+  it('ends immediately for a finished operation, and is 404 for an unknown one', async () => {
     const { ask, platform } = await openApi();
     const { id } = (await deploy(ask)).json();
     platform.world.change<AppOperationRecord>(`operations/${id}`, { state: 'failed' });
-    const answer = await ask({ url: `/v1/operations/${id}/events` });
-    expect(answer.body.match(/^event: .*$/gm)).toEqual(['event: operation', 'event: end']);
+    const response = await ask({ url: `/v1/operations/${id}/events` });
+    expect(response.body.match(/^event: .*$/gm)).toEqual(['event: operation', 'event: end']);
     expect((await ask({ url: `/v1/operations/op_${'0'.repeat(26)}/events` })).statusCode).toBe(404);
   });
 });
 
 describe('the event stream', () => {
-  it('begins now, sends each event once, also one that arrives late', async () => {
+  it('starts at the present and sends each event once, even one that arrives late', async () => {
     const { ask, platform } = await openApi();
     platform.allEvents.push(eventAt(1), eventAt(3));
     const { reader } = await open(ask, '/v1/events/stream');
@@ -133,7 +133,7 @@ describe('the event stream', () => {
     reader.stream.destroy();
   });
 
-  it('goes on after Last-Event-ID', async () => {
+  it('resumes after Last-Event-ID', async () => {
     const { ask, platform } = await openApi();
     for (let n = 1; n <= 600; n++) platform.allEvents.push(eventAt(n));
     const { reader } = await open(ask, '/v1/events/stream', { 'last-event-id': eventAt(597).id });
@@ -147,7 +147,7 @@ describe('the event stream', () => {
     reader.stream.destroy();
   });
 
-  it('sends a backlog larger than its queue as fast as it is read, and goes on', async () => {
+  it('sends a backlog larger than its queue at the speed of the reader, then continues', async () => {
     const { ask, platform } = await openApi();
     const message = 'x'.repeat(1_000);
     const count = Math.ceil((3 * limits.apiStreamQueueBytes) / message.length);
@@ -169,38 +169,38 @@ describe('the event stream', () => {
   });
 });
 
-/** A real connection: what happens when sockets close can't be seen otherwise. */
+/** Opens a real connection, because injected requests cannot show what happens when a socket closes. */
 async function connect(app: Awaited<ReturnType<typeof openApi>>['app'], agent: Agent): Promise<IncomingMessage> {
   const { port } = new URL(await app.listen({ port: 0, host: '127.0.0.1' }));
   const headers = { authorization: `Bearer ${ADMIN_TOKEN}` };
   const outgoing = request({ host: '127.0.0.1', port, path: '/v1/events/stream', headers, agent }).end();
-  const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
-  return answer;
+  const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
+  return response;
 }
 
 describe('over a socket', () => {
-  it('a client that goes away is forgotten', async () => {
+  it('a client that disconnects is unsubscribed', async () => {
     const { app, platform } = await openApi();
-    const answer = await connect(app, new Agent());
+    const response = await connect(app, new Agent());
     expect(platform.watchers).toBeGreaterThan(0);
-    answer.destroy();
+    response.destroy();
     await vi.waitFor(() => expect(platform.watchers).toBe(0));
   });
 
-  it('a server stops although clients still watch and keep their connections', async () => {
+  it('a server stops even though clients keep their streams open', async () => {
     const { app } = await openApi();
     const agent = new Agent({ keepAlive: true });
-    const answer = await connect(app, agent);
+    const response = await connect(app, agent);
     const closed = app.close();
-    answer.resume();
-    await once(answer, 'end');
+    response.resume();
+    await once(response, 'end');
     await closed;
     agent.destroy();
   });
 });
 
 describe('one stream', () => {
-  it('says every 5 s that it is still here', () => {
+  it('sends a heartbeat every 5 s', () => {
     vi.useFakeTimers();
     const stream = new EventStream();
     vi.advanceTimersByTime(10_000);
@@ -209,7 +209,7 @@ describe('one stream', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('is cut off when its client does not keep up', () => {
+  it('is closed when its client reads too slowly', () => {
     const stream = new EventStream();
     const data = 'x'.repeat(limits.apiStreamQueueBytes / 4);
     for (let i = 0; i < 3; i++) stream.send({ event: 'big', data });
@@ -219,7 +219,7 @@ describe('one stream', () => {
     stream.send({ event: 'big', data });
   });
 
-  it('keeps what it has to send when something comes after its end', async () => {
+  it('keeps its queued events when another is sent after its end', async () => {
     const stream = new EventStream();
     stream.end();
     stream.send({ event: 'late', data: 1 });
@@ -228,7 +228,7 @@ describe('one stream', () => {
     expect(chunks.join('')).toBe(': begin\n\n');
   });
 
-  it('never lets data begin a new line', () => {
+  it('never lets data start a new line', () => {
     const stream = new EventStream();
     stream.send({ id: '1', event: 'x', data: 'a\n\nevent: forged' });
     expect(stream.read()?.toString()).toBe(': begin\n\nid: 1\nevent: x\ndata: "a\\n\\nevent: forged"\n\n');
@@ -236,7 +236,7 @@ describe('one stream', () => {
   });
 });
 
-it('more streams than a member serves are refused', async () => {
+it('streams beyond the limit are refused', async () => {
   const { ask } = await openApi();
   const readers = [];
   for (let i = 0; i < limits.apiStreams; i++) readers.push(await open(ask, '/v1/events/stream'));
@@ -244,14 +244,14 @@ it('more streams than a member serves are refused', async () => {
   for (const { reader } of readers) reader.stream.destroy();
 });
 
-it('a HEAD for a stream leaves none open', async () => {
+it('a HEAD request leaves no stream open', async () => {
   const { ask, platform } = await openApi();
   const head = await ask({ method: 'HEAD', url: '/v1/events/stream' });
   expect([head.statusCode, head.headers['content-type'], head.body]).toEqual([200, 'text/event-stream', '']);
-  await waitFor('nobody to watch', () => platform.watchers === 0);
+  await waitFor('all watchers to unsubscribe', () => platform.watchers === 0);
 });
 
-it('no stream is begun on a server that stops', () => {
+it('a stopping server starts no new stream', () => {
   const streams = new EventStreams(new FakePlatform());
   streams.close();
   expect(() => streams.sendEvents({ request: {} } as never, () => () => {})).toThrow(

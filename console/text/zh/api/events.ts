@@ -1,3 +1,5 @@
 import type { events as english } from '../../../../protocol/messages/events.ts';
 
-export const events: Record<keyof typeof english, string> = {};
+export const events: Record<keyof typeof english, string> = {
+  'events.dropped': '因超出速率限制，一分钟内丢弃了 {count} 个事件',
+};

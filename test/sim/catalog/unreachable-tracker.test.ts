@@ -5,13 +5,13 @@ import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
 import { holdersOf, pulling, push, putUpstream, sha256, testImage } from '../images/image-scenario.ts';
 
-/** Shows that a host gets an image although it can't reach a member that is alive for all others. */
+/** These tests show that a host gets an image even if it cannot reach a member that all other hosts can. */
 
 const image = testImage('apart', 2 * MiB);
 const layer = sha256(image.layers[0] ?? new Uint8Array());
 const upstreamName = 'registry.test/library/thing';
 
-/** Cuts one host that lacks the image from the tracker of its layer; answers that host. */
+/** Disconnects one host that lacks the image from the tracker of its layer, and returns that host. */
 function cutFromTracker(mesh: MemoryMesh) {
   const tracker = mesh.stewardOf(rendezvousKey(layer));
   const lacking = mesh.hosts.find(({ number, layers }) => number !== tracker && !layers.stat(layer));
@@ -22,8 +22,8 @@ function cutFromTracker(mesh: MemoryMesh) {
 
 const layerRequests = (mesh: MemoryMesh) => mesh.upstream.requests.filter(({ name }) => name.endsWith(layer));
 
-describe.each(seeds(3))('a host that is cut from a tracker (seed %i)', (seed) => {
-  it('gets what was pushed from its holders', async () => {
+describe.each(seeds(3))('a host that cannot reach a tracker (seed %i)', (seed) => {
+  it('pulls a pushed image from the hosts that have it', async () => {
     await onMesh({ hosts: 6, seed }, async (mesh) => {
       await push(mesh, 1, image, 'team/app', '1');
       await mesh.advance(2_000);
@@ -33,7 +33,7 @@ describe.each(seeds(3))('a host that is cut from a tracker (seed %i)', (seed) =>
     });
   });
 
-  it('gets a layer of another registry from those who pull it too, and that sends it once', async () => {
+  it('gets an upstream layer from other pulling hosts, and the upstream sends it once', async () => {
     await onMesh({ hosts: 5, seed }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       cutFromTracker(mesh);
@@ -42,7 +42,7 @@ describe.each(seeds(3))('a host that is cut from a tracker (seed %i)', (seed) =>
     });
   });
 
-  it('gets one that nobody else wants through the heir', async () => {
+  it('gets a layer that no other host pulls through the next tracker', async () => {
     await onMesh({ hosts: 5, seed }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       await mesh.settle(pulling(cutFromTracker(mesh), upstreamName, '1'));
@@ -52,7 +52,7 @@ describe.each(seeds(3))('a host that is cut from a tracker (seed %i)', (seed) =>
 });
 
 it.each(seeds(3))(
-  'a host that is cut from the only holder of a manifest has it fetched again (seed %i)',
+  'a host that cannot reach the only holder of a manifest has it fetched again (seed %i)',
   async (seed) => {
     await onMesh({ hosts: 3, seed }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
