@@ -2,7 +2,7 @@ import type { LogForward } from '../../protocol/schemas/log-forward.ts';
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
 import type { AppsApi } from '../apps/api.ts';
 import type { HostsPlatform } from '../hosts/api.ts';
-import type { LogWish } from './log-reader.ts';
+import type { LogOptions } from './log-reader.ts';
 
 /** Selects one container by id or name, or the containers of an app. */
 export type LogTarget =
@@ -21,9 +21,13 @@ export interface ForwardPlatform {
 /** What routes use of the logs module. */
 export interface LogsApi {
   /** Streams logs, merged by time, no faster than the caller reads. A container that cannot be reached is reported in the stream. */
-  logs(target: LogTarget, options: LogWish, signal: AbortSignal): AsyncIterable<readonly LogEntry[]>;
+  logs(target: LogTarget, options: LogOptions, signal: AbortSignal): AsyncIterable<readonly LogEntry[]>;
   /** Streams the last output of containers that were removed within the past hour. @throws ShoalError not-found, host-unreachable */
-  previousLogs(target: LogTarget, options: LogWish, signal: AbortSignal): Promise<AsyncIterable<readonly LogEntry[]>>;
+  previousLogs(
+    target: LogTarget,
+    options: LogOptions,
+    signal: AbortSignal,
+  ): Promise<AsyncIterable<readonly LogEntry[]>>;
   readonly forwards: ForwardPlatform;
 }
 

@@ -1,3 +1,4 @@
+import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { deleteLogForward, putLogForward } from './core/log-forwards.ts';
@@ -14,12 +15,12 @@ export const logCommands = [
     ...onForward,
     action: 'log-forward.put',
     decide: putLogForward,
-    event: ({ forward }) => ({ kind: 'log-forward.set', message: `forwarding of logs ${forward} was set` }),
+    event: ({ forward }) => ({ kind: 'log-forward.set', message: msg('logs.forward-set', { name: forward }) }),
   }),
   defineCommand('log-forward.delete', {
     ...onForward,
     action: 'log-forward.delete',
     decide: deleteLogForward,
-    event: ({ forward }) => ({ kind: 'log-forward.deleted', message: `forwarding of logs ${forward} was ended` }),
+    event: ({ forward }) => ({ kind: 'log-forward.deleted', message: msg('logs.forward-deleted', { name: forward }) }),
   }),
 ];

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** Whether a line has this text as people see it: a colour may change in the middle of it. */
+/** Returns whether a line contains the text. Escape sequences are ignored, so a colour change does not prevent a match. */
 export const hasText = (line: string, text: string): boolean =>
   (line.includes('\u001b') ? stripVTControlCharacters(line) : line).includes(text);

@@ -10,7 +10,7 @@ import { logCommands } from './commands.ts';
 import type { Collectors } from './forwarding/collector.ts';
 import { LogForwarding } from './forwarding/log-forwarding.ts';
 import { MeshForwards } from './forwarding/mesh-forwards.ts';
-import { LastOutputs } from './last-output.ts';
+import { LastOutputs } from './last-outputs.ts';
 import { LogReader } from './log-reader.ts';
 import { LogSource } from './log-source.ts';
 import { logForwardRecords } from './records.ts';
@@ -46,7 +46,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
 
   deps.beforeContainerRemoval(async ({ containerId, name, group, app, replica, version }, engineId) => {
     await Promise.all([
-      lastOutputs.keep({ containerId, container: name, group, app, replica }, engineId),
+      lastOutputs.save({ containerId, container: name, group, app, replica }, engineId),
       forwarding.finish({ id: containerId, name, group, app, replica, version }, engineId),
     ]);
   });

@@ -3,6 +3,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import {
@@ -21,40 +22,41 @@ import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Transport } from '../mesh/transport.ts';
-import type { LastOutputs } from './last-output.ts';
+import type { LastOutputs } from './last-outputs.ts';
 import { LOG_STREAM, type LogSource } from './log-source.ts';
-import { MergedLogs, type Piece } from './merged-logs.ts';
+import { type LogBatch, MergedLogs } from './merged-logs.ts';
 
-/** Until the host has said that it sends. Milliseconds. */
-const OPEN_MS = 5_000;
-/** Before a host that went away is asked again. Milliseconds. */
+/** How long a host has to accept a log stream. */
+const OPEN_TIMEOUT_MS = 5_000;
+/** The delay before reconnecting to a host whose stream ended. */
 const RETRY_MS = 2_000;
-/** A record in JSON, each character escaped. */
+/** The longest record in JSON, if every character is escaped. */
 const RECORD_CHARS_MAX = 6 * limits.logLineBytes + 1_024;
+const DETAIL_LENGTH_MAX = 1_024;
 
 const logRecord = Compile(LogRecord);
 
-/** What of the logs somebody wants. */
-export type LogWish = Omit<LogRequest, 'containerId' | 'previous'>;
+/** Selects the lines to read, and whether to follow the log. */
+export type LogOptions = Omit<LogRequest, 'containerId' | 'previous'>;
 
-/** A container whose log is read. */
-type Logged = Pick<Container, 'id' | 'name' | 'replica' | 'hostId' | 'hostName' | 'hostStatus' | 'hostEngine'>;
+/** The fields of a container that are needed to read its log. */
+type LoggedContainer = Pick<Container, 'id' | 'name' | 'replica' | 'hostId' | 'hostName' | 'hostStatus' | 'hostEngine'>;
 
-/** Which removed containers are meant: one, or those of an app. */
-const LastWanted = Type.Object({
+/** Selects removed containers: one by id or name, or those of an app. */
+const LastOutputFilter = Type.Object({
   containerId: Type.Optional(Type.String({ maxLength: 200 })),
   group: Type.Optional(Name),
   app: Type.Optional(Name),
   replica: Type.Optional(Type.Integer({ minimum: 0 })),
 });
-export type LastWanted = Type.Static<typeof LastWanted>;
-const lastWanted = Compile(LastWanted);
+export type LastOutputFilter = Type.Static<typeof LastOutputFilter>;
+const lastOutputFilter = Compile(LastOutputFilter);
 const lastOutputList = Compile(Type.Array(LastOutput, { maxItems: 10_000 }));
 const LAST_OUTPUTS = 'logs.last';
-/** Who does not answer by then is left out. Milliseconds. */
-const LIST_MS = 1_500;
+/** A host that does not list its last outputs within this time is skipped. */
+const LIST_TIMEOUT_MS = 1_500;
 
-export interface LogReaderParts {
+export interface LogReaderDeps {
   readonly transport: Pick<Transport, 'hostId' | 'openStream' | 'call' | 'handle'>;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly lastOutputs: Pick<LastOutputs, 'list'>;
@@ -64,46 +66,46 @@ export interface LogReaderParts {
   readonly losses: Pick<HostLoss, 'watch'>;
 }
 
-/** Reads the logs of any containers of the mesh, merged by time. Nothing is read ahead: whoever takes no more stops the hosts. */
+/** Reads the logs of containers on any host, merged by time. It does not read ahead, so a slow client slows the hosts down. */
 export class LogReader {
-  readonly #parts: LogReaderParts;
+  readonly #deps: LogReaderDeps;
 
-  constructor(parts: LogReaderParts) {
-    this.#parts = parts;
-    parts.transport.handle(LAST_OUTPUTS, async (_from, body) => {
-      const wanted = decodeJson<LastWanted>(body, (value) => lastWanted.Check(value), 'last outputs');
-      return encodeJson(await parts.lastOutputs.list(wantedBy(wanted)));
+  constructor(deps: LogReaderDeps) {
+    this.#deps = deps;
+    deps.transport.handle(LAST_OUTPUTS, async (_from, body) => {
+      const filter = decodeJson<LastOutputFilter>(body, (value) => lastOutputFilter.Check(value), 'last outputs');
+      return encodeJson(await deps.lastOutputs.list(matcherOf(filter)));
     });
   }
 
   /**
-   * Entries, some at a time. First what there is, oldest first; with `follow` then what is written, as it comes.
+   * Yields batches of entries: first the existing lines, oldest first, and then (with `follow`) new lines as they are written.
    *
-   * @param containers looked at again whenever `onChange` calls back: those that are new are read too. Without it no other can come,
-   *   and a follow ends with them.
+   * @param containers returns the containers to read. It is called again on each change, and new containers are added to the stream.
+   * @param onChange subscribes to changes. Without it the set of containers is fixed, and the stream ends when they are all gone.
    */
   read(
     containers: () => readonly Container[],
-    wish: LogWish,
+    options: LogOptions,
     onChange: ((callback: () => void) => () => void) | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogEntry[]> {
     const merged = new MergedLogs(signal);
     const known = new Set<string>();
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const startedAt = new Date(clock.nowMs()).toISOString();
     const startedMs = clock.monotonicMs();
     const add = (isNew: boolean) => {
       for (const container of containers()) {
         if (known.has(container.id)) continue;
         known.add(container.id);
-        const { tail: _, ...rest } = wish;
+        const { tail: _, ...rest } = options;
         const fromStart = { since: startedAt, agoMs: clock.monotonicMs() - startedMs };
-        merged.add(this.#pieces(container, isNew ? { ...rest, ...fromStart } : wish, signal), isNew);
+        merged.add(this.#batches(container, isNew ? { ...rest, ...fromStart } : options, signal), isNew);
       }
     };
     add(false);
-    if (!wish.follow || onChange === undefined) return merged.entries(false);
+    if (!options.follow || onChange === undefined) return merged.entries(false);
     signal.addEventListener(
       'abort',
       onChange(() => add(true)),
@@ -113,22 +115,22 @@ export class LogReader {
   }
 
   /**
-   * What removed containers wrote last, merged by time.
+   * Returns the last output of removed containers, merged by time.
    *
-   * @throws ShoalError not-found, host-unreachable when those who may know do not answer
+   * @throws ShoalError not-found, or host-unreachable if nothing was found and some hosts did not respond
    */
   async previous(
-    isWanted: LastWanted,
-    wish: LogWish,
+    filter: LastOutputFilter,
+    options: LogOptions,
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
-    const { view, lastOutputs, transport } = this.#parts;
+    const { view, lastOutputs, transport } = this.#deps;
     const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => {
       const kept =
         hostId === transport.hostId
-          ? await lastOutputs.list(wantedBy(isWanted))
+          ? await lastOutputs.list(matcherOf(filter))
           : decodeJson<LastOutput[]>(
-              await transport.call(hostId, LAST_OUTPUTS, encodeJson(isWanted), { timeoutMs: LIST_MS }),
+              await transport.call(hostId, LAST_OUTPUTS, encodeJson(filter), { timeoutMs: LIST_TIMEOUT_MS }),
               (value) => lastOutputList.Check(value),
               'last outputs',
             );
@@ -138,30 +140,34 @@ export class LogReader {
     });
     const found = responses.flatMap(({ response }) => response);
     if (found.length === 0) {
-      if (missing.length === 0) throw new ShoalError('not-found', 'No output of removed containers is kept.');
-      const names = missing.map(({ hostName }) => hostName).join(', ');
-      throw new ShoalError('host-unreachable', `No host that answers keeps such output; ${names} did not answer.`);
+      if (missing.length === 0) throw new ShoalError('not-found', msg('logs.no-last-output'));
+      const hosts = missing.map(({ hostName }) => hostName);
+      throw new ShoalError('host-unreachable', msg('logs.last-output-unreachable', { hosts }));
     }
     const merged = new MergedLogs(signal);
-    const { follow: _, ...rest } = wish;
+    const { follow: _, ...rest } = options;
     for (const container of found) {
-      merged.add(this.#pieces(container, { ...rest, follow: false, previous: true }, signal), false);
+      merged.add(this.#batches(container, { ...rest, follow: false, previous: true }, signal), false);
     }
     return merged.entries(false);
   }
 
-  /** One container's log; when its host goes away under a follow, that is said once, and it is asked again. */
-  async *#pieces(container: Logged, wish: Omit<LogRequest, 'containerId'>, signal: AbortSignal): AsyncGenerator<Piece> {
-    let request: LogRequest = { ...wish, containerId: container.id };
+  /** Yields one container's log. If its host is lost during a follow, yields one `missing` entry and keeps reconnecting. */
+  async *#batches(
+    container: LoggedContainer,
+    options: Omit<LogRequest, 'containerId'>,
+    signal: AbortSignal,
+  ): AsyncGenerator<LogBatch> {
+    let request: LogRequest = { ...options, containerId: container.id };
     let isMissing = false;
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const beganMs = clock.monotonicMs();
     for (;;) {
-      // A host that was away is asked for the same moment, which is longer ago by now.
+      // A retry must start at the same point in time, which is now further in the past.
       const agoMs = (request.agoMs ?? 0) + clock.monotonicMs() - beganMs;
-      const asked = request.agoMs === undefined ? request : { ...request, agoMs };
+      const attempt = request.agoMs === undefined ? request : { ...request, agoMs };
       try {
-        for await (const records of this.#records(container, asked, signal)) {
+        for await (const records of this.#records(container, attempt, signal)) {
           isMissing = false;
           const entries = records.flatMap((record) => lineOf(container, record) ?? []);
           const last = entries.at(-1)?.at;
@@ -173,26 +179,30 @@ export class LogReader {
         }
       } catch (error) {
         if (signal.aborted) return;
-        const known = error instanceof ShoalError ? error : new ShoalError('internal', 'The log cannot be read.');
-        if (!isMissing) yield { entries: [missing(container, known)], isLive: true };
+        const known = error instanceof ShoalError ? error : new ShoalError('internal', msg('logs.read-failed'));
+        if (!isMissing) yield { entries: [missingEntry(container, known)], isLive: true };
         isMissing = true;
         if (known.code === 'not-found') return;
       }
-      if (!wish.follow) return;
-      // It ended with its container, or with an agent that was stopped.
+      if (!options.follow) return;
+      // The stream ended because the container was removed or its agent stopped. Retry if the container still exists.
       await pause(clock, RETRY_MS, signal);
-      if (signal.aborted || this.#parts.container(container.id) === undefined) return;
+      if (signal.aborted || this.#deps.container(container.id) === undefined) return;
     }
   }
 
-  async *#records(container: Logged, request: LogRequest, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
-    const { transport, source, container: find } = this.#parts;
+  async *#records(
+    container: LoggedContainer,
+    request: LogRequest,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly LogRecord[]> {
+    const { transport, source, container: find } = this.#deps;
     if (container.hostId === transport.hostId) {
-      const mine = new AbortController();
+      const local = new AbortController();
       try {
-        yield* source.read(request, AbortSignal.any([signal, mine.signal]));
+        yield* source.read(request, AbortSignal.any([signal, local.signal]));
       } finally {
-        mine.abort();
+        local.abort();
       }
       return;
     }
@@ -201,15 +211,20 @@ export class LogReader {
   }
 
   async *#remote(hostId: HostId, request: LogRequest, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
-    const { transport, losses } = this.#parts;
-    const stream = await transport.openStream(hostId, LOG_STREAM, encodeJson(request), { timeoutMs: OPEN_MS, signal });
+    const { transport, losses } = this.#deps;
+    const stream = await transport.openStream(hostId, LOG_STREAM, encodeJson(request), {
+      timeoutMs: OPEN_TIMEOUT_MS,
+      signal,
+    });
     const end = () => stream.destroy();
     const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
     signal.addEventListener('abort', end, { once: true });
     try {
       yield* parseRecords(stream);
     } catch (cause) {
-      throw cause instanceof ShoalError ? cause : new ShoalError('host-unreachable', 'The host went away.', { cause });
+      throw cause instanceof ShoalError
+        ? cause
+        : new ShoalError('host-unreachable', msg('logs.connection-lost'), { cause });
     } finally {
       signal.removeEventListener('abort', end);
       unwatch();
@@ -218,22 +233,22 @@ export class LogReader {
   }
 }
 
-const wantedBy =
-  ({ containerId, group, app, replica }: LastWanted) =>
-  (about: LastOutput): boolean =>
-    (containerId === undefined || about.containerId === containerId || about.container === containerId) &&
-    (group === undefined || about.group === group) &&
-    (app === undefined || about.app === app) &&
-    (replica === undefined || about.replica === replica);
+const matcherOf =
+  ({ containerId, group, app, replica }: LastOutputFilter) =>
+  (output: LastOutput): boolean =>
+    (containerId === undefined || output.containerId === containerId || output.container === containerId) &&
+    (group === undefined || output.group === group) &&
+    (app === undefined || output.app === app) &&
+    (replica === undefined || output.replica === replica);
 
-/** @throws ShoalError internal for what is no record: the other side is broken or hostile */
+/** Parses a host's log stream. @throws ShoalError internal if the host sends an invalid record */
 async function* parseRecords(chunks: AsyncIterable<Buffer>): AsyncGenerator<readonly LogRecord[]> {
   const decoder = new TextDecoder();
   let rest = '';
   for await (const chunk of chunks) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
-    if (rest.length > RECORD_CHARS_MAX) throw broken();
+    if (rest.length > RECORD_CHARS_MAX) throw invalidStream();
     yield lines.map(parseRecord);
   }
 }
@@ -243,15 +258,15 @@ function parseRecord(line: string): LogRecord {
   try {
     value = JSON.parse(line);
   } catch {
-    throw broken();
+    throw invalidStream();
   }
-  if (!logRecord.Check(value)) throw broken();
+  if (!logRecord.Check(value)) throw invalidStream();
   return value;
 }
 
-const broken = () => new ShoalError('internal', "The host's log cannot be read.");
+const invalidStream = () => new ShoalError('internal', msg('logs.invalid-stream'));
 
-function lineOf(container: Logged, { at, stream, text, isCut }: LogRecord): LogLine | undefined {
+function lineOf(container: LoggedContainer, { at, stream, text, isCut }: LogRecord): LogLine | undefined {
   if (at === undefined || stream === undefined || text === undefined) return undefined;
   return {
     type: 'line',
@@ -266,7 +281,7 @@ function lineOf(container: Logged, { at, stream, text, isCut }: LogRecord): LogL
   };
 }
 
-const missing = (container: Logged, { code, message }: ShoalError): LogMissing => ({
+const missingEntry = (container: LoggedContainer, { code, codedMessage }: ShoalError): LogMissing => ({
   type: 'missing',
   containerId: container.id,
   container: container.name,
@@ -274,5 +289,5 @@ const missing = (container: Logged, { code, message }: ShoalError): LogMissing =
   hostId: container.hostId,
   hostName: container.hostName,
   code,
-  detail: message,
+  ...toDetail(codedMessage, DETAIL_LENGTH_MAX),
 });

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type LogRecord, LogRequest } from '../../protocol/schemas/logs.ts';
 import { decodeJson } from '../catalog/record-body.ts';
@@ -9,68 +10,68 @@ import type { Engine, LogRange } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Transport } from '../mesh/transport.ts';
-import { type Line, LineJoiner } from './core/lines.ts';
-import { Newest } from './core/newest.ts';
+import { type Line, LineJoiner } from './core/line-joiner.ts';
+import { TailBuffer } from './core/tail-buffer.ts';
 import { hasText } from './has-text.ts';
-import type { LastOutputs } from './last-output.ts';
-import { newestLines } from './newest-lines.ts';
+import type { LastOutputs } from './last-outputs.ts';
+import { tailLines } from './tail-lines.ts';
 
 export const LOG_STREAM = 'logs.read';
 
-/** A container that has stopped, or was not made yet, is looked at this often. Milliseconds. */
-const LOOK_MS = 1_000;
-/** A quiet log says that it is still there: a connection without a byte for two minutes is closed. Milliseconds. */
-const QUIET_MS = 30_000;
-/** Lines that passed a filter and wait for the end of the log, together. Characters. */
-const FOUND_CHARS_MAX = 4 * 1024 * 1024;
+/** How often a followed container is checked while it is stopped or not yet created. */
+const POLL_MS = 1_000;
+/** An idle stream sends a heartbeat this often, because a connection is closed after two minutes without traffic. */
+const HEARTBEAT_MS = 30_000;
+/** The most text that is buffered to return the tail of a filtered log. */
+const FILTERED_CHARS_MAX = 4 * 1024 * 1024;
 
 const logRequest = Compile(LogRequest);
 
-export interface LogSourceParts {
+export interface LogSourceDeps {
   readonly transport: Pick<Transport, 'handleStream'>;
   readonly engine: Pick<Engine, 'logs' | 'inspect'>;
   readonly clock: Clock;
-  /** A container of this host by its id; undefined when it is gone. */
+  /** Returns a container of this host, or undefined if it no longer exists. */
   readonly find: (containerId: string) => ContainerState | undefined;
   readonly lastOutputs: Pick<LastOutputs, 'records'>;
 }
 
-/** The logs of this host's containers, for this member and for others. Nothing is read from the engine before somebody asks for it. */
+/** Serves the logs of this host's containers to this member and to others. It reads from Docker only on demand. */
 export class LogSource {
-  readonly #parts: LogSourceParts;
+  readonly #deps: LogSourceDeps;
   #open = 0;
   #openToGuests = 0;
 
-  constructor(parts: LogSourceParts) {
-    this.#parts = parts;
-    parts.transport.handleStream(LOG_STREAM, async (_from, header, signal) => {
+  constructor(deps: LogSourceDeps) {
+    this.#deps = deps;
+    deps.transport.handleStream(LOG_STREAM, async (_from, header, signal) => {
       const request = decodeJson<LogRequest>(header, (value) => logRequest.Check(value), 'log request');
       const records = this.read(request, signal);
       return (stream) => {
-        Readable.from(jsonLines(records, this.#parts.clock, signal))
+        Readable.from(jsonLines(records, this.#deps.clock, signal))
           .on('error', (error) => stream.destroy(error))
           .pipe(stream);
-        // Nothing is to come from there, but its end has to be noticed.
+        // The peer sends no data, but the stream must be read to detect that it was closed.
         stream.resume();
       };
     });
   }
 
   /**
-   * Lines, some at a time. With `follow`: first what there is, then `isLive`, then what is written, until the container is gone.
+   * Yields batches of lines. With `follow`, yields the existing lines, an `isLive` marker, and then new lines until the container is removed.
    *
    * @throws ShoalError not-found, rate-limited
    */
-  read(asked: LogRequest, signal: AbortSignal): AsyncIterable<readonly LogRecord[]> {
-    if (signal.aborted) throw new ShoalError('cancelled', 'Nobody wants the log any more.');
-    const { find, lastOutputs, clock } = this.#parts;
-    const request = byThisClock(asked, clock.nowMs());
+  read(original: LogRequest, signal: AbortSignal): AsyncIterable<readonly LogRecord[]> {
+    if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
+    const { find, lastOutputs, clock } = this.#deps;
+    const request = withLocalSince(original, clock.nowMs());
     if (request.previous !== true && find(request.containerId) === undefined) {
-      throw new ShoalError('not-found', 'The container is not on this host any more.');
+      throw new ShoalError('not-found', msg('logs.container-gone'));
     }
     const { isGuest = false } = request;
     if (this.#open >= limits.logStreams || (isGuest && this.#openToGuests >= limits.logStreams / 2)) {
-      throw new ShoalError('rate-limited', `The host serves ${limits.logStreams} log streams already.`);
+      throw new ShoalError('rate-limited', msg('logs.too-many-streams', { max: limits.logStreams }));
     }
     this.#count(isGuest, 1);
     signal.addEventListener('abort', () => this.#count(isGuest, -1), { once: true });
@@ -78,9 +79,9 @@ export class LogSource {
   }
 
   /**
-   * As `read`, for this agent itself, from `after` on. No stream of people's is taken for it.
+   * Like `read`, but for the agent's own use: it does not count towards the limit on log streams.
    *
-   * @param engineId of a container that is about to be removed, which the host's record may not show any more
+   * @param engineId the Docker id of a container that is being removed and may no longer be in the host's record
    */
   tail(request: LogRequest, signal: AbortSignal, engineId?: string): AsyncIterable<readonly LogRecord[]> {
     return this.#records(request, signal, engineId);
@@ -94,15 +95,15 @@ export class LogSource {
   async *#records(
     request: LogRequest,
     signal: AbortSignal,
-    engineId = this.#parts.find(request.containerId)?.engineId,
+    engineId = this.#deps.find(request.containerId)?.engineId,
   ): AsyncGenerator<readonly LogRecord[]> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     let last = request.after ?? '';
     const history = engineId === undefined ? [] : this.#history(engineId, request, signal);
     for await (const records of history) {
-      const news = after(request.after ?? '', records);
-      last = latest(last, news);
-      yield news;
+      const newRecords = after(request.after ?? '', records);
+      last = latest(last, newRecords);
+      yield newRecords;
     }
     if (!request.follow) return;
     yield [{ isLive: true }];
@@ -110,9 +111,9 @@ export class LogSource {
     yield* this.#live(request, last, signal);
   }
 
-  /** What is written from `last` on: a container may not have been made yet, and may be started again any time. */
+  /** Yields the lines written after `last`. The container may not exist in Docker yet, and may restart at any time. */
   async *#live(request: LogRequest, last: string, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
-    const { clock, find, engine } = this.#parts;
+    const { clock, find, engine } = this.#deps;
     let seen = { last, startedAt: '' };
     while (!signal.aborted) {
       const state = find(request.containerId);
@@ -124,17 +125,17 @@ export class LogSource {
         const range = { ...rangeOf(request), since, follow: isRunning };
         seen = { last: since, startedAt: container.startedAt };
         for await (const records of this.#lines(container.engineId, range, request, signal)) {
-          // Against where it began: the two outputs of a container are in order each by itself only.
-          const news = after(since, records);
-          seen = { ...seen, last: latest(seen.last, news) };
-          if (news.length > 0) yield news;
+          // Compare with the start of this read, not with the latest line: stdout and stderr are each ordered only within themselves.
+          const newRecords = after(since, records);
+          seen = { ...seen, last: latest(seen.last, newRecords) };
+          if (newRecords.length > 0) yield newRecords;
         }
       }
-      await pause(clock, LOOK_MS, signal);
+      await pause(clock, POLL_MS, signal);
     }
   }
 
-  /** With a filter, the newest lines that pass it; the engine would count those that don't. */
+  /** Yields the existing lines. With a filter, `tail` is applied here, because Docker would also count lines that do not match. */
   async *#history(engineId: string, request: LogRequest, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
     const { tail, grep, until, stream } = request;
     const since = request.after ?? request.since;
@@ -145,13 +146,13 @@ export class LogSource {
       return;
     }
     if ((grep ?? until ?? stream) === undefined) {
-      yield* newestLines(
+      yield* tailLines(
         (messages, joiner) => this.#lines(engineId, { ...range, tail: messages }, request, signal, joiner),
         tail,
       );
       return;
     }
-    const newest = new Newest<LogRecord>(tail, FOUND_CHARS_MAX, ({ text = '' }) => text.length);
+    const newest = new TailBuffer<LogRecord>(tail, FILTERED_CHARS_MAX, ({ text = '' }) => text.length);
     for await (const records of this.#lines(engineId, range, request, signal)) {
       for (const record of records) newest.add(record);
     }
@@ -166,45 +167,46 @@ export class LogSource {
     joiner = new LineJoiner(),
   ): AsyncGenerator<readonly LogRecord[]> {
     const isWanted = ({ text }: Line) => grep === undefined || hasText(text, grep);
-    for await (const messages of this.#parts.engine.logs(engineId, range, signal)) {
-      const lines = messages.flatMap((message) => joiner.take(message) ?? []).filter(isWanted);
+    for await (const messages of this.#deps.engine.logs(engineId, range, signal)) {
+      const lines = messages.flatMap((message) => joiner.push(message) ?? []).filter(isWanted);
       if (lines.length > 0) yield lines.map(recordOf);
     }
-    const rest = joiner.rest().filter(isWanted);
+    const rest = joiner.flush().filter(isWanted);
     if (rest.length > 0) yield rest.map(recordOf);
   }
 }
 
 const recordOf = ({ at, stream, text, isCut }: Line): LogRecord => ({ at, stream, text, ...(isCut ? { isCut } : {}) });
 
-const byThisClock = (request: LogRequest, nowMs: number): LogRequest =>
+const withLocalSince = (request: LogRequest, nowMs: number): LogRequest =>
   request.agoMs === undefined
     ? request
     : { ...request, since: new Date(Math.max(0, nowMs - request.agoMs)).toISOString() };
 
-const after = (moment: string, records: readonly LogRecord[]): readonly LogRecord[] =>
-  moment === '' ? records : records.filter(({ at = '' }) => at > moment);
+const after = (timestamp: string, records: readonly LogRecord[]): readonly LogRecord[] =>
+  timestamp === '' ? records : records.filter(({ at = '' }) => at > timestamp);
 
-const latest = (moment: string, records: readonly LogRecord[]): string =>
-  records.reduce((newest, { at = '' }) => (at > newest ? at : newest), moment);
+const latest = (timestamp: string, records: readonly LogRecord[]): string =>
+  records.reduce((newest, { at = '' }) => (at > newest ? at : newest), timestamp);
 
 const rangeOf = ({ stream }: LogRequest) => (stream === undefined ? {} : { stream });
-/** Records as lines of JSON, with an empty one now and then. */
+
+/** Encodes records as newline-delimited JSON, with an empty record as a heartbeat. */
 async function* jsonLines(
   batches: AsyncIterable<readonly LogRecord[]>,
   clock: Clock,
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
-  for await (const records of withHeartbeat(batches, [{}], QUIET_MS, clock, signal)) {
+  for await (const records of withHeartbeat(batches, [{}], HEARTBEAT_MS, clock, signal)) {
     yield Buffer.from(records.map((record) => `${JSON.stringify(record)}\n`).join(''));
   }
 }
 
-/** The same items, and a sign of life whenever there was none for a while. */
+/** Yields the items, and `heartbeat` whenever none has arrived for `idleMs`. */
 async function* withHeartbeat<T>(
   items: AsyncIterable<T>,
-  sign: T,
-  quietMs: number,
+  heartbeat: T,
+  idleMs: number,
   clock: Clock,
   signal: AbortSignal,
 ): AsyncGenerator<T> {
@@ -213,12 +215,12 @@ async function* withHeartbeat<T>(
     let next = iterator.next();
     for (;;) {
       const waiting = new AbortController();
-      const quiet = pause(clock, quietMs, AbortSignal.any([signal, waiting.signal])).then(() => undefined);
-      const result = await Promise.race([next, quiet]);
+      const idle = pause(clock, idleMs, AbortSignal.any([signal, waiting.signal])).then(() => undefined);
+      const result = await Promise.race([next, idle]);
       waiting.abort();
       if (result === undefined) {
         if (signal.aborted) return;
-        yield sign;
+        yield heartbeat;
         continue;
       }
       if (result.done === true) return;

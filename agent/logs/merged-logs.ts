@@ -1,25 +1,25 @@
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
 
-/** Some of one container's log, in order. `isLive`: all that was there before has come. */
-export interface Piece {
+/** Consecutive entries of one container's log. `isLive` means that all existing lines have been delivered. */
+export interface LogBatch {
   readonly entries: readonly LogEntry[];
   readonly isLive: boolean;
 }
 
-/** One container's log and what was taken from it and not given on yet: one piece. */
+/** The read position in one container's log. It buffers at most one batch. */
 interface Cursor {
-  readonly pieces: AsyncIterator<Piece>;
+  readonly batches: AsyncIterator<LogBatch>;
   entries: readonly LogEntry[];
   at: number;
   isLive: boolean;
   isEnded: boolean;
-  isAsked: boolean;
+  isFetching: boolean;
 }
 
-/** Entries of one turn, at most: between turns others get the event loop. */
-const TURN_ENTRIES = 512;
+/** The most entries that are merged before yielding, so that a long log does not block the event loop. */
+const MERGE_ENTRIES_MAX = 512;
 
-/** Merges logs by time while they are history, and as they come afterwards. Holds one piece of each. */
+/** Merges several logs. Existing lines are ordered by time, and live lines are passed on as they arrive. */
 export class MergedLogs {
   readonly #cursors = new Set<Cursor>();
   readonly #signal: AbortSignal;
@@ -31,14 +31,14 @@ export class MergedLogs {
     signal.addEventListener('abort', () => this.#wake?.(), { once: true });
   }
 
-  /** @param isLive there is no history to wait for */
-  add(pieces: AsyncIterable<Piece>, isLive: boolean): void {
-    const iterator = pieces[Symbol.asyncIterator]();
-    this.#cursors.add({ pieces: iterator, entries: [], at: 0, isLive, isEnded: false, isAsked: false });
+  /** Adds a log to the merge. @param isLive true if the log has no existing lines to wait for */
+  add(batches: AsyncIterable<LogBatch>, isLive: boolean): void {
+    const iterator = batches[Symbol.asyncIterator]();
+    this.#cursors.add({ batches: iterator, entries: [], at: 0, isLive, isEnded: false, isFetching: false });
     this.#wake?.();
   }
 
-  /** @param isOpen another log may be added when all have ended */
+  /** Yields the merged entries. @param isOpen true to keep waiting for new logs after all logs have ended */
   async *entries(isOpen: boolean): AsyncGenerator<readonly LogEntry[]> {
     try {
       yield* this.#history();
@@ -50,22 +50,22 @@ export class MergedLogs {
           if (cursor.isEnded) this.#cursors.delete(cursor);
         }
         if (this.#cursors.size === 0 && !isOpen) return;
-        await this.#more([...this.#cursors]);
+        await this.#waitForEntries([...this.#cursors]);
       }
     } finally {
-      for (const { pieces } of this.#cursors) void pieces.return?.()?.catch(() => {});
+      for (const { batches } of this.#cursors) void batches.return?.()?.catch(() => {});
     }
   }
 
-  /** The oldest entry of all, again and again, until each log is live or over. */
+  /** Yields entries in time order until every log is live or has ended. */
   async *#history(): AsyncGenerator<readonly LogEntry[]> {
-    let turn: LogEntry[] = [];
+    let merged: LogEntry[] = [];
     for (;;) {
       const waiting = [...this.#cursors].filter((cursor) => isEmpty(cursor) && !cursor.isLive && !cursor.isEnded);
       if (waiting.length > 0) {
-        if (turn.length > 0) yield turn;
-        turn = [];
-        await this.#more(waiting);
+        if (merged.length > 0) yield merged;
+        merged = [];
+        await this.#waitForEntries(waiting);
         if (this.#signal.aborted) return;
         continue;
       }
@@ -73,13 +73,13 @@ export class MergedLogs {
       if (oldest === undefined) break;
       const entry = oldest.entries[oldest.at];
       take(oldest, 1);
-      if (entry !== undefined) turn.push(entry);
-      if (turn.length >= TURN_ENTRIES) {
-        yield turn;
-        turn = [];
+      if (entry !== undefined) merged.push(entry);
+      if (merged.length >= MERGE_ENTRIES_MAX) {
+        yield merged;
+        merged = [];
       }
     }
-    if (turn.length > 0) yield turn;
+    if (merged.length > 0) yield merged;
   }
 
   #oldest(): Cursor | undefined {
@@ -91,14 +91,14 @@ export class MergedLogs {
   }
 
   /**
-   * Until one of them has more, or another one came. They wake it: a race of their promises would leave something at a silent log
-   * for each line of the others.
+   * Waits until one of the cursors has more entries, or a log is added. It uses a wake-up callback, because `Promise.race` would
+   * leak one reaction on an idle log's promise for each line of the other logs.
    */
-  async #more(cursors: readonly Cursor[]): Promise<void> {
-    // While the reader was busy, an answer may have come.
-    const isDry = (cursor: Cursor) => isEmpty(cursor) && !cursor.isEnded;
-    for (const cursor of cursors) if (isDry(cursor) && !cursor.isAsked) void this.#ask(cursor);
-    if (cursors.every(isDry) && this.#failure === undefined && !this.#signal.aborted) {
+  async #waitForEntries(cursors: readonly Cursor[]): Promise<void> {
+    // A batch may have arrived while the consumer was busy.
+    const needsBatch = (cursor: Cursor) => isEmpty(cursor) && !cursor.isEnded;
+    for (const cursor of cursors) if (needsBatch(cursor) && !cursor.isFetching) void this.#fetch(cursor);
+    if (cursors.every(needsBatch) && this.#failure === undefined && !this.#signal.aborted) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -106,10 +106,10 @@ export class MergedLogs {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  async #ask(cursor: Cursor): Promise<void> {
-    cursor.isAsked = true;
+  async #fetch(cursor: Cursor): Promise<void> {
+    cursor.isFetching = true;
     try {
-      const { done, value } = await cursor.pieces.next();
+      const { done, value } = await cursor.batches.next();
       if (done === true) cursor.isEnded = true;
       else {
         [cursor.entries, cursor.at] = [value.entries, 0];
@@ -118,14 +118,14 @@ export class MergedLogs {
     } catch (error) {
       this.#failure = { error };
     }
-    cursor.isAsked = false;
+    cursor.isFetching = false;
     this.#wake?.();
   }
 }
 
 const isEmpty = ({ entries, at }: Cursor): boolean => at >= entries.length;
 
-/** What is missing comes first: nothing else tells its time. */
+/** Returns the sort key of a cursor's next entry. A `missing` entry has no timestamp, so it sorts first. */
 function headOf({ entries, at }: Cursor): string {
   const entry = entries[at];
   return entry?.type === 'line' ? entry.at : '';

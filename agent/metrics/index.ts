@@ -5,11 +5,11 @@ import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import type { MetricsApi } from './api.ts';
 import { usageFields } from './core/history.ts';
 import { MeshUsage } from './mesh-usage.ts';
-import { createRegistry } from './metrics.ts';
 import { processMetrics } from './process-metrics.ts';
+import { createRegistry } from './registry.ts';
 import { usageRoutes } from './routes.ts';
-import { UsageSampler } from './sampler.ts';
 import type { UsageMeter } from './usage-meter.ts';
+import { UsageSampler } from './usage-sampler.ts';
 
 export const metricsModule = { routes: [usageRoutes] };
 
@@ -46,6 +46,15 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
   return { api, start: () => sampler.start(), stop: () => sampler.stop() };
 }
 
+const usageHelp: Record<(typeof usageFields)[number], string> = {
+  cpuMilli: 'CPU usage in millicores',
+  memoryBytes: 'Memory usage in bytes, excluding reclaimable cache',
+  receivedBytesPerS: 'Network bytes received per second',
+  sentBytesPerS: 'Network bytes sent per second',
+  readBytesPerS: 'Disk bytes read per second',
+  writtenBytesPerS: 'Disk bytes written per second',
+};
+
 function usageMetrics(sampler: UsageSampler, { localContainers }: RuntimeServices): MetricDefinition[] {
   return usageFields.flatMap((field, index) => {
     // Labelled by app, not by container: container ids are never reused, so each would stay a time series forever.
@@ -55,8 +64,12 @@ function usageMetrics(sampler: UsageSampler, { localContainers }: RuntimeService
         return latest === undefined ? [] : [[{ group, app }, latest.sample[index] ?? 0] as const];
       });
     return [
-      gauge(`shoal_host_${snakeCase(field)}`, `Usage of this host: ${field}`, () => sampler.host?.sample[index] ?? 0),
-      gauge(`shoal_app_${snakeCase(field)}`, `Usage of an app's containers on this host: ${field}`, byApp, [
+      gauge(
+        `shoal_host_${snakeCase(field)}`,
+        `${usageHelp[field]} (this host)`,
+        () => sampler.host?.sample[index] ?? 0,
+      ),
+      gauge(`shoal_app_${snakeCase(field)}`, `${usageHelp[field]} (an app's containers on this host)`, byApp, [
         'group',
         'app',
       ]),

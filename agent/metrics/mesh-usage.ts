@@ -9,71 +9,82 @@ import { type Usage, UsageHistory, type UsagePoint } from '../../protocol/schema
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Transport } from '../mesh/transport.ts';
-import type { Newest, UsageSampler } from './sampler.ts';
+import type { LatestSample, UsageSampler } from './usage-sampler.ts';
 
-/** Who does not answer by then is named as missing. Milliseconds. */
-const NOW_MS = 1_500;
-const HISTORY_MS = 5_000;
+/** A host that does not respond within this time is listed as missing. */
+const CURRENT_TIMEOUT_MS = 1_500;
+const HISTORY_TIMEOUT_MS = 5_000;
 
 const Sample = Type.Tuple([Type.Number(), Type.Number(), Type.Number(), Type.Number(), Type.Number(), Type.Number()]);
-const NewestShape = Type.Object({ atMs: Type.Number(), sample: Sample });
-const Now = Type.Object({
-  host: Type.Optional(NewestShape),
-  containers: Type.Array(Type.Object({ id: ContainerIdSchema, newest: NewestShape }), {
+const LatestShape = Type.Object({ atMs: Type.Number(), sample: Sample });
+const CurrentUsage = Type.Object({
+  host: Type.Optional(LatestShape),
+  containers: Type.Array(Type.Object({ id: ContainerIdSchema, newest: LatestShape }), {
     maxItems: limits.containersPerHost,
   }),
 });
-type Now = Type.Static<typeof Now>;
-const Asked = Type.Object({
+type CurrentUsage = Type.Static<typeof CurrentUsage>;
+const HistoryRequest = Type.Object({
   containerId: Type.Optional(ContainerIdSchema),
   sinceMs: Type.Number(),
   stepMs: Type.Optional(Type.Integer({ minimum: 1 })),
 });
-type Asked = Type.Static<typeof Asked>;
-const [nowShape, askedShape, historyShape] = [Compile(Now), Compile(Asked), Compile(UsageHistory)];
+type HistoryRequest = Type.Static<typeof HistoryRequest>;
+const [currentShape, requestShape, historyShape] = [
+  Compile(CurrentUsage),
+  Compile(HistoryRequest),
+  Compile(UsageHistory),
+];
 
-export interface MeshUsageParts {
+export interface MeshUsageDeps {
   readonly transport: Transport;
   readonly sampler: UsageSampler;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly containers: () => readonly Container[];
 }
 
-/** What all hosts and containers use, asked of the hosts when somebody wants to know: numbers are not gossiped. */
+/** Collects the resource usage of all hosts and containers. Usage is not gossiped, so each request queries the hosts. */
 export class MeshUsage {
-  readonly #parts: MeshUsageParts;
+  readonly #deps: MeshUsageDeps;
 
-  constructor(parts: MeshUsageParts) {
-    this.#parts = parts;
-    const { transport, sampler } = parts;
-    transport.handle('usage.now', async () => encodeJson(nowOf(sampler)));
+  constructor(deps: MeshUsageDeps) {
+    this.#deps = deps;
+    const { transport, sampler } = deps;
+    transport.handle('usage.now', async () => encodeJson(currentOf(sampler)));
     transport.handle('usage.history', async (_from, body) => {
-      const { containerId, sinceMs, stepMs } = decodeJson<Asked>(body, (v) => askedShape.Check(v), 'usage request');
+      const { containerId, sinceMs, stepMs } = decodeJson<HistoryRequest>(
+        body,
+        (v) => requestShape.Check(v),
+        'usage request',
+      );
       return encodeJson(sampler.history(containerId as ContainerId | undefined, sinceMs, stepMs));
     });
   }
 
-  /** @throws ShoalError not-found, host-unreachable, timeout */
-  async history(hostId: HostId, asked: Asked): Promise<UsageHistory> {
-    const { transport, sampler } = this.#parts;
+  /** Returns the usage history of a host or of one of its containers. @throws ShoalError not-found, host-unreachable, timeout */
+  async history(hostId: HostId, request: HistoryRequest): Promise<UsageHistory> {
+    const { transport, sampler } = this.#deps;
     if (hostId === transport.hostId) {
-      return sampler.history(asked.containerId as ContainerId | undefined, asked.sinceMs, asked.stepMs);
+      return sampler.history(request.containerId as ContainerId | undefined, request.sinceMs, request.stepMs);
     }
-    const body = await transport.call(hostId, 'usage.history', encodeJson(asked), { timeoutMs: HISTORY_MS });
+    const body = await transport.call(hostId, 'usage.history', encodeJson(request), { timeoutMs: HISTORY_TIMEOUT_MS });
     return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
   }
 
-  /** The newest of everything. Hosts are asked at once. */
+  /** Returns the latest usage of all hosts and containers. The hosts are queried in parallel. */
   async now(): Promise<Usage> {
-    const { view, containers } = this.#parts;
+    const { view, containers } = this.#deps;
     const usage: Usage = { hosts: [], containers: [], missing: [] };
     const byId = new Map(containers().map((container) => [container.id, container]));
-    const asked = view.hosts().filter(({ status }) => status !== 'left');
+    const hosts = view.hosts().filter(({ status }) => status !== 'left');
     await Promise.all(
-      asked.map(async ({ hostId, name, status }) => {
+      hosts.map(async ({ hostId, name, status }) => {
+        if (status === 'dead') {
+          usage.missing.push({ hostId, hostName: name, code: 'host-unreachable' });
+          return;
+        }
         try {
-          if (status === 'dead') throw new ShoalError('host-unreachable', 'It is dead.');
-          const now = await this.#nowOf(hostId);
+          const now = await this.#currentOf(hostId);
           if (now.host !== undefined) usage.hosts.push({ ...pointOf(now.host), hostId, hostName: name });
           for (const { id, newest } of now.containers) {
             const known = byId.get(id);
@@ -94,16 +105,16 @@ export class MeshUsage {
     return usage;
   }
 
-  async #nowOf(hostId: HostId): Promise<Now> {
-    const { transport, sampler } = this.#parts;
-    if (hostId === transport.hostId) return nowOf(sampler);
-    const body = await transport.call(hostId, 'usage.now', encodeJson({}), { timeoutMs: NOW_MS });
-    return decodeJson<Now>(body, (value) => nowShape.Check(value), 'usage');
+  async #currentOf(hostId: HostId): Promise<CurrentUsage> {
+    const { transport, sampler } = this.#deps;
+    if (hostId === transport.hostId) return currentOf(sampler);
+    const body = await transport.call(hostId, 'usage.now', encodeJson({}), { timeoutMs: CURRENT_TIMEOUT_MS });
+    return decodeJson<CurrentUsage>(body, (value) => currentShape.Check(value), 'usage');
   }
 }
 
-function nowOf(sampler: UsageSampler): Now {
-  const wire = ({ atMs, sample }: Newest) => ({
+function currentOf(sampler: UsageSampler): CurrentUsage {
+  const wire = ({ atMs, sample }: LatestSample) => ({
     atMs,
     sample: [...sample] as [number, number, number, number, number, number],
   });
@@ -113,7 +124,7 @@ function nowOf(sampler: UsageSampler): Now {
   };
 }
 
-function pointOf({ atMs, sample }: Now['containers'][number]['newest']): UsagePoint {
+function pointOf({ atMs, sample }: CurrentUsage['containers'][number]['newest']): UsagePoint {
   const [cpuMilli, memoryBytes, receivedBytesPerS, sentBytesPerS, readBytesPerS, writtenBytesPerS] = sample;
   return {
     at: new Date(atMs).toISOString(),

@@ -1,6 +1,7 @@
 import Type from 'typebox';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
-import { noSuch } from '../http/command.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { containerParams, query, ref, responses } from '../http/schemas.ts';
@@ -9,11 +10,11 @@ import type { MetricsPlatform } from './api.ts';
 const tags = ['metrics'];
 const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 const hostParams = Type.Object({
-  host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'host id or name' }),
+  host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'A host id or name.' }),
 });
 const description =
-  'CPU, memory, network and disk in columns, oldest first: 5 s apart for ten minutes, 30 s for two hours, 5 min for a day. Without ' +
-  '`step` the finest that goes back to `since`. Kept in the memory of the host: it begins with its agent.';
+  'Returns CPU, memory, network and disk usage in columns, oldest first. The resolution is 5 s for ten minutes, 30 s for two hours ' +
+  'and 5 min for a day. The default `step` is the finest that reaches back to `since`. The history is lost when the agent restarts.';
 
 export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
   app.get(
@@ -24,7 +25,10 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         operationId: 'getMetrics',
         tags: ['mesh'],
         response: responses({
-          200: { description: 'Prometheus text', content: { 'text/plain': { schema: Type.String() } } },
+          200: {
+            description: 'Metrics in the Prometheus text format',
+            content: { 'text/plain': { schema: Type.String() } },
+          },
         }),
       },
     },
@@ -38,7 +42,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'getUsage',
         description:
-          'What all hosts and containers use now. Hosts that do not answer within 1.5 s are named as missing.',
+          'Returns the current usage of all hosts and containers. Hosts that do not respond within 1.5 s are listed in `missing`.',
         tags,
         response: responses({ 200: ref(Usage) }),
       },
@@ -61,7 +65,8 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
     },
     (request) => {
       const host = platform.host(request.params.host);
-      if (host === undefined) throw noSuch(`host "${request.params.host}"`);
+      if (host === undefined)
+        throw new ShoalError('not-found', msg('metrics.host-not-found', { host: request.params.host }));
       return platform.usageHistory({ host: host.id }, rangeOf(request.query));
     },
   );
@@ -81,7 +86,8 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
     },
     (request) => {
       const container = platform.container(request.params.container);
-      if (container === undefined) throw noSuch(`container "${request.params.container}"`);
+      if (container === undefined)
+        throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
       return platform.usageHistory({ host: container.hostId, container: container.id }, rangeOf(request.query));
     },
   );

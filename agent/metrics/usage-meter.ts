@@ -1,7 +1,7 @@
-/** What something has used since it began, and holds now. */
+/** The cumulative usage counters of a host or container, and its current memory usage. */
 export interface UsageCounters {
   readonly cpuMicros: number;
-  /** Without what the kernel only caches. */
+  /** Excludes the page cache that the kernel can reclaim. */
   readonly memoryBytes: number;
   readonly receivedBytes: number;
   readonly sentBytes: number;
@@ -9,35 +9,9 @@ export interface UsageCounters {
   readonly writtenBytes: number;
 }
 
-/** Reads what the machine and single containers use. */
+/** Reads the resource usage of the host and of individual containers. */
 export interface UsageMeter {
   host(): Promise<UsageCounters>;
-  /** By the first process of the container, as the engine numbers it; undefined when it is gone. */
+  /** Reads a container's usage by the pid of its main process, as reported by Docker. Returns undefined if the process is gone. */
   container(pid: number): Promise<UsageCounters | undefined>;
-}
-
-/** The meter's twin: everything takes one more of everything each time. */
-export class MemoryUsageMeter implements UsageMeter {
-  #reads = 0;
-
-  async host(): Promise<UsageCounters> {
-    return this.#next();
-  }
-
-  async container(_pid: number): Promise<UsageCounters | undefined> {
-    return this.#next();
-  }
-
-  #next(): UsageCounters {
-    this.#reads += 1;
-    const total = this.#reads * 1_000;
-    return {
-      cpuMicros: total,
-      memoryBytes: 1_000_000,
-      receivedBytes: total,
-      sentBytes: total,
-      readBytes: total,
-      writtenBytes: total,
-    };
-  }
 }

@@ -1,3 +1,4 @@
+import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { setShells } from './core/shell-settings.ts';
@@ -12,7 +13,7 @@ export const terminalCommands = [
     decide: setShells,
     event: ({ recordShells }) => ({
       kind: 'shells.set',
-      message: `shells are ${recordShells === 'on' ? '' : 'not '}recorded unless their group says otherwise`,
+      message: recordShells === 'on' ? msg('terminal.recording-default-on') : msg('terminal.recording-default-off'),
     }),
   }),
 ];

@@ -11,7 +11,7 @@ import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import type { TerminalApi } from './api.ts';
 import { terminalCommands } from './commands.ts';
 import { isRecorded, shellDefaults } from './core/shell-settings.ts';
-import { Leftovers } from './leftovers.ts';
+import { ExecTracker } from './exec-tracker.ts';
 import { MeshShells } from './mesh-shells.ts';
 import { MeshRecordings } from './recordings/mesh-recordings.ts';
 import { Recordings } from './recordings/recordings.ts';
@@ -42,11 +42,11 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
   const { catalog, credentials, transport, losses, hostsApi } = deps;
   const local = { ...deps, hostName: deps.name, find: deps.findLocalContainer };
   const settings = () => catalog.get(shellSettingsRecord.key())?.value;
-  const leftovers = new Leftovers(local);
+  const execTracker = new ExecTracker(local);
   const recordings = new Recordings({ ...local, folder: deps.openFolder('recordings') });
   const shells = new Shells({
     ...local,
-    leftovers,
+    execTracker,
     recordings,
     isRevoked: (holder) => credentials.isRevoked(holder),
     isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
@@ -63,11 +63,11 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
   return {
     api,
     metrics: [gauge('shoal_shells', 'Open shells in containers on this host', () => shells.count)],
-    start: () => void leftovers.start(),
+    start: () => void execTracker.start(),
     async stop() {
       await using stopping = new AsyncDisposableStack();
       stopping.defer(() => shells.stop());
-      stopping.defer(() => leftovers.stop());
+      stopping.defer(() => execTracker.stop());
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import { may } from '../access/core/access.ts';
@@ -8,7 +9,7 @@ import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
 
-/** Shells as the API sees them: finds the container's host, and asks whether the actor may. */
+/** Implements the shell API: finds the container's host, checks the actor's permission, and calls that host. */
 export class MeshShells implements ShellPlatform {
   readonly #calls: ShellCalls;
   readonly #find: (container: string) => Container | undefined;
@@ -25,7 +26,7 @@ export class MeshShells implements ShellPlatform {
       { ...request, containerId: id, actor: actor.id, revision: actor.revision },
       signal,
     );
-    return telling(await this.#calls.ticket(hostId, session.id, pathOf(id), actor), session);
+    return withRecordedFlag(await this.#calls.ticket(hostId, session.id, pathOf(id), actor), session);
   }
 
   async ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket> {
@@ -34,7 +35,7 @@ export class MeshShells implements ShellPlatform {
       this.#calls.ticket(hostId, sessionId, pathOf(id), actor),
       this.#calls.list(hostId, id),
     ]);
-    return telling(
+    return withRecordedFlag(
       ticket,
       sessions.find((session) => session.id === sessionId),
     );
@@ -55,7 +56,8 @@ export class MeshShells implements ShellPlatform {
 
   #get(idOrName: string, actor?: Actor): Container {
     const container = this.#find(idOrName);
-    if (container === undefined) throw new ShoalError('not-found', `There is no container "${idOrName}".`);
+    if (container === undefined)
+      throw new ShoalError('not-found', msg('runtime.container-not-found', { container: idOrName }));
     const { group, app } = container;
     const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { type: 'app', group, app });
     if (!access.ok) throw new ShoalError('forbidden', access.reason);
@@ -66,6 +68,6 @@ export class MeshShells implements ShellPlatform {
 
 const pathOf = (containerId: string): string => `/v1/containers/${containerId}/shells`;
 
-/** Whoever looks at a recorded shell is to know. */
-const telling = (ticket: ShellTicket, session: ShellSession | undefined): ShellTicket =>
+/** Marks the ticket of a recorded shell, so that the client can warn the user. */
+const withRecordedFlag = (ticket: ShellTicket, session: ShellSession | undefined): ShellTicket =>
   session?.isRecorded === true ? { ...ticket, isRecorded: true } : ticket;

@@ -18,18 +18,18 @@ import type { Transport } from '../mesh/transport.ts';
 import { Limiter } from '../runtime/limiter.ts';
 import type { OpenShell, Shells } from './shells.ts';
 
-const OPEN_MS = 15_000;
-const CALL_MS = 5_000;
-/** Half of what one member may ask of another at once. */
+const OPEN_TIMEOUT_MS = 15_000;
+const CALL_TIMEOUT_MS = 5_000;
+/** Opening shells may use half of the concurrent calls that one member accepts from another. */
 const OPENING_MAX = limits.callsPerPeer / 2;
 const CLOSING_MAX = limits.callsPerPeer / 4;
-/** Twice what one host can have open at all. */
+/** The longest queue of calls: twice the number of shells that one host can have open. */
 const WAITING_MAX = 2 * limits.shells;
 const ATTACH = 'shell.attach';
 
 const holder = {
   actor: Type.String({ maxLength: 128 }),
-  /** Of the actor's credential. */
+  /** The revision of the actor's credential. */
   revision: Type.Optional(Type.String({ maxLength: 128 })),
 };
 const Open = Type.Object({
@@ -37,10 +37,10 @@ const Open = Type.Object({
   containerId: ContainerIdSchema,
   ...holder,
 });
-const Named = Type.Object({ sessionId: ShellIdSchema });
-/** A member of an older build does not say whose it is. */
-const TicketFor = Type.Object({ ...Named.properties, ...holder, actor: Type.Optional(holder.actor) });
-const OfContainer = Type.Object({ containerId: ContainerIdSchema });
+const SessionRef = Type.Object({ sessionId: ShellIdSchema });
+/** `actor` is optional because older agents do not send it. */
+const TicketRequest = Type.Object({ ...SessionRef.properties, ...holder, actor: Type.Optional(holder.actor) });
+const ListRequest = Type.Object({ containerId: ContainerIdSchema });
 const Ticket = Type.Object({ ticket: Type.String({ maxLength: 64 }), expiresAtMs: Type.Number() });
 const Attach = Type.Object({
   sessionId: ShellIdSchema,
@@ -50,9 +50,9 @@ const Attach = Type.Object({
 });
 const shapes = {
   open: Compile(Open),
-  named: Compile(Named),
-  ticketFor: Compile(TicketFor),
-  ofContainer: Compile(OfContainer),
+  sessionRef: Compile(SessionRef),
+  ticketRequest: Compile(TicketRequest),
+  listRequest: Compile(ListRequest),
   ticket: Compile(Ticket),
   attach: Compile(Attach),
   session: Compile(ShellSession),
@@ -63,13 +63,13 @@ type Shape<T> = { Check(value: unknown): value is T };
 const read = <T>(shape: Shape<T>, body: Uint8Array): T =>
   decodeJson<T>(body, (value) => shape.Check(value), 'shell message');
 
-/** Reaches the shells of any host, this one's without a detour. */
+/** Calls the shells of any host. Calls to this host bypass the network. */
 export class ShellCalls {
   readonly #transport: Transport;
   readonly #own: Shells;
   readonly #losses: Pick<HostLoss, 'watch'>;
   readonly #opening = new Limiter(OPENING_MAX, WAITING_MAX);
-  /** Apart: processes that take their time to end keep nobody from beginning one. */
+  /** Closing has its own limiter, so that processes that are slow to end do not delay new shells. */
   readonly #closing = new Limiter(CLOSING_MAX, WAITING_MAX);
 
   constructor(transport: Transport, own: Shells, losses: Pick<HostLoss, 'watch'>) {
@@ -81,17 +81,17 @@ export class ShellCalls {
 
   async open(hostId: HostId, request: OpenShell, signal: AbortSignal): Promise<ShellSession> {
     if (this.#isOwn(hostId)) return this.#own.open(request, signal);
-    // A member serves so many calls at once for another; more would be refused, though there is room for their shells.
-    const body = await this.#opening.run(() => this.#call(hostId, 'shell.open', request, OPEN_MS));
+    // Queue the call. A member rejects calls above its concurrency limit, even if it has capacity for more shells.
+    const body = await this.#opening.run(() => this.#call(hostId, 'shell.open', request, OPEN_TIMEOUT_MS));
     return read(shapes.session, body);
   }
 
-  /** The right to attach once; `path` is where containers' shells are. */
+  /** Requests a ticket from the session's host. `path` is the API path of the container's shells. */
   async ticket(hostId: HostId, sessionId: string, path: string, { id: actor, revision }: Holder): Promise<ShellTicket> {
-    const asked = { sessionId, actor, ...(revision === undefined ? {} : { revision }) };
+    const request = { sessionId, actor, ...(revision === undefined ? {} : { revision }) };
     const { ticket, expiresAtMs } = this.#isOwn(hostId)
-      ? issue(this.#own, asked)
-      : read(shapes.ticket, await this.#opening.run(() => this.#call(hostId, 'shell.ticket', asked)));
+      ? issue(this.#own, request)
+      : read(shapes.ticket, await this.#opening.run(() => this.#call(hostId, 'shell.ticket', request)));
     const url = `${path}/${sessionId}/stream?ticket=${ticket}`;
     return { sessionId, ticket, url, expiresAt: new Date(expiresAtMs).toISOString() };
   }
@@ -108,13 +108,15 @@ export class ShellCalls {
   }
 
   /**
-   * A stream of frames from and to a session. It fails with `host-unreachable` as soon as its host is known to be lost.
+   * Returns a two-way stream of frames to a session. The stream fails with `host-unreachable` as soon as the host is known to be lost.
    *
-   * @throws ShoalError forbidden when the ticket is not good
+   * @throws ShoalError forbidden if the ticket is not valid
    */
   async attach(hostId: HostId, request: Type.Static<typeof Attach>): Promise<Duplex> {
     if (!this.#isOwn(hostId)) {
-      const stream = await this.#transport.openStream(hostId, ATTACH, encodeJson(request), { timeoutMs: CALL_MS });
+      const stream = await this.#transport.openStream(hostId, ATTACH, encodeJson(request), {
+        timeoutMs: CALL_TIMEOUT_MS,
+      });
       const unwatch = this.#losses.watch(hostId, (error) => stream.destroy(error));
       return stream.once('close', unwatch);
     }
@@ -130,24 +132,24 @@ export class ShellCalls {
     return hostId === this.#transport.hostId;
   }
 
-  #call(to: HostId, method: string, body: unknown, timeoutMs = CALL_MS): Promise<Uint8Array> {
+  #call(to: HostId, method: string, body: unknown, timeoutMs = CALL_TIMEOUT_MS): Promise<Uint8Array> {
     return this.#transport.call(to, method, encodeJson(body), { timeoutMs });
   }
 }
 
-const issue = (own: Shells, { sessionId, actor = '', revision }: Type.Static<typeof TicketFor>) =>
+const issue = (own: Shells, { sessionId, actor = '', revision }: Type.Static<typeof TicketRequest>) =>
   own.ticket(sessionId, { id: actor, ...(revision === undefined ? {} : { revision }) });
 
 function serve(transport: Transport, own: Shells): void {
   transport.handle('shell.open', async (_from, body, signal) =>
     encodeJson(await own.open(read(shapes.open, body), signal)),
   );
-  transport.handle('shell.ticket', async (_from, body) => encodeJson(issue(own, read(shapes.ticketFor, body))));
+  transport.handle('shell.ticket', async (_from, body) => encodeJson(issue(own, read(shapes.ticketRequest, body))));
   transport.handle('shell.list', async (_from, body) =>
-    encodeJson(own.list(read(shapes.ofContainer, body).containerId)),
+    encodeJson(own.list(read(shapes.listRequest, body).containerId)),
   );
   transport.handle('shell.close', async (_from, body) =>
-    encodeJson(await own.close(read(shapes.named, body).sessionId)),
+    encodeJson(await own.close(read(shapes.sessionRef, body).sessionId)),
   );
   transport.handleStream(ATTACH, async (_from, header) => {
     const { sessionId, ticket, offset, client } = read(shapes.attach, header);

@@ -1,30 +1,31 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 import type { Exec } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
-import { Replay } from './core/replay.ts';
-import { FrameCutter, framed } from './frame-stream.ts';
+import { ReplayBuffer } from './core/replay-buffer.ts';
+import { FrameSplitter, framed } from './frame-stream.ts';
 
-/** One frame of output. */
+/** The most output in one frame. */
 const OUTPUT_BYTES = 32 * 1024;
-/** Of a process that did not end by itself. */
+/** The exit code that is reported when a session ends with an error. */
 const UNKNOWN_EXIT = 255;
 
-/** Whose connection broke is back within this and misses nothing: as long the process waits for its readers. Milliseconds. */
-const ALONE_MS = 30_000;
-/** Then it goes on, but a flood that nobody reads must not keep the host busy. Bytes a second. */
-const ALONE_BYTES_PER_S = 1024 * 1024;
+/** After the last viewer leaves, the process stays blocked on its output this long, so a client that reconnects misses nothing. */
+const RECONNECT_GRACE_MS = 30_000;
+/** After that, output is read at this rate, so that a flood without viewers does not keep the host busy. */
+const DETACHED_BYTES_PER_S = 1024 * 1024;
 
-/** Clients whose input is remembered, so that one that comes back knows what arrived. */
+/** The number of clients whose input progress is remembered for reconnects. */
 const INPUTS_MAX = 32;
 
-/** Bytes of a client's input: come, and taken by the process. */
+/** The bytes of a client's input that the session has received, and that the process has consumed. */
 interface Input {
-  come: number;
-  taken: number;
+  received: number;
+  consumed: number;
 }
 
 interface Size {
@@ -32,13 +33,13 @@ interface Size {
   readonly rows: number;
 }
 
-/** Somebody who looks at a session: the bytes it was sent and says it has shown. */
+/** A connected client. `sent` and `acked` are output offsets. */
 interface Viewer {
   readonly stream: Duplex;
   readonly client: string | undefined;
   readonly input: Input;
-  /** What there is room for; undefined until they say. */
-  room: Size | undefined;
+  /** The size of the client's terminal, or undefined until the client reports it. */
+  size: Size | undefined;
   sent: number;
   acked: number;
 }
@@ -46,46 +47,48 @@ interface Viewer {
 /** How a session ended. */
 type End = { readonly code: number } | { readonly error: ShoalError };
 
-/** Writes down what a session shows. Each call resolves when there is room for more. */
+/** Records a session's output. Each call resolves when the recorder can accept more. */
 interface ShellRecorder {
   output(bytes: Uint8Array): Promise<void>;
   resize(cols: number, rows: number): Promise<void>;
 }
 
-export interface ShellSessionParts {
+export interface ShellSessionDeps {
   readonly exec: Exec;
   readonly clock: Pick<Clock, 'monotonicMs' | 'after'>;
   readonly recorder?: ShellRecorder | undefined;
-  /** What ended the process besides itself, if anything did. */
-  readonly whyEnded?: (code: number | undefined) => Promise<ShoalError | undefined>;
+  /** Returns the external reason that the process ended, if there is one. */
+  readonly findEndReason?: (code: number | undefined) => Promise<ShoalError | undefined>;
 }
 
 /**
- * A process in a container and those who look at it. Output is read from the engine only so far ahead of what the foremost
- * viewer has shown, so a flood of it costs no memory. What runs on after everybody has left loses its oldest output. A viewer that falls
- * behind the replay buffer goes on at its start.
+ * Connects one process in a container to its viewers.
+ *
+ * Output is read from Docker at most one window ahead of the fastest viewer's acknowledgement, so memory use is limited. Without
+ * viewers, the process continues after a grace period and its oldest output is dropped. A viewer that falls behind the replay
+ * buffer skips to the start of the buffer.
  */
 export class ShellSession {
   readonly #exec: Exec;
-  readonly #parts: ShellSessionParts;
+  readonly #deps: ShellSessionDeps;
   readonly #inputs = new Map<string, Input>();
-  readonly #replay = new Replay(limits.shellReplayBytes);
+  readonly #replay = new ReplayBuffer(limits.shellReplayBytes);
   readonly #viewers = new Set<Viewer>();
-  readonly #clock: ShellSessionParts['clock'];
-  /** What viewers have agreed on. */
+  readonly #clock: ShellSessionDeps['clock'];
+  /** The terminal size, which is the smallest size of all viewers. */
   #size: Size | undefined;
-  #foremost = 0;
+  #highestAck = 0;
   #wake = () => {};
   #end: End | undefined;
   #isClosing = false;
-  /** When a viewer left last; at first, when it began. Monotonic. Milliseconds. */
+  /** The monotonic time at which a viewer last left, or at which the session started. */
   leftAtMs: number;
 
-  constructor(parts: ShellSessionParts) {
-    this.#parts = parts;
-    this.#exec = parts.exec;
-    this.#clock = parts.clock;
-    this.leftAtMs = parts.clock.monotonicMs();
+  constructor(deps: ShellSessionDeps) {
+    this.#deps = deps;
+    this.#exec = deps.exec;
+    this.#clock = deps.clock;
+    this.leftAtMs = deps.clock.monotonicMs();
   }
 
   get viewers(): number {
@@ -97,12 +100,12 @@ export class ShellSession {
     return 'code' in this.#end ? this.#end.code : UNKNOWN_EXIT;
   }
 
-  /** Shown before anything that the process writes. */
+  /** Adds a notice to the output. Call it before `run`, so that it comes first. */
   announce(text: string): void {
     this.#replay.add({ stream: 'stdout', bytes: Buffer.from(text) });
   }
 
-  /** Reads the output until the process is over. Resolves with its exit code. */
+  /** Reads the output until the process ends, and returns its exit code. */
   async run(): Promise<number> {
     this.#end = await this.#read();
     for (const viewer of this.#viewers) this.#send(viewer);
@@ -110,56 +113,56 @@ export class ShellSession {
   }
 
   async #read(): Promise<End> {
-    const { recorder, whyEnded } = this.#parts;
+    const { recorder, findEndReason } = this.#deps;
     try {
       for await (const output of this.#exec.output) {
         this.#replay.add(output);
         for (const viewer of this.#viewers) this.#send(viewer);
         await recorder?.output(output.bytes);
-        await this.#keepPace(output.bytes.length);
+        await this.#throttle(output.bytes.length);
       }
       const code = await this.#exec.exitCode();
-      const error = this.#isClosing ? undefined : await whyEnded?.(code);
+      const error = this.#isClosing ? undefined : await findEndReason?.(code);
       return error === undefined ? { code } : { error };
     } catch (cause) {
-      // Whoever hangs up cuts the output off, which may be before its end was read.
-      const hungUp = this.#isClosing ? await this.#exec.exitCode().catch(() => undefined) : undefined;
-      if (hungUp !== undefined) return { code: hungUp };
+      // Closing the session can interrupt the output stream. That is not an error if the exit code is available.
+      const closeCode = this.#isClosing ? await this.#exec.exitCode().catch(() => undefined) : undefined;
+      if (closeCode !== undefined) return { code: closeCode };
       const known = cause instanceof ShoalError ? cause : undefined;
-      const error = (await whyEnded?.(undefined)) ?? known;
-      return { error: error ?? new ShoalError('internal', 'The shell cannot be read.', { cause }) };
+      const error = (await findEndReason?.(undefined)) ?? known;
+      return { error: error ?? new ShoalError('internal', msg('terminal.read-failed'), { cause }) };
     }
   }
 
-  /** Resolves when the process may write on after so many bytes. */
-  async #keepPace(bytes: number): Promise<void> {
-    const isAhead = () => !this.#isClosing && this.#replay.end - this.#foremost >= limits.shellWindowBytes;
+  /** Applies backpressure after `bytes` of output. Resolves when more may be read. */
+  async #throttle(bytes: number): Promise<void> {
+    const isAhead = () => !this.#isClosing && this.#replay.end - this.#highestAck >= limits.shellWindowBytes;
     while (isAhead()) {
-      const aloneMs = this.#viewers.size > 0 ? 0 : this.#clock.monotonicMs() - this.leftAtMs;
-      if (aloneMs >= ALONE_MS) return this.#acked((bytes / ALONE_BYTES_PER_S) * 1_000);
-      await this.#acked(this.#viewers.size > 0 ? undefined : ALONE_MS - aloneMs);
+      const detachedMs = this.#viewers.size > 0 ? 0 : this.#clock.monotonicMs() - this.leftAtMs;
+      if (detachedMs >= RECONNECT_GRACE_MS) return this.#waitForViewers((bytes / DETACHED_BYTES_PER_S) * 1_000);
+      await this.#waitForViewers(this.#viewers.size > 0 ? undefined : RECONNECT_GRACE_MS - detachedMs);
     }
   }
 
   /**
-   * Shows the output from `offset` on to somebody, and takes what they type.
+   * Connects a viewer: sends it the output from `offset`, and passes its input to the process.
    *
-   * @param client a name that whoever comes back gives again: it is told how much of its input arrived
+   * @param client an id that the client sends again when it reconnects, to learn how much of its input has arrived
    */
   attach(stream: Duplex, offset: number, client?: string): void {
     for (const known of this.#viewers) {
-      // Its earlier connection, which may not know yet that it is broken: input must not come by both.
+      // Close the client's previous connection, which may still look open, so that input cannot arrive twice.
       if (client === undefined || known.client !== client) continue;
       this.#viewers.delete(known);
       known.stream.destroy();
     }
     if (this.#viewers.size >= limits.shellViewers) {
-      end(stream, new ShoalError('rate-limited', `A shell has at most ${limits.shellViewers} viewers.`));
+      end(stream, new ShoalError('rate-limited', msg('terminal.too-many-viewers', { max: limits.shellViewers })));
       return;
     }
     const start = Math.min(Math.max(offset, this.#replay.start), this.#replay.end);
-    const viewer: Viewer = { stream, client, input: this.#inputOf(client), room: undefined, sent: start, acked: start };
-    const cutter = new FrameCutter();
+    const viewer: Viewer = { stream, client, input: this.#inputOf(client), size: undefined, sent: start, acked: start };
+    const splitter = new FrameSplitter();
     this.#viewers.add(viewer);
     this.#wake();
     stream.on('error', () => {});
@@ -172,21 +175,24 @@ export class ShellSession {
     stream.once('end', () => stream.destroy());
     stream.on('data', (chunk: Buffer) => {
       try {
-        for (const frame of cutter.push(chunk)) this.#take(viewer, decodeShellFrame(frame));
+        for (const frame of splitter.push(chunk)) this.#onFrame(viewer, decodeShellFrame(frame));
       } catch (error) {
-        end(stream, error instanceof ShoalError ? error : new ShoalError('invalid-request', 'This is no shell frame.'));
+        end(
+          stream,
+          error instanceof ShoalError ? error : new ShoalError('invalid-request', msg('terminal.frame-invalid')),
+        );
       }
     });
-    // Before the output, which was drawn for it.
+    // Send the size first, because the output was drawn for it.
     if (this.#size !== undefined) write(viewer, { type: 'resize', ...this.#size });
     write(viewer, { type: 'attached', offset: start });
-    if (client !== undefined) write(viewer, { type: 'inputAck', offset: viewer.input.come });
+    if (client !== undefined) write(viewer, { type: 'inputAck', offset: viewer.input.received });
     this.#send(viewer);
   }
 
   #inputOf(client: string | undefined): Input {
     const known = client === undefined ? undefined : this.#inputs.get(client);
-    const input = known ?? { come: 0, taken: 0 };
+    const input = known ?? { received: 0, consumed: 0 };
     if (client === undefined || known !== undefined) return input;
     const [oldest] = this.#inputs.keys();
     if (oldest !== undefined && this.#inputs.size >= INPUTS_MAX) this.#inputs.delete(oldest);
@@ -201,56 +207,56 @@ export class ShellSession {
     await this.#exec.kill();
   }
 
-  /** Lets go of everybody. */
-  dismiss(): void {
+  /** Disconnects all viewers. */
+  disconnectViewers(): void {
     for (const { stream } of this.#viewers) stream.end();
   }
 
-  #take(viewer: Viewer, frame: ShellFrame | undefined): void {
-    if (frame === undefined) throw new ShoalError('invalid-request', 'This is no shell frame.');
+  #onFrame(viewer: Viewer, frame: ShellFrame | undefined): void {
+    if (frame === undefined) throw new ShoalError('invalid-request', msg('terminal.frame-invalid'));
     if (frame.type === 'ack') {
       viewer.acked = Math.min(Math.max(viewer.acked, frame.offset), viewer.sent);
-      this.#foremost = Math.max(this.#foremost, viewer.acked);
+      this.#highestAck = Math.max(this.#highestAck, viewer.acked);
       this.#wake();
       this.#send(viewer);
-    } else if (frame.type === 'input') this.#type(viewer, frame.bytes);
+    } else if (frame.type === 'input') this.#onInput(viewer, frame.bytes);
     else if (frame.type === 'inputEnd') this.#exec.endInput();
     else if (frame.type === 'resize') {
-      viewer.room = frame;
+      viewer.size = frame;
       this.#fit();
     }
   }
 
-  /** Everybody sees the same screen: the smallest of all is what fits. */
+  /** Resizes the terminal to the smallest size of all viewers, because they share one screen. */
   #fit(): void {
-    const rooms = [...this.#viewers].flatMap(({ room }) => room ?? []);
-    if (rooms.length === 0) return;
-    const cols = Math.min(...rooms.map((room) => room.cols));
-    const rows = Math.min(...rooms.map((room) => room.rows));
+    const sizes = [...this.#viewers].flatMap(({ size }) => size ?? []);
+    if (sizes.length === 0) return;
+    const cols = Math.min(...sizes.map((size) => size.cols));
+    const rows = Math.min(...sizes.map((size) => size.rows));
     if (cols === this.#size?.cols && rows === this.#size.rows) return;
     this.#size = { cols, rows };
     void this.#exec.resize(cols, rows);
-    void this.#parts.recorder?.resize(cols, rows);
+    void this.#deps.recorder?.resize(cols, rows);
     for (const viewer of this.#viewers) write(viewer, { type: 'resize', cols, rows });
   }
 
-  #type(viewer: Viewer, bytes: Uint8Array): void {
+  #onInput(viewer: Viewer, bytes: Uint8Array): void {
     const { input } = viewer;
-    if (input.come + bytes.length - input.taken > 2 * limits.shellInputBytes) {
-      throw new ShoalError('too-large', 'More input than the process takes.');
+    if (input.received + bytes.length - input.consumed > 2 * limits.shellInputBytes) {
+      throw new ShoalError('too-large', msg('terminal.input-overflow'));
     }
-    input.come += bytes.length;
+    input.received += bytes.length;
     this.#exec.write(bytes).then(
       () => {
-        input.taken += bytes.length;
-        write(viewer, { type: 'inputAck', offset: input.taken });
+        input.consumed += bytes.length;
+        write(viewer, { type: 'inputAck', offset: input.consumed });
       },
-      // The process is over; its exit code says so.
+      // The process has ended, and viewers get its exit code instead.
       () => {},
     );
   }
 
-  /** What the viewer has room for; at the end of all, the exit code. */
+  /** Sends as much output as the viewer's window allows. After the last output, sends the exit code or error. */
   #send(viewer: Viewer): void {
     if (viewer.sent < this.#replay.start) {
       viewer.sent = this.#replay.start;
@@ -258,8 +264,8 @@ export class ShellSession {
       write(viewer, { type: 'attached', offset: viewer.sent });
     }
     for (;;) {
-      const room = Math.min(OUTPUT_BYTES, limits.shellWindowBytes - (viewer.sent - viewer.acked));
-      const output = room <= 0 ? undefined : this.#replay.at(viewer.sent, room);
+      const maxBytes = Math.min(OUTPUT_BYTES, limits.shellWindowBytes - (viewer.sent - viewer.acked));
+      const output = maxBytes <= 0 ? undefined : this.#replay.at(viewer.sent, maxBytes);
       if (output === undefined) break;
       viewer.sent += output.bytes.length;
       write(viewer, { type: output.stream === 'stderr' ? 'errorOutput' : 'output', bytes: output.bytes });
@@ -270,8 +276,8 @@ export class ShellSession {
     this.#viewers.delete(viewer);
   }
 
-  /** Resolves when somebody has shown more, came or left, or after this time. */
-  async #acked(maxMs?: number): Promise<void> {
+  /** Resolves when a viewer acknowledges output, attaches or leaves, or after `maxMs`. */
+  async #waitForViewers(maxMs?: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wake = resolve;
     const cancel = maxMs === undefined ? () => {} : this.#clock.after(maxMs, resolve);
@@ -280,7 +286,7 @@ export class ShellSession {
   }
 }
 
-/** Acknowledgements bound what waits here: a window for each viewer. */
+/** Writes a frame without waiting for `drain`. The acknowledgement window already limits what is buffered per viewer. */
 function write({ stream }: Viewer, frame: ShellFrame): void {
   if (stream.writable) stream.write(framed(encodeShellFrame(frame)));
 }

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import { type HostId, ulid } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession as ShellSessionView } from '../../protocol/schemas/shell.ts';
 import type { Holder } from '../access/credentials.ts';
@@ -10,31 +11,31 @@ import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { Limiter } from '../runtime/limiter.ts';
-import type { Leftovers } from './leftovers.ts';
+import type { ExecTracker } from './exec-tracker.ts';
+import { findEndReason } from './find-end-reason.ts';
 import type { Recordings } from './recordings/recordings.ts';
 import { ShellSession } from './shell-session.ts';
 import { Tickets } from './tickets.ts';
-import { whyEnded } from './why-ended.ts';
 
-/** A session is ended when nobody has looked at it for so long: a laptop may sleep through a meeting or a meal. Milliseconds. */
-const LEFT_MS = 2 * 60 * 60_000;
-/** An ended one still tells its last output and exit code so long. Milliseconds. */
-const ENDED_MS = 60_000;
-const LOOK_MS = 5_000;
-/** Each costs the engine a tenth of a second of a processor. More at once are all slower, until it answers too late. */
-const STARTS_AT_ONCE = 8;
+/** A session is closed after this long without viewers. It is long enough for a laptop to sleep through a meeting. */
+const DETACHED_TIMEOUT_MS = 2 * 60 * 60_000;
+/** How long the last output and exit code of an ended session stay available. */
+const ENDED_RETENTION_MS = 60_000;
+const SWEEP_MS = 5_000;
+/** Each start costs Docker about 0.1 s of CPU. With more in parallel, all of them slow down until they time out. */
+const START_CONCURRENCY = 8;
 
-/** What the first line of a recorded terminal says. */
-const RECORDED = '[this shell is recorded]';
+/** The first line of output in a recorded terminal. */
+const RECORDING_NOTICE = '[this shell is recorded]';
 
-/** bash is what people mean by a shell; small images have sh only. */
+/** Runs bash if the image has it. Small images have only sh. */
 const DEFAULT_COMMAND = ['/bin/sh', '-c', 'if command -v bash >/dev/null 2>&1; then exec bash; else exec sh; fi'];
 
-export interface ShellsParts {
+export interface ShellsDeps {
   readonly engine: Pick<Engine, 'exec' | 'inspect'>;
-  readonly leftovers: Pick<Leftovers, 'note' | 'forget'>;
+  readonly execTracker: Pick<ExecTracker, 'track' | 'untrack'>;
   readonly recordings: Pick<Recordings, 'begin'>;
-  /** Whether shells into containers of a group are recorded. */
+  /** Returns whether shells in a group's containers are recorded. */
   readonly isRecorded: (group: string) => boolean;
   readonly clock: Clock;
   readonly log: Log;
@@ -42,14 +43,14 @@ export interface ShellsParts {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly find: (containerId: string) => ContainerState | undefined;
-  /** Whether the token that stood for somebody is good no more. */
+  /** Returns whether a user's API token has been revoked. */
   readonly isRevoked: (holder: Holder) => boolean;
 }
 
 export interface OpenShell extends ShellRequest {
   readonly containerId: string;
   readonly actor: string;
-  /** Of the actor's credential. */
+  /** The revision of the actor's credential. */
   readonly revision?: string | undefined;
 }
 
@@ -60,43 +61,50 @@ interface Entry {
   readonly command: readonly string[];
   readonly openedAtMs: number;
   readonly isRecorded: boolean;
-  /** Who else was in it, and the timeline says so. */
+  /** The other users who have joined. Each gets one `shell.joined` event. */
   readonly joined: Set<string>;
-  /** Monotonic. */
+  /** The monotonic time at which the process ended. */
   endedAtMs: number | undefined;
-  /** All of it is over, and written down. */
+  /** Resolves when the process has ended and its recording is finished. */
   done: Promise<void>;
 }
 
-/** The shells into this host's containers. They live here, whichever member people are connected to, and end with this agent. */
+/** Runs the shells in this host's containers. Clients can connect through any member. All shells end when this agent stops. */
 export class Shells {
-  readonly #parts: ShellsParts;
+  readonly #deps: ShellsDeps;
   readonly #entries = new Map<string, Entry>();
   readonly #tickets: Tickets;
-  /** Connections, each with whom it is for. */
+  /** The open connections, and the user of each. */
   readonly #viewers = new Map<Duplex, Holder>();
   #opening = 0;
-  readonly #starting = new Limiter(STARTS_AT_ONCE);
-  readonly #stopLooking: () => void;
+  readonly #starting = new Limiter(START_CONCURRENCY);
+  readonly #stopSweeping: () => void;
   readonly #stopped = new AbortController();
 
-  constructor(parts: ShellsParts) {
-    this.#parts = parts;
-    this.#tickets = new Tickets(parts.clock);
-    this.#stopLooking = parts.clock.every(LOOK_MS, () => this.#look());
+  constructor(deps: ShellsDeps) {
+    this.#deps = deps;
+    this.#tickets = new Tickets(deps.clock);
+    this.#stopSweeping = deps.clock.every(SWEEP_MS, () => this.#sweep());
   }
 
   /** Starts a process in a container. @throws ShoalError not-found, conflict, rate-limited, engine-unavailable */
   async open(request: OpenShell, signal: AbortSignal): Promise<ShellSessionView> {
-    const { find, hostName } = this.#parts;
+    const { find, hostName } = this.#deps;
     const container = find(request.containerId);
-    if (container?.engineId === undefined) throw new ShoalError('not-found', `The container is not on ${hostName}.`);
+    if (container?.engineId === undefined)
+      throw new ShoalError(
+        'not-found',
+        msg('runtime.container-not-on-host', { host: hostName, container: request.containerId }),
+      );
     if (container.phase !== 'running') {
-      throw new ShoalError('conflict', `${container.name} does not run: it is ${container.phase}.`);
+      throw new ShoalError(
+        'conflict',
+        msg('terminal.container-not-running', { container: container.name, phase: container.phase }),
+      );
     }
-    if (this.#entries.size + this.#opening >= limits.shells) this.#forgetEnded();
+    if (this.#entries.size + this.#opening >= limits.shells) this.#evictOldestEnded();
     if (this.#entries.size + this.#opening >= limits.shells) {
-      throw new ShoalError('rate-limited', `${hostName} has ${limits.shells} shells open already; close some.`);
+      throw new ShoalError('rate-limited', msg('terminal.too-many-shells', { host: hostName, max: limits.shells }));
     }
     this.#opening += 1;
     try {
@@ -112,23 +120,24 @@ export class Shells {
     request: OpenShell,
     signal: AbortSignal,
   ): Promise<ShellSessionView> {
-    const { engine, clock, recordings, leftovers, hostName } = this.#parts;
+    const { engine, clock, recordings, execTracker, hostName } = this.#deps;
     const command = request.command ?? DEFAULT_COMMAND;
     const { user, tty = true, cols = 80, rows = 24 } = request;
     const id = `sh_${ulid(clock.nowMs(), () => clock.random())}` as const;
-    const about = { id, container, command, tty, cols, rows, openedBy: request.actor };
-    const isRecorded = this.#parts.isRecorded(container.group);
-    // Before the process starts: what is to be recorded does not run unrecorded.
-    const recorder = isRecorded ? await recordings.begin(user === undefined ? about : { ...about, user }) : undefined;
-    const wanted = {
+    const shell = { id, container, command, tty, cols, rows, openedBy: request.actor };
+    const isRecorded = this.#deps.isRecorded(container.group);
+    // Start the recording first, so that a shell that must be recorded never runs without one.
+    const recorder = isRecorded ? await recordings.begin(user === undefined ? shell : { ...shell, user }) : undefined;
+    const execRequest = {
       ...{ command, tty, cols, rows, ...(user === undefined ? {} : { user }) },
-      onCreated: (execId: string) => leftovers.note(execId),
+      onCreated: (execId: string) => execTracker.track(execId),
     };
     const exec = await this.#starting
       .run(async () => {
-        // It waited for its turn: nobody would end it any more.
-        if (this.#stopped.signal.aborted) throw new ShoalError('cancelled', `The agent of ${hostName} is stopping.`);
-        return engine.exec(engineId, wanted, signal);
+        // The agent may have stopped while this start was queued. Nothing would end the process then.
+        if (this.#stopped.signal.aborted)
+          throw new ShoalError('cancelled', msg('terminal.agent-stopping', { host: hostName }));
+        return engine.exec(engineId, execRequest, signal);
       })
       .catch(async (error: unknown) => {
         await recorder?.discard();
@@ -138,9 +147,9 @@ export class Shells {
       exec,
       clock,
       recorder,
-      whyEnded: (code) => whyEnded(this.#parts, container, code, this.#stopped.signal),
+      findEndReason: (code) => findEndReason(this.#deps, container, code, this.#stopped.signal),
     });
-    if (isRecorded && tty) session.announce(`${RECORDED}\r\n`);
+    if (isRecorded && tty) session.announce(`${RECORDING_NOTICE}\r\n`);
     const openedAtMs = clock.nowMs();
     const entry: Entry = {
       session,
@@ -154,39 +163,48 @@ export class Shells {
       done: Promise.resolve(),
     };
     this.#entries.set(id, entry);
-    const what = isRecorded ? 'opened a recorded shell' : 'opened a shell';
-    // Without its arguments: people write passwords there, and everybody reads the timeline.
-    this.#tell('shell.opened', entry, `${what} in ${container.name}: ${command[0]?.slice(0, 200)}`);
+    // Leave out the arguments: they may contain passwords, and all users can read events.
+    const opened = { container: container.name, command: command[0]?.slice(0, 200) ?? '' };
+    this.#recordEvent(
+      'shell.opened',
+      entry,
+      isRecorded ? msg('terminal.recorded-shell-opened', opened) : msg('terminal.shell-opened', opened),
+    );
     entry.done = session.run().then(async (code) => {
       entry.endedAtMs = clock.monotonicMs();
-      this.#tell('shell.closed', entry, `a shell in ${container.name} ended with exit code ${code}`);
-      await Promise.all([recorder?.end(code), leftovers.forget(exec.id)]);
+      this.#recordEvent(
+        'shell.closed',
+        entry,
+        msg('terminal.shell-ended', { container: container.name, exitCode: code }),
+      );
+      await Promise.all([recorder?.end(code), execTracker.untrack(exec.id)]);
     });
-    // Revoked while it was being opened.
-    if (this.#parts.isRevoked(holderOf(request))) void session.close();
+    // The token may have been revoked while the shell was starting.
+    if (this.#deps.isRevoked(holderOf(request))) void session.close();
     return this.#view(id, entry);
   }
 
-  /** A ticket for one attach. @throws ShoalError not-found */
+  /** Issues a single-use ticket to attach to a session. @throws ShoalError not-found */
   ticket(sessionId: string, holder: Holder): { readonly ticket: string; readonly expiresAtMs: number } {
     this.#get(sessionId);
     return this.#tickets.issue(sessionId, holder);
   }
 
   /**
-   * Uses up a ticket.
+   * Consumes a ticket.
    *
-   * @returns what attaches a stream
+   * @returns a function that attaches a stream to the session
    * @throws ShoalError forbidden
    */
   redeem(sessionId: string, ticket: string): (stream: Duplex, offset: number, client?: string) => void {
     const holder = this.#tickets.redeem(sessionId, ticket);
-    if (this.#parts.isRevoked(holder)) throw new ShoalError('forbidden', 'The API token was revoked.');
+    if (this.#deps.isRevoked(holder)) throw new ShoalError('forbidden', msg('terminal.token-revoked'));
     const entry = this.#get(sessionId);
     const { session, container, request } = entry;
     if (holder.id !== request.actor && !entry.joined.has(holder.id)) {
       entry.joined.add(holder.id);
-      this.#tell('shell.joined', entry, `joined the shell of ${request.actor} in ${container.name}`, holder.id);
+      const message = msg('terminal.shell-joined', { owner: request.actor, container: container.name });
+      this.#recordEvent('shell.joined', entry, message, holder.id);
     }
     return (stream, offset, client) => {
       this.#viewers.set(stream, holder);
@@ -201,28 +219,28 @@ export class Shells {
       .map(([id, entry]) => this.#view(id, entry));
   }
 
-  /** Ends its process. @throws ShoalError not-found */
+  /** Ends a session's process. @throws ShoalError not-found */
   async close(sessionId: string): Promise<ShellSessionView> {
     const entry = this.#get(sessionId);
     await entry.session.close();
     return this.#view(sessionId, entry);
   }
 
-  /** Ends the processes and connections of everybody whose token was revoked. */
+  /** Closes the shells and connections of all users whose token has been revoked. */
   endRevoked(): void {
-    const { isRevoked } = this.#parts;
+    const { isRevoked } = this.#deps;
     for (const { session, request, endedAtMs } of this.#entries.values()) {
       if (endedAtMs === undefined && isRevoked(holderOf(request))) void session.close();
     }
     for (const [stream, holder] of this.#viewers) if (isRevoked(holder)) stream.destroy();
   }
 
-  /** Their processes would run on without anybody who knows of them. */
+  /** Closes all shells. Otherwise their processes would keep running after the agent has stopped. */
   async stop(): Promise<void> {
-    this.#stopLooking();
+    this.#stopSweeping();
     this.#stopped.abort();
     const open = [...this.#entries.values()].filter(({ endedAtMs }) => endedAtMs === undefined);
-    for (const { session } of open) session.dismiss();
+    for (const { session } of open) session.disconnectViewers();
     await Promise.all(open.map(({ session }) => session.close()));
     await Promise.all(open.map(({ done }) => done));
   }
@@ -234,11 +252,11 @@ export class Shells {
   #get(sessionId: string): Entry {
     const entry = this.#entries.get(sessionId);
     if (entry !== undefined) return entry;
-    throw new ShoalError('not-found', `There is no such shell on ${this.#parts.hostName} any more.`);
+    throw new ShoalError('not-found', msg('terminal.shell-not-found', { host: this.#deps.hostName }));
   }
 
-  /** The one that ended first gives way to one that begins. */
-  #forgetEnded(): void {
+  /** Frees a slot by removing the session that ended first and has no viewers. */
+  #evictOldestEnded(): void {
     let first: { readonly id: string; readonly endedAtMs: number } | undefined;
     for (const [id, { session, endedAtMs }] of this.#entries) {
       if (endedAtMs === undefined || session.viewers > 0) continue;
@@ -247,23 +265,23 @@ export class Shells {
     if (first !== undefined) this.#entries.delete(first.id);
   }
 
-  #look(): void {
-    const { clock } = this.#parts;
+  #sweep(): void {
+    const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     this.#tickets.expire();
     for (const [id, { session, endedAtMs }] of this.#entries) {
       if (endedAtMs !== undefined) {
-        if (nowMs - endedAtMs > ENDED_MS && session.viewers === 0) this.#entries.delete(id);
-        if (nowMs - endedAtMs > 2 * ENDED_MS) {
-          session.dismiss();
+        if (nowMs - endedAtMs > ENDED_RETENTION_MS && session.viewers === 0) this.#entries.delete(id);
+        if (nowMs - endedAtMs > 2 * ENDED_RETENTION_MS) {
+          session.disconnectViewers();
           this.#entries.delete(id);
         }
-      } else if (session.viewers === 0 && nowMs - session.leftAtMs > LEFT_MS) void session.close();
+      } else if (session.viewers === 0 && nowMs - session.leftAtMs > DETACHED_TIMEOUT_MS) void session.close();
     }
   }
 
   #view(id: string, { session, container, request, command, openedAtMs, isRecorded }: Entry): ShellSessionView {
-    const { hostId, hostName } = this.#parts;
+    const { hostId, hostName } = this.#deps;
     const { exitCode } = session;
     return {
       id,
@@ -283,9 +301,9 @@ export class Shells {
     };
   }
 
-  #tell(kind: string, { container, request }: Entry, message: string, actor = request.actor): void {
+  #recordEvent(kind: string, { container, request }: Entry, message: Message, actor = request.actor): void {
     const { group, app, id } = container;
-    const { hostId, events } = this.#parts;
+    const { hostId, events } = this.#deps;
     events.record({ kind, message, group, app, container: id, host: hostId, actor });
   }
 }

@@ -1,50 +1,51 @@
 import { randomBytes } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Holder } from '../access/credentials.ts';
 import type { Clock } from '../lib/clock.ts';
 
-/** One that is not used by then is void. Milliseconds. */
-const TICKET_MS = 30_000;
+/** A ticket expires if it is not used within this time. */
+const TICKET_TTL_MS = 30_000;
 const TICKETS_MAX = 1_024;
 
-interface Known {
+interface IssuedTicket {
   readonly sessionId: string;
   readonly holder: Holder;
   readonly expiresAtMs: number;
 }
 
-/** Rights to attach to a session once: browsers can't send a header with a WebSocket. */
+/** Issues single-use tickets to attach to a session. They are needed because browsers cannot send headers with a WebSocket. */
 export class Tickets {
   readonly #clock: Clock;
-  readonly #known = new Map<string, Known>();
+  readonly #issued = new Map<string, IssuedTicket>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** @throws ShoalError rate-limited */
+  /** Creates a ticket for a session. @throws ShoalError rate-limited */
   issue(sessionId: string, holder: Holder): { readonly ticket: string; readonly expiresAtMs: number } {
-    if (this.#known.size >= TICKETS_MAX) throw new ShoalError('rate-limited', 'Too many tickets are open.');
+    if (this.#issued.size >= TICKETS_MAX) throw new ShoalError('rate-limited', msg('terminal.too-many-tickets'));
     const ticket = randomBytes(24).toString('base64url');
-    const expiresAtMs = this.#clock.nowMs() + TICKET_MS;
-    this.#known.set(ticket, { sessionId, holder, expiresAtMs });
+    const expiresAtMs = this.#clock.nowMs() + TICKET_TTL_MS;
+    this.#issued.set(ticket, { sessionId, holder, expiresAtMs });
     return { ticket, expiresAtMs };
   }
 
-  /** Uses it up; answers whose it was. @throws ShoalError forbidden */
+  /** Consumes a ticket and returns the user it was issued to. @throws ShoalError forbidden */
   redeem(sessionId: string, ticket: string): Holder {
-    const known = this.#known.get(ticket);
-    this.#known.delete(ticket);
-    if (known?.sessionId !== sessionId || known.expiresAtMs < this.#clock.nowMs()) {
-      throw new ShoalError('forbidden', 'The ticket is not valid: one is good for 30 s and for one connection.');
+    const issued = this.#issued.get(ticket);
+    this.#issued.delete(ticket);
+    if (issued?.sessionId !== sessionId || issued.expiresAtMs < this.#clock.nowMs()) {
+      throw new ShoalError('forbidden', msg('terminal.ticket-invalid', { seconds: TICKET_TTL_MS / 1_000 }));
     }
-    return known.holder;
+    return issued.holder;
   }
 
-  /** Forgets those that were not used. */
+  /** Deletes expired tickets. */
   expire(): void {
-    for (const [ticket, { expiresAtMs }] of this.#known) {
-      if (expiresAtMs < this.#clock.nowMs()) this.#known.delete(ticket);
+    for (const [ticket, { expiresAtMs }] of this.#issued) {
+      if (expiresAtMs < this.#clock.nowMs()) this.#issued.delete(ticket);
     }
   }
 }

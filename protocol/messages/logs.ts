@@ -1,2 +1,38 @@
 /** English templates for the messages of `agent/logs`. */
-export const logs = {} as const;
+export const logs = {
+  // Timeline events
+  'logs.forward-set': 'Log forward {name} was saved',
+  'logs.forward-deleted': 'Log forward {name} was deleted',
+  // Reading logs
+  'logs.app-not-found': 'App "{app}" does not exist.',
+  'logs.container-gone': 'The container is no longer on this host.',
+  'logs.request-cancelled': 'The log request was cancelled.',
+  'logs.too-many-streams':
+    'The host is serving too many log streams. The limit is {max}, and half of that for guests. Try again later.',
+  'logs.read-failed': 'Cannot read the log because of an unexpected error.',
+  'logs.connection-lost': 'The connection to the host was lost.',
+  'logs.invalid-stream': 'Cannot read the log because the host sent invalid data.',
+  'logs.last-output-expired': 'The last output of the container is no longer available.',
+  'logs.no-last-output': 'No logs of removed containers were found. They are kept for at most one hour.',
+  'logs.last-output-unreachable':
+    'No logs of removed containers were found, but {hosts} did not respond. Try again later.',
+  'logs.follow-with-previous': 'The logs of removed containers cannot be followed. Use either `follow` or `previous`.',
+  'logs.field-not-with-previous': 'cannot be combined with previous',
+  // Managing log forwards
+  'logs.forward-not-found': 'Log forward "{name}" does not exist.',
+  'logs.too-many-forwards': 'The mesh already has {max} log forwards, which is the limit. Delete one first.',
+  'logs.url-required': 'A new log forward requires the URL of its collector.',
+  'logs.url-invalid': '"{url}" is not a valid URL.',
+  'logs.scope-needs-group': 'To forward the logs of one app, specify its group too.',
+  'logs.header-incomplete': 'A header requires a name and a value. Set both or remove both.',
+  'logs.header-with-syslog': 'Syslog does not support headers. Remove the header or use an HTTP URL.',
+  'logs.field-required': 'is required',
+  'logs.field-no-host': 'must include a valid host',
+  'logs.field-http-only': 'requires an http or https URL',
+  // The last error of a log forward
+  'logs.collector-unavailable': 'Cannot send logs to {host}: {reason}',
+  'logs.collector-timeout': 'the collector did not respond in time',
+  'logs.collector-closed': 'the connection was closed',
+  'logs.collector-status': 'Cannot send logs to {host}: HTTP status {status}',
+  'logs.spool-failed': 'Cannot open the queue of unsent lines. Check the disk, then restart the agent.',
+} as const;

@@ -1,2 +1,39 @@
 /** English templates for the messages of `agent/terminal`. */
-export const terminal = {} as const;
+export const terminal = {
+  // Timeline events
+  'terminal.shell-opened': 'Opened a shell in {container}: {command}',
+  'terminal.recorded-shell-opened': 'Opened a recorded shell in {container}: {command}',
+  'terminal.shell-joined': 'Joined the shell of {owner} in {container}',
+  'terminal.shell-ended': 'A shell in {container} exited with code {exitCode}',
+  'terminal.recording-default-on': 'Shell recording is now on by default. Groups can override this',
+  'terminal.recording-default-off': 'Shell recording is now off by default. Groups can override this',
+  'terminal.recording-deleted': 'Recording {id} of a shell that {user} opened in {container} was deleted',
+  'terminal.recording-stopped': 'A shell in {container} is still open but is no longer recorded: {reason}',
+  'terminal.recording-size-limit': 'the recording reached its size limit of {limit}',
+  'terminal.recording-disk-failed': 'the recording could not be written to disk',
+  // Opening and attaching
+  'terminal.container-not-running': 'Cannot open a shell because {container} is not running (phase: {phase}).',
+  'terminal.too-many-shells': '{host} already has {max} open shells, which is the limit. Close one and try again.',
+  'terminal.too-many-viewers': 'The shell already has {max} viewers, which is the limit.',
+  'terminal.too-many-tickets': 'The host has too many unused shell tickets. Try again in a minute.',
+  'terminal.agent-stopping': 'Cannot open a shell because the agent on {host} is stopping.',
+  'terminal.shell-not-found': 'The shell no longer exists on {host}. Open a new one.',
+  'terminal.ticket-invalid':
+    'The ticket is not valid. A ticket can be used once, within {seconds} s. Request a new one.',
+  'terminal.token-revoked': 'The API token was revoked.',
+  'terminal.upgrade-required': 'This endpoint requires a WebSocket connection.',
+  'terminal.cross-origin': 'Shells cannot be opened from a page on another origin.',
+  // Why a shell ended
+  'terminal.container-removed': 'Container {container} was removed.',
+  'terminal.container-exited': 'Container {container} exited with code {exitCode}.',
+  'terminal.engine-unavailable': 'Docker is not responding on the host of {container}.',
+  'terminal.read-failed': 'Cannot read the output of the shell because of an unexpected error.',
+  'terminal.frame-invalid': 'The client sent an invalid shell frame.',
+  'terminal.frame-too-large': 'The client sent a shell frame that is too large.',
+  'terminal.input-overflow': 'The client sent input faster than the process reads it.',
+  // Recordings
+  'terminal.recording-not-found': 'Recording {id} does not exist.',
+  'terminal.recording-not-on-host': 'Host {host} has no recording {id}.',
+  'terminal.recording-unreachable': 'Recording {id} was not found, but {hosts} did not respond. Try again later.',
+  'terminal.recording-in-progress': 'Cannot delete the recording while its shell is open. Close the shell first.',
+} as const;

@@ -9,7 +9,7 @@ import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.t
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
-import { MemoryCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
+import { FakeCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
 import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { draft } from '../../agent/mesh/core/records/draft.ts';
@@ -19,7 +19,7 @@ import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
 import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
-import { MemoryUsageMeter } from '../../agent/metrics/usage-meter.ts';
+import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
@@ -62,7 +62,7 @@ export class MemoryMesh {
   readonly clock: FakeClock;
   readonly network: FakeNetwork;
   /** The destinations of forwarded logs. */
-  readonly collectors = new MemoryCollectors();
+  readonly collectors = new FakeCollectors();
   /** The network for layer transfers. */
   readonly pieces: FakePieceNetwork;
   /** Controls the results of health checks on all hosts. */
@@ -184,7 +184,7 @@ export class MemoryMesh {
       machine: new FakeMachine(),
       prober: this.prober,
       mountFiles: process.wrap(host.files),
-      meter: new MemoryUsageMeter(),
+      meter: new FakeUsageMeter(),
       disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,
       log: silentLog,

@@ -32,7 +32,7 @@ export function shellsOfHost() {
       },
       inspect: async () => undefined,
     },
-    leftovers: { note: async () => {}, forget: async () => {} },
+    execTracker: { track: async () => {}, untrack: async () => {} },
     recordings: { begin: () => Promise.reject(new Error('nothing is recorded')) },
     isRecorded: () => false,
     ...{

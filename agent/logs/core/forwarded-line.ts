@@ -1,6 +1,6 @@
-/** A line on its way to a collector, as it is spooled. */
+/** A log line with its origin, as it is stored in the spool and sent to a collector. */
 export interface ForwardedLine {
-  /** When the engine got it: RFC 3339 UTC with nanoseconds. */
+  /** When Docker received the line, in RFC 3339 UTC with nanoseconds. */
   readonly at: string;
   readonly host: string;
   readonly group: string;
@@ -16,11 +16,11 @@ export interface ForwardedLine {
 
 /** Facility 1 (user-level), severity 6 (informational) and 3 (error): RFC 5424, 6.2.1. */
 const priorities = { stdout: 1 * 8 + 6, stderr: 1 * 8 + 3 } as const;
-/** The enterprise number that RFC 5612 keeps for documentation: Shoal has none of its own. */
+/** Shoal has no enterprise number of its own, so it uses the one that RFC 5612 reserves for documentation. */
 const DATA_ID = 'shoal@32473';
 const encoder = new TextEncoder();
 
-/** A line as an RFC 5424 message. Times have six digits of a second at most there. */
+/** Formats a line as an RFC 5424 message. The timestamp is truncated to microseconds, the most that the format allows. */
 export function syslogMessage(line: ForwardedLine): string {
   const { at, host, group, app, replica, version, container, containerId, stream, text } = line;
   const time = at.replace(/(\.\d{6})\d+Z$/, '$1Z');
@@ -30,17 +30,17 @@ export function syslogMessage(line: ForwardedLine): string {
   return `${head} [${DATA_ID} ${parameters.join(' ')}] ${text}`;
 }
 
-/** A message behind its length in bytes: the octet counting of RFC 6587, 3.4.1 and RFC 5425, 4.3. */
+/** Prefixes a message with its length in bytes (octet counting: RFC 6587, 3.4.1 and RFC 5425, 4.3). */
 export const octetCounted = (message: string): string => `${encoder.encode(message).length} ${message}`;
 
-/** PRINTUSASCII, never empty. */
+/** Converts text to a valid header field: printable ASCII without spaces, and never empty. */
 const header = (text: string, length: number): string => text.replace(/[^!-~]/g, '_').slice(0, length) || '-';
 
 const escaped = (value: string): string => value.replace(/["\\\]]/g, '\\$&');
 
-/** The line that stands for others that were lost. */
+/** Creates the line that reports to the collector how many lines were dropped. */
 export function lossLine(host: string, count: number, at: string): ForwardedLine {
-  const text = `${count} lines of this host were lost: the collector did not take them in time`;
-  const nobody = { group: 'shoal', app: 'log-forward', replica: 0, version: 0, container: 'shoal', containerId: '-' };
-  return { at, host, ...nobody, stream: 'stderr', text };
+  const text = `${count} log lines from this host were dropped because the collector did not accept them in time`;
+  const origin = { group: 'shoal', app: 'log-forward', replica: 0, version: 0, container: 'shoal', containerId: '-' };
+  return { at, host, ...origin, stream: 'stderr', text };
 }

@@ -1,13 +1,14 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { logForwardRecords } from '../records.ts';
 
-/** What the header's value is sealed for. */
+/** Returns the context to which a log forward's encrypted header value is bound. Changing it makes stored values unreadable. */
 export const forwardPurpose = (name: string): string => `log forward ${name}`;
 
-/** Says where logs go; what is left out stays, null takes it away. */
+/** Creates or updates a log forward. An omitted field keeps its value, and null removes it. */
 export function putLogForward(
   command: CommandOf<'log-forward.put'>,
   view: CatalogView,
@@ -16,24 +17,24 @@ export function putLogForward(
   const key = logForwardRecords.key(command.forward);
   const before = view.get(key);
   if (before === undefined && view.list(logForwardRecords.prefix()).length >= logForwardLimits.forwards) {
-    return refuse('conflict', `Logs are forwarded to ${logForwardLimits.forwards} places, the most there may be.`);
+    return refuse('conflict', msg('logs.too-many-forwards', { max: logForwardLimits.forwards }));
   }
   const url = command.url ?? before?.url;
-  if (url === undefined) return fault('/url', 'is missing', 'A new place to forward logs to needs its url.');
+  if (url === undefined) return invalid('/url', msg('logs.field-required'), msg('logs.url-required'));
   if (URL.parse(url)?.hostname === '' || URL.parse(url) === null)
-    return fault('/url', 'names no host', `"${url}" is no address.`);
+    return invalid('/url', msg('logs.field-no-host'), msg('logs.url-invalid', { url }));
   const scope = command.scope ?? before?.scope ?? {};
   if (scope.app !== undefined && scope.group === undefined) {
-    return fault('/scope/group', 'is missing', 'An app is named with its group.');
+    return invalid('/scope/group', msg('logs.field-required'), msg('logs.scope-needs-group'));
   }
   const headerName = next(command.headerName, before?.headerName);
   const sealedHeader = next(command.sealedHeader, before?.sealedHeader);
   if ((headerName === undefined) !== (sealedHeader === undefined)) {
     const pointer = headerName === undefined ? '/headerName' : '/headerValue';
-    return fault(pointer, 'is missing', 'A header has a name and a value: give both, or take both away.');
+    return invalid(pointer, msg('logs.field-required'), msg('logs.header-incomplete'));
   }
   if (headerName !== undefined && !url.startsWith('http')) {
-    return fault('/headerName', 'is for http and https', 'Syslog has no headers.');
+    return invalid('/headerName', msg('logs.field-http-only'), msg('logs.header-with-syslog'));
   }
   const caPem = next(command.caPem, before?.caPem);
   const forward: LogForwardRecord = {
@@ -47,21 +48,21 @@ export function putLogForward(
     updatedAt: timestamp(context),
     updatedBy: context.actorId,
   };
-  const { sealedHeader: _sealed, ...shown } = forward;
-  return { ok: true, writes: [{ key, value: forward }], body: shown, primaryKey: key };
+  const { sealedHeader: _sealed, ...publicFields } = forward;
+  return { ok: true, writes: [{ key, value: forward }], body: publicFields, primaryKey: key };
 }
 
-/** Ends it; what waits on hosts is thrown away. */
+/** Deletes a log forward. Each host then discards the lines that it has not sent yet. */
 export function deleteLogForward(command: CommandOf<'log-forward.delete'>, view: CatalogView): Verdict {
   const key = logForwardRecords.key(command.forward);
   const forward = view.get(key);
-  if (forward === undefined) return refuse('not-found', `Logs are not forwarded to "${command.forward}".`);
-  const { sealedHeader: _sealed, ...shown } = forward;
-  return { ok: true, writes: [{ key, value: undefined }], body: shown, primaryKey: key };
+  if (forward === undefined) return refuse('not-found', msg('logs.forward-not-found', { name: command.forward }));
+  const { sealedHeader: _sealed, ...publicFields } = forward;
+  return { ok: true, writes: [{ key, value: undefined }], body: publicFields, primaryKey: key };
 }
 
 const next = <T>(change: T | null | undefined, before: T | undefined): T | undefined =>
   change === undefined ? before : (change ?? undefined);
 
-const fault = (pointer: string, detail: string, why: string): Verdict =>
-  refuse('invalid-request', why, [{ pointer, detail }]);
+const invalid = (pointer: string, detail: Message, message: Message): Verdict =>
+  refuse('invalid-request', message, [{ pointer, detail }]);

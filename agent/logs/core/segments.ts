@@ -1,22 +1,22 @@
-/** A file of a spool. Numbers grow; lines are counted so that what is dropped can be told. */
+/** One file of a spool. Newer files have higher numbers. Lines are counted so that losses can be reported. */
 export interface Segment {
   readonly number: number;
   sizeBytes: number;
   lines: number;
 }
 
-/** A new file is begun when one is so large. Bytes. */
+/** A new segment is started when the current one reaches this size. */
 export const SEGMENT_BYTES = 1024 * 1024;
 
-/** The files of a spool, oldest first, and how far the oldest was sent. */
+/** Tracks the segments of a spool, oldest first, and how much of the oldest one has been sent. */
 export class Segments {
   readonly #maxBytes: number;
   #all: Segment[];
-  /** Bytes and lines of the oldest that were sent. */
+  /** The bytes and lines of the oldest segment that have been sent. */
   #sentBytes = 0;
   #sentLines = 0;
-  /** The last line that an earlier agent wrote may be half a line: nothing is appended to it. */
-  #isNewestOurs = false;
+  /** A segment from before a restart may end with an incomplete line, so nothing is appended to it. */
+  #canAppendToNewest = false;
 
   constructor(maxBytes: number, found: readonly Segment[]) {
     this.#maxBytes = maxBytes;
@@ -31,23 +31,23 @@ export class Segments {
     return this.#sentBytes;
   }
 
-  /** Bytes that wait. */
+  /** The size of all unsent lines. */
   get waitingBytes(): number {
     return this.#all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) - this.#sentBytes;
   }
 
-  /** Where so many lines are to be appended. */
-  room(): Segment {
+  /** Returns the segment to append to, and starts a new one if needed. */
+  appendTarget(): Segment {
     const newest = this.#all.at(-1);
-    if (newest !== undefined && this.#isNewestOurs && newest.sizeBytes < SEGMENT_BYTES) return newest;
-    this.#isNewestOurs = true;
+    if (newest !== undefined && this.#canAppendToNewest && newest.sizeBytes < SEGMENT_BYTES) return newest;
+    this.#canAppendToNewest = true;
     const segment: Segment = { number: (newest?.number ?? 0) + 1, sizeBytes: 0, lines: 0 };
     this.#all.push(segment);
     return segment;
   }
 
-  /** Takes out the oldest while there is too much. Returns those, with how many of their lines had not been sent. */
-  overflow(): readonly { readonly number: number; readonly lostLines: number }[] {
+  /** Removes the oldest segments until the spool is within its limit. Returns them with their numbers of unsent lines. */
+  dropOverflow(): readonly { readonly number: number; readonly lostLines: number }[] {
     const dropped: { number: number; lostLines: number }[] = [];
     while (this.waitingBytes > this.#maxBytes && this.#all.length > 1) {
       const { number, lines } = this.#all.shift() ?? { number: 0, lines: 0 };
@@ -57,10 +57,10 @@ export class Segments {
     return dropped;
   }
 
-  /** So much of segment `number` is at the collector. Returns its number when all of it is, and it can go. */
-  sent(number: number, bytes: number, lines: number): number | undefined {
+  /** Records that more of a segment was sent. Returns its number if it is now completely sent and its file can be deleted. */
+  markSent(number: number, bytes: number, lines: number): number | undefined {
     const oldest = this.#all[0];
-    // It was dropped while it was on its way.
+    // The segment was dropped while its lines were being sent.
     if (oldest?.number !== number) return undefined;
     this.#sentBytes += bytes;
     this.#sentLines += lines;
@@ -70,7 +70,7 @@ export class Segments {
     return number;
   }
 
-  /** Where an earlier agent was. */
+  /** Restores the send position after a restart. */
   resume(number: number, bytes: number): void {
     if (this.#all[0]?.number === number) this.#sentBytes = Math.min(bytes, this.#all[0].sizeBytes);
   }

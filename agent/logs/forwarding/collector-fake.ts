@@ -1,17 +1,17 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
-import type { Collector, Collectors, CollectorTarget } from './collector.ts';
+import { type Collector, type Collectors, type CollectorTarget, collectorUnavailable } from './collector.ts';
 
-/** Collectors in memory, by their address. */
-export class MemoryCollectors implements Collectors {
+/** In-memory collectors for tests, keyed by URL. */
+export class FakeCollectors implements Collectors {
   readonly lines = new Map<string, ForwardedLine[]>();
-  /** Addresses that take nothing. */
+  /** The URLs of collectors that are down. */
   readonly dead = new Set<string>();
 
   open({ url }: CollectorTarget): Collector {
     return {
       send: async (lines) => {
-        if (this.dead.has(url)) throw new ShoalError('upstream-unavailable', `${url} does not answer.`);
+        if (this.dead.has(url)) throw collectorUnavailable(url, msg('logs.collector-timeout'));
         this.lines.set(url, [...(this.lines.get(url) ?? []), ...lines]);
       },
       close: () => {},

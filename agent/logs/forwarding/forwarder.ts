@@ -1,62 +1,64 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { LogForwardState } from '../../../protocol/schemas/log-forward.ts';
 import { pause } from '../../lib/pause.ts';
 import { type ForwardedLine, lossLine } from '../core/forwarded-line.ts';
 import type { Collector } from './collector.ts';
-import { Spool, type SpoolParts } from './spool.ts';
+import { Spool, type SpoolDeps } from './spool.ts';
 
 const BACKOFF_MS = 1_000;
 const BACKOFF_MAX_MS = 60_000;
-/** Lines that wait longer than a moment. */
+/** The state is `behind` when more than this is waiting to be sent. */
 const BEHIND_BYTES = 1024 * 1024;
-/** How long a loss is the state. Milliseconds. */
-const DROPPED_MS = 600_000;
+/** How long the state stays `dropped` after lines were lost. */
+const DROPPED_STATE_MS = 600_000;
+const DETAIL_LENGTH_MAX = 1_000;
 
-export interface ForwarderParts extends Omit<SpoolParts, 'onLost' | 'onLines'> {
+export interface ForwarderDeps extends Omit<SpoolDeps, 'onLost' | 'onLines'> {
   readonly hostName: string;
-  /** @throws ShoalError when its secret can't be opened */
+  /** Creates the collector's client. @throws ShoalError if the header value cannot be decrypted */
   readonly open: () => Collector;
 }
 
-/** How far this host is with one place. */
+/** The progress of one log forward on this host. */
 export type ForwardProgress = Omit<LogForwardState, 'hostId' | 'hostName'>;
 
-/** Brings lines to one collector, the oldest first, for as long as it takes. */
+/** Sends spooled lines to one collector, oldest first. It retries with exponential backoff until it is stopped. */
 export class Forwarder {
-  readonly #parts: ForwarderParts;
+  readonly #deps: ForwarderDeps;
   readonly #stopped = new AbortController();
   readonly #spool: Promise<Spool>;
-  #known: Spool | undefined;
+  #openedSpool: Spool | undefined;
   #collector: Collector | undefined;
   #wake = () => {};
   #sentLines = 0;
   #droppedLines = 0;
-  #untoldLines = 0;
+  #unreportedLines = 0;
   #droppedAtMs = Number.NEGATIVE_INFINITY;
-  #detail = '';
+  #lastError: Message | undefined;
   readonly #done: Promise<void>;
 
-  constructor(parts: ForwarderParts) {
-    this.#parts = parts;
+  constructor(deps: ForwarderDeps) {
+    this.#deps = deps;
     this.#spool = Spool.open({
-      ...parts,
-      onLost: (lines) => this.#lost(lines),
+      ...deps,
+      onLost: (lines) => this.#onLost(lines),
       onLines: () => this.#wake(),
     });
     this.#done = this.#run();
   }
 
   get progress(): ForwardProgress {
-    const waitingBytes = this.#known?.waitingBytes ?? 0;
-    const hasDropped = this.#parts.clock.monotonicMs() - this.#droppedAtMs < DROPPED_MS;
-    const isBehind = waitingBytes > BEHIND_BYTES || this.#detail !== '';
-    const isUntried = this.#sentLines === 0;
+    const waitingBytes = this.#openedSpool?.waitingBytes ?? 0;
+    const hasDropped = this.#deps.clock.monotonicMs() - this.#droppedAtMs < DROPPED_STATE_MS;
+    const isBehind = waitingBytes > BEHIND_BYTES || this.#lastError !== undefined;
+    const isIdle = this.#sentLines === 0;
     return {
-      state: hasDropped ? 'dropped' : isBehind ? 'behind' : isUntried ? 'idle' : 'connected',
+      state: hasDropped ? 'dropped' : isBehind ? 'behind' : isIdle ? 'idle' : 'connected',
       sentLines: this.#sentLines,
       droppedLines: this.#droppedLines,
       waitingBytes,
-      detail: this.#detail,
+      ...(this.#lastError === undefined ? { detail: '' } : toDetail(this.#lastError, DETAIL_LENGTH_MAX)),
     };
   }
 
@@ -64,7 +66,7 @@ export class Forwarder {
     return (await this.#spool).position(containerId);
   }
 
-  /** Resolves when there is room for more. */
+  /** Adds lines to the spool. Resolves when the spool can accept more. */
   async add(containerId: string, lines: readonly ForwardedLine[]): Promise<void> {
     await (await this.#spool).add(containerId, lines);
   }
@@ -73,41 +75,41 @@ export class Forwarder {
     (await this.#spool).retain(containerIds);
   }
 
-  /** What waits stays on the disk. */
+  /** Stops sending. Unsent lines stay on disk. */
   async stop(): Promise<void> {
     this.#stopped.abort();
     this.#wake();
     this.#collector?.close();
     await this.#done;
-    await this.#known?.flush();
+    await this.#openedSpool?.flush();
   }
 
-  #lost(lines: number): void {
+  #onLost(lines: number): void {
     if (lines === 0) return;
     this.#droppedLines += lines;
-    this.#untoldLines += lines;
-    this.#droppedAtMs = this.#parts.clock.monotonicMs();
+    this.#unreportedLines += lines;
+    this.#droppedAtMs = this.#deps.clock.monotonicMs();
   }
 
   async #run(): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const { signal } = this.#stopped;
     try {
-      this.#known = await this.#spool;
+      this.#openedSpool = await this.#spool;
     } catch (error) {
-      // Its lines stay with the engine until another agent has a disk that works.
-      this.#detail = error instanceof ShoalError ? error.message : 'The disk failed.';
+      // The lines stay in Docker's log until the agent is restarted with a working disk.
+      this.#lastError = error instanceof ShoalError ? error.codedMessage : msg('logs.spool-failed');
       return;
     }
     for (let failures = 0; !signal.aborted; ) {
       try {
-        if (!(await this.#sendSome(this.#known))) await this.#moreLines();
+        if (!(await this.#sendBatch(this.#openedSpool))) await this.#waitForLines();
         failures = 0;
-        this.#detail = '';
+        this.#lastError = undefined;
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
         if (signal.aborted) return;
-        this.#detail = error.message.slice(0, 1_000);
+        this.#lastError = error.codedMessage;
         const waitMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** failures);
         failures = Math.min(failures + 1, 10);
         await pause(clock, waitMs * (0.5 + clock.random() / 2), signal);
@@ -115,22 +117,22 @@ export class Forwarder {
     }
   }
 
-  /** @returns whether there was anything to send */
-  async #sendSome(spool: Spool): Promise<boolean> {
+  /** Sends the next batch. Returns false if there was nothing to send. */
+  async #sendBatch(spool: Spool): Promise<boolean> {
     const batch = await spool.next();
-    const told = this.#untoldLines;
+    const lostLines = this.#unreportedLines;
     if (batch === undefined || this.#stopped.signal.aborted) return false;
     const at = batch.lines[0]?.at ?? '';
-    const loss = told === 0 ? [] : [lossLine(this.#parts.hostName, told, at)];
-    this.#collector ??= this.#parts.open();
+    const loss = lostLines === 0 ? [] : [lossLine(this.#deps.hostName, lostLines, at)];
+    this.#collector ??= this.#deps.open();
     await this.#collector.send([...loss, ...batch.lines], this.#stopped.signal);
-    this.#untoldLines -= told;
+    this.#unreportedLines -= lostLines;
     this.#sentLines += batch.lines.length;
-    await spool.sent(batch);
+    await spool.markSent(batch);
     return true;
   }
 
-  #moreLines(): Promise<void> {
+  #waitForLines(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
       if (this.#stopped.signal.aborted) resolve();

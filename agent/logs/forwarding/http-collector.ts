@@ -1,13 +1,14 @@
 import { Agent as HttpAgent, type IncomingMessage, request } from 'node:http';
 import { Agent as HttpsAgent, request as secureRequest } from 'node:https';
 import { rootCertificates } from 'node:tls';
-import { ShoalError } from '../../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
-import type { Collector, CollectorTarget } from './collector.ts';
+import { type Collector, type CollectorTarget, collectorUnavailable } from './collector.ts';
 
-const REQUEST_MS = 30_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 
-/** JSON lines by POST, over a connection that is kept. */
+/** Sends log lines as newline-delimited JSON in POST requests, over one keep-alive connection. */
 export class HttpCollector implements Collector {
   readonly #target: CollectorTarget;
   readonly #agent: HttpAgent;
@@ -29,7 +30,10 @@ export class HttpCollector implements Collector {
     const { statusCode = 0 } = await this.#post(lines.map((line) => `${JSON.stringify(line)}\n`).join(''), signal);
     if (statusCode >= 200 && statusCode < 300) return;
     const code = statusCode === 401 || statusCode === 403 ? 'upstream-denied' : 'upstream-unavailable';
-    throw new ShoalError(code, `${new URL(this.#target.url).host} answers ${statusCode}`);
+    throw new ShoalError(
+      code,
+      msg('logs.collector-status', { host: new URL(this.#target.url).host, status: statusCode }),
+    );
   }
 
   close(): void {
@@ -40,26 +44,26 @@ export class HttpCollector implements Collector {
     const { url, header } = this.#target;
     const send = url.startsWith('https:') ? secureRequest : request;
     return new Promise((resolve, reject) => {
-      const asked = send(url, {
+      const outgoing = send(url, {
         method: 'POST',
         agent: this.#agent,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(REQUEST_MS)]),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]),
         headers: {
           'content-type': 'application/x-ndjson',
           'content-length': Buffer.byteLength(body),
           ...(header === undefined ? {} : { [header.name]: header.value }),
         },
       });
-      asked.on('error', (error) => {
-        const why = error.name === 'AbortError' || error.name === 'TimeoutError' ? 'it does not answer' : error.message;
-        reject(new ShoalError('upstream-unavailable', `${new URL(url).host}: ${why}`.slice(0, 1_000)));
+      outgoing.on('error', (error) => {
+        const isTimeout = error.name === 'AbortError' || error.name === 'TimeoutError';
+        reject(collectorUnavailable(url, isTimeout ? msg('logs.collector-timeout') : messageOfError(error)));
       });
-      asked.on('response', (answer) => {
-        // Its text says nothing that we use; reading it frees the connection.
-        answer.resume().on('error', () => {});
-        answer.once('close', () => resolve(answer));
+      outgoing.on('response', (response) => {
+        // The body is not used, but it must be read to free the connection.
+        response.resume().on('error', () => {});
+        response.once('close', () => resolve(response));
       });
-      asked.end(body);
+      outgoing.end(body);
     });
   }
 }

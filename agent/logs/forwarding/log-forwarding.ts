@@ -18,14 +18,14 @@ import type { Collector, Collectors } from './collector.ts';
 import { Forwarder, type ForwardProgress } from './forwarder.ts';
 import { Spool } from './spool.ts';
 
-/** Before a log that could not be read is read again. Milliseconds. */
+/** The delay before a log is read again after an error. */
 const RETRY_MS = 5_000;
-/** How often it is looked which containers there are. Milliseconds. */
-const LOOK_MS = 1_000;
-/** How often it is forgotten how far the logs of containers were that are gone. Milliseconds. */
-const FORGET_MS = 3_600_000;
+/** How often the list of containers is checked for changes. */
+const POLL_MS = 1_000;
+/** How often the saved positions of removed containers are deleted. */
+const PRUNE_MS = 3_600_000;
 
-export interface LogForwardingParts {
+export interface LogForwardingDeps {
   readonly catalog: Pick<Catalog, 'list' | 'onChange'>;
   readonly source: Pick<LogSource, 'tail'>;
   readonly collectors: Collectors;
@@ -35,48 +35,48 @@ export interface LogForwardingParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly hostName: string;
-  /** Containers of this host. */
+  /** Returns the containers of this host. */
   readonly containers: () => readonly ContainerState[];
 }
 
-/** A removal waits for what its container wrote last at most so long. Milliseconds. */
-const LAST_MS = 3_000;
+/** The longest time that the removal of a container waits for its last lines to be spooled. */
+const FINISH_TIMEOUT_MS = 3_000;
 
-/** Whose lines they are. */
-type Source = Pick<ContainerState, 'id' | 'name' | 'group' | 'app' | 'replica' | 'version'>;
+/** The container that lines come from. */
+type SourceContainer = Pick<ContainerState, 'id' | 'name' | 'group' | 'app' | 'replica' | 'version'>;
 
-/** A log that is read on. */
+/** A container log that is being followed. */
 interface Tail {
-  readonly ending: AbortController;
+  readonly controller: AbortController;
   readonly ended: Promise<void>;
 }
 
-interface Place {
+interface Destination {
   readonly record: LogForwardRecord;
   readonly forwarder: Forwarder;
 }
 
-/** Forwards the logs of this host's containers. A container's log is read once, whatever number of places it goes to. */
+/** Forwards the logs of this host's containers. Each log is read once, however many destinations it has. */
 export class LogForwarding {
-  readonly #parts: LogForwardingParts;
-  readonly #places = new Map<string, Place>();
+  readonly #deps: LogForwardingDeps;
+  readonly #destinations = new Map<string, Destination>();
   readonly #tails = new Map<string, Tail>();
   readonly #stopped = new AbortController();
   #changing: Promise<void> = Promise.resolve();
   #stopWatching: readonly (() => void)[] = [];
 
-  constructor(parts: LogForwardingParts) {
-    this.#parts = parts;
+  constructor(deps: LogForwardingDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { catalog, clock } = this.#parts;
+    const { catalog, clock } = this.#deps;
     this.#stopWatching = [
       catalog.onChange((keys) => {
         if (keys.some((key) => logForwardRecords.owns(key))) this.#settingsChanged();
       }),
-      clock.every(LOOK_MS, () => this.#look()),
-      clock.every(FORGET_MS, () => this.#forget()),
+      clock.every(POLL_MS, () => this.#syncTails()),
+      clock.every(PRUNE_MS, () => this.#prunePositions()),
     ];
     this.#settingsChanged();
   }
@@ -85,50 +85,48 @@ export class LogForwarding {
     for (const stop of this.#stopWatching) stop();
     this.#stopped.abort();
     await this.#changing;
-    await Promise.all([...this.#places.values()].map(({ forwarder }) => forwarder.stop()));
+    await Promise.all([...this.#destinations.values()].map(({ forwarder }) => forwarder.stop()));
   }
 
-  /** How far each place is, by its name. */
+  /** The progress of each log forward, by name. */
   get progress(): ReadonlyMap<string, ForwardProgress> {
-    return new Map([...this.#places].map(([name, { forwarder }]) => [name, forwarder.progress]));
+    return new Map([...this.#destinations].map(([name, { forwarder }]) => [name, forwarder.progress]));
   }
 
   #settingsChanged(): void {
     this.#changing = this.#changing
-      .then(() => this.#setPlaces())
-      .catch((error: unknown) => this.#parts.log.warn({ error }, 'forwarding of logs could not be set'));
+      .then(() => this.#applySettings())
+      .catch((error: unknown) => this.#deps.log.warn({ error }, 'could not apply the log forwarding settings'));
   }
 
-  async #setPlaces(): Promise<void> {
+  async #applySettings(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
-    const wanted = new Map(
-      this.#parts.catalog.list(logForwardRecords.prefix()).map(({ value }) => [value.name, value]),
-    );
+    const wanted = new Map(this.#deps.catalog.list(logForwardRecords.prefix()).map(({ value }) => [value.name, value]));
     let isChanged = false;
-    for (const [name, { record, forwarder }] of this.#places) {
+    for (const [name, { record, forwarder }] of this.#destinations) {
       if (wanted.get(name)?.updatedAt === record.updatedAt) continue;
-      this.#places.delete(name);
+      this.#destinations.delete(name);
       isChanged = true;
       await forwarder.stop();
-      if (!wanted.has(name)) await Spool.remove({ ...this.#parts, name });
+      if (!wanted.has(name)) await Spool.remove({ ...this.#deps, name });
     }
     for (const record of wanted.values()) {
-      if (this.#places.has(record.name)) continue;
+      if (this.#destinations.has(record.name)) continue;
       isChanged = true;
-      this.#places.set(record.name, { record, forwarder: this.#forwarder(record) });
+      this.#destinations.set(record.name, { record, forwarder: this.#forwarder(record) });
     }
-    // Each log is read from where the furthest back of its places is.
+    // Restart all tails, so that each log is read from the position of the destination that is furthest behind.
     if (isChanged) for (const id of [...this.#tails.keys()]) this.#endTail(id);
-    this.#look();
+    this.#syncTails();
   }
 
   #forwarder(record: LogForwardRecord): Forwarder {
     const maxBytes = logForwardLimits.spoolBytes;
-    return new Forwarder({ ...this.#parts, name: record.name, maxBytes, open: () => this.#open(record) });
+    return new Forwarder({ ...this.#deps, name: record.name, maxBytes, open: () => this.#open(record) });
   }
 
   #open({ name, url, verify, caPem, headerName, sealedHeader }: LogForwardRecord): Collector {
-    const { collectors, cipher } = this.#parts;
+    const { collectors, cipher } = this.#deps;
     const header =
       headerName === undefined || sealedHeader === undefined
         ? {}
@@ -136,101 +134,101 @@ export class LogForwarding {
     return collectors.open({ url, verify, ...(caPem === undefined ? {} : { caPem }), ...header });
   }
 
-  #look(): void {
-    const containers = this.#parts.containers();
+  #syncTails(): void {
+    const containers = this.#deps.containers();
     const present = new Set<string>(containers.map(({ id }) => id));
     for (const id of [...this.#tails.keys()]) if (!present.has(id)) this.#tails.delete(id);
     for (const container of containers) {
-      if (this.#tails.has(container.id) || this.#placesOf(container).length === 0) continue;
-      const ending = new AbortController();
-      const ended = this.#tail(container, AbortSignal.any([ending.signal, this.#stopped.signal]));
-      this.#tails.set(container.id, { ending, ended });
+      if (this.#tails.has(container.id) || this.#destinationsOf(container).length === 0) continue;
+      const controller = new AbortController();
+      const ended = this.#tail(container, AbortSignal.any([controller.signal, this.#stopped.signal]));
+      this.#tails.set(container.id, { controller, ended });
     }
   }
 
-  /** Takes what a container wrote last, before it is removed: one that exits at once is gone between two looks. */
-  async finish(container: Source, engineId: string): Promise<void> {
-    if (this.#placesOf(container).length === 0) return;
-    const { clock, log } = this.#parts;
+  /** Spools a container's last lines before it is removed. Polling alone would miss a container that exits immediately. */
+  async finish(container: SourceContainer, engineId: string): Promise<void> {
+    if (this.#destinationsOf(container).length === 0) return;
+    const { clock, log } = this.#deps;
     const tail = this.#tails.get(container.id);
-    const late = new AbortController();
-    const cancel = clock.after(LAST_MS, () => late.abort());
-    // It stays among the tails until it is gone, so that none is begun anew.
-    this.#tails.set(container.id, { ending: late, ended: Promise.resolve() });
-    tail?.ending.abort();
+    const timeout = new AbortController();
+    const cancel = clock.after(FINISH_TIMEOUT_MS, () => timeout.abort());
+    // Keep an entry until the container is gone, so that polling does not start a new tail for it.
+    this.#tails.set(container.id, { controller: timeout, ended: Promise.resolve() });
+    tail?.controller.abort();
     try {
       await tail?.ended;
-      await this.#pass(container, false, late.signal, engineId);
+      await this.#spoolLog(container, false, timeout.signal, engineId);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ container: container.id, code: error.code }, 'the last lines of a container were not forwarded');
+      log.debug({ container: container.id, code: error.code }, 'could not forward the last lines of a container');
     } finally {
       cancel();
     }
   }
 
-  #forget(): void {
-    const present = new Set<string>(this.#parts.containers().map(({ id }) => id));
-    // A spool that can't be opened is told of by its forwarder.
-    for (const { forwarder } of this.#places.values()) forwarder.retain(present).catch(() => {});
+  #prunePositions(): void {
+    const present = new Set<string>(this.#deps.containers().map(({ id }) => id));
+    // If a spool cannot be opened, its forwarder reports the error.
+    for (const { forwarder } of this.#destinations.values()) forwarder.retain(present).catch(() => {});
   }
 
   #endTail(id: string): void {
-    this.#tails.get(id)?.ending.abort();
+    this.#tails.get(id)?.controller.abort();
     this.#tails.delete(id);
   }
 
-  #placesOf({ group, app }: Pick<Source, 'group' | 'app'>): readonly Place[] {
-    return [...this.#places.values()].filter(
+  #destinationsOf({ group, app }: Pick<SourceContainer, 'group' | 'app'>): readonly Destination[] {
+    return [...this.#destinations.values()].filter(
       ({ record: { scope } }) =>
         (scope.group === undefined || scope.group === group) && (scope.app === undefined || scope.app === app),
     );
   }
 
-  /** Reads on until the container is gone, or other places are set. */
-  async #tail(container: Source, signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#parts;
+  /** Follows a container's log until the container is removed or the destinations change. */
+  async #tail(container: SourceContainer, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
     while (!signal.aborted) {
       try {
-        await this.#pass(container, true, signal);
+        await this.#spoolLog(container, true, signal);
         return;
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
         if (error.code === 'not-found') return;
-        log.debug({ container: container.id, code: error.code }, 'a log to forward could not be read');
+        log.debug({ container: container.id, code: error.code }, 'could not read a log for forwarding');
         await pause(clock, RETRY_MS, signal);
       }
     }
   }
 
-  /** Gives lines on from where each place is. */
-  async #pass(container: Source, follow: boolean, signal: AbortSignal, engineId?: string): Promise<void> {
-    const places = this.#placesOf(container);
-    const positions = await Promise.all(places.map((place) => positionOf(place, container.id)));
+  /** Reads a container's log, and gives each destination the lines after its own position. */
+  async #spoolLog(container: SourceContainer, follow: boolean, signal: AbortSignal, engineId?: string): Promise<void> {
+    const destinations = this.#destinationsOf(container);
+    const positions = await Promise.all(destinations.map((destination) => positionOf(destination, container.id)));
     const after = [...positions].sort()[0] ?? '';
     const request = { containerId: container.id, follow, after };
-    for await (const records of this.#parts.source.tail(request, signal, engineId)) {
+    for await (const records of this.#deps.source.tail(request, signal, engineId)) {
       const lines = records.flatMap((record) => this.#lineOf(container, record) ?? []);
       await Promise.all(
-        places.map(({ forwarder }, index) => {
-          const news = lines.filter(({ at }) => at > (positions[index] ?? ''));
-          return news.length === 0 ? undefined : forwarder.add(container.id, news);
+        destinations.map(({ forwarder }, index) => {
+          const newLines = lines.filter(({ at }) => at > (positions[index] ?? ''));
+          return newLines.length === 0 ? undefined : forwarder.add(container.id, newLines);
         }),
       );
     }
   }
 
-  #lineOf(container: Source, { at, stream, text, isCut }: LogRecord): ForwardedLine | undefined {
+  #lineOf(container: SourceContainer, { at, stream, text, isCut }: LogRecord): ForwardedLine | undefined {
     if (at === undefined || stream === undefined || text === undefined) return undefined;
     const { id: containerId, name, group, app, replica, version } = container;
     return {
-      ...{ at, host: this.#parts.hostName, group, app, replica, version, container: name, containerId, stream, text },
+      ...{ at, host: this.#deps.hostName, group, app, replica, version, container: name, containerId, stream, text },
       ...(isCut === true ? { isCut } : {}),
     };
   }
 }
 
-/** What was written before a place was set is not sent. */
-async function positionOf({ record, forwarder }: Place, containerId: string): Promise<string> {
+/** Returns the timestamp after which lines are forwarded. Lines written before the log forward was set are not sent. */
+async function positionOf({ record, forwarder }: Destination, containerId: string): Promise<string> {
   return (await forwarder.position(containerId)) ?? record.updatedAt.replace('Z', '000000Z');
 }

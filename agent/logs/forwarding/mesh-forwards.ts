@@ -14,14 +14,14 @@ import { forwardPurpose } from '../core/log-forwards.ts';
 import { logForwardRecords } from '../records.ts';
 import type { LogForwarding } from './log-forwarding.ts';
 
-/** Who does not answer by then is named as missing. Milliseconds. */
-const STATE_MS = 1_500;
+/** A host that does not respond within this time is listed as missing. */
+const STATE_TIMEOUT_MS = 1_500;
 const { hostId: _id, hostName: _name, ...progress } = LogForwardState.properties;
 const State = Type.Array(Type.Object({ name: Name, ...progress }), { maxItems: 2 * logForwardLimits.forwards });
 type State = Type.Static<typeof State>;
 const state = Compile(State);
 
-export interface MeshForwardsParts {
+export interface MeshForwardsDeps {
   readonly transport: Transport;
   readonly catalog: Pick<Catalog, 'list'>;
   readonly view: Pick<MeshView, 'hosts'>;
@@ -29,29 +29,29 @@ export interface MeshForwardsParts {
   readonly cipher: Pick<SecretCipher, 'encrypt'>;
 }
 
-/** Where logs go, and how far each host is: hosts are asked when somebody wants to know. */
+/** Lists the log forwards with their progress on each host. Progress is not gossiped, so each request queries the hosts. */
 export class MeshForwards implements ForwardPlatform {
-  readonly #parts: MeshForwardsParts;
+  readonly #deps: MeshForwardsDeps;
 
-  constructor(parts: MeshForwardsParts) {
-    this.#parts = parts;
-    parts.transport.handle('forward.state', async () => encodeJson(stateOf(parts.own)));
+  constructor(deps: MeshForwardsDeps) {
+    this.#deps = deps;
+    deps.transport.handle('forward.state', async () => encodeJson(stateOf(deps.own)));
   }
 
   async list(): Promise<readonly LogForward[]> {
-    const { catalog, view } = this.#parts;
+    const { catalog, view } = this.#deps;
     const records = catalog.list(logForwardRecords.prefix()).map(({ value }) => value);
     if (records.length === 0) return [];
     const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => ({
       hostName,
       states: await this.#stateOf(hostId),
     }));
-    return records.map(({ sealedHeader, ...shown }) => ({
-      ...shown,
+    return records.map(({ sealedHeader, ...record }) => ({
+      ...record,
       hasSecret: sealedHeader !== undefined,
       hosts: responses
         .flatMap(({ hostId, response: { hostName, states } }) =>
-          states.flatMap(({ name, ...rest }) => (name === shown.name ? [{ hostId, hostName, ...rest }] : [])),
+          states.flatMap(({ name, ...rest }) => (name === record.name ? [{ hostId, hostName, ...rest }] : [])),
         )
         .sort((a, b) => (a.hostName < b.hostName ? -1 : 1)),
       missing: [...missing],
@@ -59,17 +59,17 @@ export class MeshForwards implements ForwardPlatform {
   }
 
   names(): readonly string[] {
-    return this.#parts.catalog.list(logForwardRecords.prefix()).map(({ value }) => value.name);
+    return this.#deps.catalog.list(logForwardRecords.prefix()).map(({ value }) => value.name);
   }
 
   encrypt(headerValue: string, name: string): string {
-    return this.#parts.cipher.encrypt(headerValue, forwardPurpose(name));
+    return this.#deps.cipher.encrypt(headerValue, forwardPurpose(name));
   }
 
   async #stateOf(hostId: HostId): Promise<State> {
-    const { transport, own } = this.#parts;
+    const { transport, own } = this.#deps;
     if (hostId === transport.hostId) return stateOf(own);
-    const body = await transport.call(hostId, 'forward.state', encodeJson({}), { timeoutMs: STATE_MS });
+    const body = await transport.call(hostId, 'forward.state', encodeJson({}), { timeoutMs: STATE_TIMEOUT_MS });
     return decodeJson<State>(body, (value) => state.Check(value), 'state of log forwards');
   }
 }

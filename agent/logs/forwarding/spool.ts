@@ -5,21 +5,21 @@ import type { Store } from '../../mesh/store.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
 import { SEGMENT_BYTES, type Segment, Segments } from '../core/segments.ts';
 
-/** Lines are on the disk so soon. Milliseconds. */
+/** The longest time that lines are buffered in memory before they are written to disk. */
 const FLUSH_MS = 500;
 const FLUSH_BYTES = 256 * 1024;
-/** What is sent at once. */
+/** The most that is sent to the collector in one batch. */
 const BATCH_BYTES = 256 * 1024;
 const BATCH_LINES = 1_000;
 
-/** How far a place has come, on disk: what was sent, and which lines of each container are in the spool. */
-interface Mark {
+/** The saved progress of a spool: the send position, and the timestamp of each container's last spooled line. */
+interface Checkpoint {
   readonly segment: number;
   readonly bytes: number;
   readonly containers: Readonly<Record<string, string>>;
 }
 
-/** Lines to send, and where they are in the spool. */
+/** Lines to send, with their location in the spool. */
 export interface Batch {
   readonly lines: readonly ForwardedLine[];
   readonly segment: number;
@@ -27,21 +27,24 @@ export interface Batch {
   readonly count: number;
 }
 
-export interface SpoolParts {
+export interface SpoolDeps {
   readonly name: string;
   readonly folder: Folder;
   readonly store: Store;
   readonly clock: Clock;
   readonly maxBytes: number;
-  /** So many lines went because there were too many. */
+  /** Called with the number of lines that were dropped because the spool was full or the disk failed. */
   readonly onLost: (lines: number) => void;
-  /** There is something to send. */
+  /** Called when there are new lines to send. */
   readonly onLines: () => void;
 }
 
-/** Lines of this host that wait for a collector, on disk: bounded, the oldest go. A crash may repeat lines of its last second. */
+/**
+ * Queues this host's unsent lines for one collector on disk. When it is full, the oldest lines are dropped.
+ * After a crash, the lines of the last second may be sent twice.
+ */
 export class Spool {
-  readonly #parts: SpoolParts;
+  readonly #deps: SpoolDeps;
   readonly #written = new Map<string, string>();
   #segments: Segments;
   #text: string[] = [];
@@ -50,28 +53,28 @@ export class Spool {
   #cancelFlush: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(parts: SpoolParts, found: readonly Segment[]) {
-    this.#parts = parts;
-    this.#segments = new Segments(parts.maxBytes, found);
+  private constructor(deps: SpoolDeps, found: readonly Segment[]) {
+    this.#deps = deps;
+    this.#segments = new Segments(deps.maxBytes, found);
   }
 
-  static async open(parts: SpoolParts): Promise<Spool> {
-    const { folder, store, name } = parts;
+  static async open(deps: SpoolDeps): Promise<Spool> {
+    const { folder, store, name } = deps;
     const found: Segment[] = [];
     for (const file of await folder.list()) {
       const number = numberOf(name, file.name);
       if (number !== undefined)
-        found.push({ number, sizeBytes: file.sizeBytes, lines: await linesOf(folder, file.name) });
+        found.push({ number, sizeBytes: file.sizeBytes, lines: await countLines(folder, file.name) });
     }
-    const spool = new Spool(parts, found);
-    const mark = readMark(await store.get(keyOf(name)));
-    spool.#segments.resume(mark.segment, mark.bytes);
-    for (const [id, at] of Object.entries(mark.containers)) spool.#written.set(id, at);
+    const spool = new Spool(deps, found);
+    const checkpoint = readCheckpoint(await store.get(keyOf(name)));
+    spool.#segments.resume(checkpoint.segment, checkpoint.bytes);
+    for (const [id, at] of Object.entries(checkpoint.containers)) spool.#written.set(id, at);
     return spool;
   }
 
-  /** Forgets all of a place that logs go to no more. */
-  static async remove({ name, folder, store }: Pick<SpoolParts, 'name' | 'folder' | 'store'>): Promise<void> {
+  /** Deletes the files and the checkpoint of a log forward that no longer exists. */
+  static async remove({ name, folder, store }: Pick<SpoolDeps, 'name' | 'folder' | 'store'>): Promise<void> {
     for (const file of await folder.list()) if (numberOf(name, file.name) !== undefined) await folder.remove(file.name);
     await store.write([{ type: 'del', key: keyOf(name) }]);
   }
@@ -80,17 +83,17 @@ export class Spool {
     return this.#segments.waitingBytes + this.#chars;
   }
 
-  /** The newest line of a container that is in the spool, or was. */
+  /** Returns the timestamp of the last line of a container that was added to the spool. */
   position(containerId: string): string | undefined {
     return this.#positions.get(containerId) ?? this.#written.get(containerId);
   }
 
-  /** Forgets where containers were that are gone. */
+  /** Deletes the positions of all containers except the given ones. */
   retain(containerIds: ReadonlySet<string>): void {
     for (const id of this.#written.keys()) if (!containerIds.has(id)) this.#written.delete(id);
   }
 
-  /** Resolves when there is room for more. */
+  /** Adds lines. Resolves when the spool can accept more. */
   async add(containerId: string, lines: readonly ForwardedLine[]): Promise<void> {
     for (const line of lines) {
       const text = `${JSON.stringify(line)}\n`;
@@ -100,31 +103,31 @@ export class Spool {
     const last = lines.at(-1);
     if (last !== undefined) this.#positions.set(containerId, last.at);
     if (this.#chars >= FLUSH_BYTES) await this.flush();
-    else this.#cancelFlush ??= this.#parts.clock.after(FLUSH_MS, () => void this.flush());
+    else this.#cancelFlush ??= this.#deps.clock.after(FLUSH_MS, () => void this.flush());
   }
 
-  /** The oldest lines that were not sent; undefined when there are none. */
+  /** Returns the oldest unsent lines, or undefined if there are none. */
   async next(): Promise<Batch | undefined> {
     for (;;) {
       const oldest = this.#segments.oldest;
       if (oldest === undefined || this.#segments.waitingBytes === 0) return undefined;
-      const { folder, name } = this.#parts;
+      const { folder, name } = this.#deps;
       const bytes = await folder.read(fileOf(name, oldest.number), this.#segments.sentBytes, BATCH_BYTES);
       const batch = batchOf(oldest.number, bytes);
       if (batch.lines.length > 0) return batch;
-      // Nothing in it is a line: the rest of what a crash left.
-      await this.sent({ ...batch, bytes: oldest.sizeBytes });
+      // The rest of the segment has no valid line, which happens after a crash. Skip it.
+      await this.markSent({ ...batch, bytes: oldest.sizeBytes });
     }
   }
 
-  async sent({ segment, bytes, count }: Batch): Promise<void> {
-    const { folder, name } = this.#parts;
-    const done = this.#segments.sent(segment, bytes, count);
+  async markSent({ segment, bytes, count }: Batch): Promise<void> {
+    const { folder, name } = this.#deps;
+    const done = this.#segments.markSent(segment, bytes, count);
     if (done !== undefined) await folder.remove(fileOf(name, done));
-    await this.#mark();
+    await this.#saveCheckpoint();
   }
 
-  /** One write at a time, in order. */
+  /** Writes the buffered lines to disk. Writes run one at a time, in order. */
   flush(): Promise<void> {
     this.#cancelFlush?.();
     this.#cancelFlush = undefined;
@@ -137,31 +140,31 @@ export class Spool {
   async #write(bytes: Buffer, count: number, positions: ReadonlyMap<string, string>): Promise<void> {
     for (const [id, at] of positions) this.#written.set(id, at);
     if (count === 0) return;
-    const { folder, name, onLost, onLines } = this.#parts;
+    const { folder, name, onLost, onLines } = this.#deps;
     try {
-      const segment = this.#segments.room();
+      const segment = this.#segments.appendTarget();
       await folder.append(fileOf(name, segment.number), bytes);
       segment.sizeBytes += bytes.length;
       segment.lines += count;
-      for (const { number, lostLines } of this.#segments.overflow()) {
+      for (const { number, lostLines } of this.#segments.dropOverflow()) {
         onLost(lostLines);
         await folder.remove(fileOf(name, number));
       }
-      await this.#mark();
+      await this.#saveCheckpoint();
     } catch {
-      // A disk that takes nothing: these lines can't wait.
+      // The disk is full or has failed, so these lines are lost.
       onLost(count);
     }
     onLines();
   }
 
-  async #mark(): Promise<void> {
-    const mark: Mark = {
+  async #saveCheckpoint(): Promise<void> {
+    const checkpoint: Checkpoint = {
       segment: this.#segments.oldest?.number ?? 0,
       bytes: this.#segments.sentBytes,
       containers: Object.fromEntries(this.#written),
     };
-    await this.#parts.store.write([{ type: 'put', key: keyOf(this.#parts.name), value: encodeJson(mark) }]);
+    await this.#deps.store.write([{ type: 'put', key: keyOf(this.#deps.name), value: encodeJson(checkpoint) }]);
   }
 }
 
@@ -169,11 +172,11 @@ const keyOf = (name: string): string => `forward/${name}`;
 const fileOf = (name: string, number: number): string => `${name}.${String(number).padStart(9, '0')}.ndjson`;
 
 function numberOf(name: string, file: string): number | undefined {
-  const [of, number, ending] = file.split('.');
-  return of === name && ending === 'ndjson' && /^\d{9}$/.test(number ?? '') ? Number(number) : undefined;
+  const [owner, number, extension] = file.split('.');
+  return owner === name && extension === 'ndjson' && /^\d{9}$/.test(number ?? '') ? Number(number) : undefined;
 }
 
-async function linesOf(folder: Folder, file: string): Promise<number> {
+async function countLines(folder: Folder, file: string): Promise<number> {
   let lines = 0;
   for (let at = 0; ; at += SEGMENT_BYTES) {
     const bytes = await folder.read(file, at, SEGMENT_BYTES);
@@ -182,7 +185,7 @@ async function linesOf(folder: Folder, file: string): Promise<number> {
   }
 }
 
-/** Whole lines only, as many as may go at once. What is no line is passed over. */
+/** Parses up to one batch of complete lines. Invalid lines are skipped. */
 function batchOf(segment: number, bytes: Uint8Array): Batch {
   const lines: ForwardedLine[] = [];
   let [at, count] = [0, 0];
@@ -196,7 +199,7 @@ function batchOf(segment: number, bytes: Uint8Array): Batch {
   return { lines, segment, bytes: at, count };
 }
 
-/** Our own file: what parses is a line. */
+/** Only the agent writes spool files, so valid JSON needs no further validation. */
 function parseLine(text: string): ForwardedLine | undefined {
   try {
     return JSON.parse(text) as ForwardedLine;
@@ -205,11 +208,11 @@ function parseLine(text: string): ForwardedLine | undefined {
   }
 }
 
-function readMark(bytes: Uint8Array | undefined): Mark {
-  const none: Mark = { segment: 0, bytes: 0, containers: {} };
+function readCheckpoint(bytes: Uint8Array | undefined): Checkpoint {
+  const none: Checkpoint = { segment: 0, bytes: 0, containers: {} };
   if (bytes === undefined) return none;
   try {
-    return decodeJson<Mark>(bytes, (value) => typeof value === 'object' && value !== null, 'mark');
+    return decodeJson<Checkpoint>(bytes, (value) => typeof value === 'object' && value !== null, 'spool checkpoint');
   } catch {
     return none;
   }

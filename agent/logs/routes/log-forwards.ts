@@ -1,9 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { LogForward, LogForwardChange } from '../../../protocol/schemas/log-forward.ts';
 import { may } from '../../access/core/access.ts';
-import { actorOf, noSuch, run } from '../../http/command.ts';
+import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
@@ -13,7 +15,7 @@ import type { LogsPlatform } from '../api.ts';
 const params = Type.Object({ forward: Name });
 const tags = ['logs'];
 
-/** Where logs go. A header's value goes in and never out. */
+/** Registers the routes that manage log forwards. A header's value can be set, but is never returned. */
 export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
   const { platform } = context;
 
@@ -24,14 +26,14 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
       schema: {
         operationId: 'listLogForwards',
         description:
-          'Places that logs are forwarded to, and how far each host is. Hosts that do not answer within 1.5 s are named.',
+          'Lists the log forwards with their progress on each host. Hosts that do not respond within 1.5 s are listed in `missing`.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(LogForward) }),
       },
     },
     async (request) => {
-      const all = (await platform.forwards.list()).map((forward) => shownTo(request, forward));
+      const all = (await platform.forwards.list()).map((forward) => redactFor(request, forward));
       return pageOfItems(all, ({ name }) => name, request.query);
     },
   );
@@ -45,8 +47,8 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
     async (request) => {
       const { forward } = request.params;
       const found = await find(context, forward);
-      if (found === undefined) throw noSuch(`log forward "${forward}"`);
-      return shownTo(request, found);
+      if (found === undefined) throw new ShoalError('not-found', msg('logs.forward-not-found', { name: forward }));
+      return redactFor(request, found);
     },
   );
 
@@ -57,8 +59,8 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
       schema: {
         operationId: 'putLogForward',
         description:
-          'Each host forwards what its containers write from then on. What waits for a collector survives on disk, at most 64 MiB a host; ' +
-          'then the oldest lines go, and a line tells the collector how many. The value of the header is sealed before it is stored.',
+          'Creates or updates a log forward. Each host forwards the lines that its containers write from now on, and queues up to 64 MiB ' +
+          'of unsent lines on disk. Above that, it drops the oldest lines and reports their number to the collector. The header value is stored encrypted.',
         tags,
         params,
         body: ref(LogForwardChange),
@@ -85,7 +87,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
       config: requires('log-forward.delete', 'mesh'),
       schema: {
         operationId: 'deleteLogForward',
-        description: 'What waits for the collector is thrown away.',
+        description: 'Deletes a log forward. Lines that have not been sent yet are discarded.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),
@@ -104,8 +106,8 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
 const find = async ({ platform }: RouteContext<LogsPlatform>, wanted: string) =>
   (await platform.forwards.list()).find(({ name }) => name === wanted);
 
-/** A collector's address may have a secret in its path or query: whoever can't change it sees where it leads only. */
-function shownTo(request: FastifyRequest, forward: LogForward): LogForward {
+/** The path or query of a collector's URL may contain a secret. Users who cannot edit the log forward see only the scheme and host. */
+function redactFor(request: FastifyRequest, forward: LogForward): LogForward {
   if (may(actorOf(request), 'log-forward.put', { type: 'mesh' }).ok) return forward;
   const url = URL.parse(forward.url);
   return { ...forward, url: url === null ? '' : `${url.protocol}//${url.host}` };

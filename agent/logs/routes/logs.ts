@@ -2,21 +2,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schemas/logs.ts';
 import { parseDuration } from '../../../protocol/units.ts';
-import { noSuch } from '../../http/command.ts';
 import { eventText, HEARTBEAT_MS } from '../../http/event-stream.ts';
 import { requires } from '../../http/permission.ts';
 import { resolveTime } from '../../http/resolve-time.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { containerParams, eventStream, query, ref, responses } from '../../http/schemas.ts';
-import type { LogsPlatform } from '../api.ts';
+import type { LogsPlatform, LogTarget } from '../api.ts';
+import type { LogOptions } from '../log-reader.ts';
 
 const tags = ['logs'];
 const description =
-  'Lines oldest first, one JSON object a line. With `follow=true` server-sent events `line` and `missing`, which go on with what is ' +
-  'written; `end` when nothing more can come. A client that reads slowly slows the reading of the log, and loses nothing.';
+  'Returns log lines as newline-delimited JSON, oldest first. With `follow=true`, streams the server-sent events `line` and `missing` ' +
+  'as new lines are written, and `end` when no more can follow. A slow client slows the stream down and loses no lines.';
 const response = responses({
   200: {
     description: 'The log',
@@ -48,7 +49,8 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         return sendPrevious(context, reply, { container: request.params.container }, request.query);
       }
       const container = platform.container(request.params.container);
-      if (container === undefined) throw noSuch(`container "${request.params.container}"`);
+      if (container === undefined)
+        throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
       return send(context, reply, { container: container.id }, request.query);
     },
   );
@@ -59,7 +61,7 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'readAppLogs',
-        description: `${description} All containers of the app, merged by time; those of lost hosts are named as missing.`,
+        description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing.`,
         tags,
         params: Type.Object({ group: Name, app: Name }),
         querystring: query({ ...logQuery, replica: Type.Optional(Type.Integer({ minimum: 0, maximum: 1_000_000 })) }),
@@ -69,54 +71,58 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
     (request, reply) => {
       const { group, app: name } = request.params;
       if (request.query.previous === 'true') {
-        const { replica, ...wanted } = request.query;
+        const { replica, ...params } = request.query;
         return sendPrevious(
           context,
           reply,
           { group, app: name, ...(replica === undefined ? {} : { replica }) },
-          wanted,
+          params,
         );
       }
-      if (platform.app(group, name) === undefined) throw noSuch(`app "${group}/${name}"`);
-      const { replica, ...wanted } = request.query;
-      return send(context, reply, { group, app: name, ...(replica === undefined ? {} : { replica }) }, wanted);
+      if (platform.app(group, name) === undefined)
+        throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${group}/${name}` }));
+      const { replica, ...params } = request.query;
+      return send(context, reply, { group, app: name, ...(replica === undefined ? {} : { replica }) }, params);
     },
   );
 };
 
 type LogsQuery = Type.Static<ReturnType<typeof query<typeof logQuery>>>;
-type LogsOf = Parameters<LogsPlatform['logs']>[0];
-type LogWish = Parameters<LogsPlatform['logs']>[1];
 
-function send({ platform, streams }: RouteContext<LogsPlatform>, reply: FastifyReply, of: LogsOf, asked: LogsQuery) {
-  const wish = wishOf(asked, reply);
-  const read = (signal: AbortSignal) => platform.logs(of, wish, signal);
-  return wish.follow
+function send(
+  { platform, streams }: RouteContext<LogsPlatform>,
+  reply: FastifyReply,
+  target: LogTarget,
+  params: LogsQuery,
+) {
+  const options = optionsOf(params, reply);
+  const read = (signal: AbortSignal) => platform.logs(target, options, signal);
+  return options.follow
     ? streams.sendText(reply, 'text/event-stream', (signal) => asEvents(read(signal), signal))
     : streams.sendText(reply, 'application/x-ndjson', (signal) => asLines(read(signal)));
 }
 
-/** Those who keep it are asked first, so that nothing kept is a problem document. */
+/** Queries the hosts before the response starts, so that a problem document can be returned if none has the logs. */
 async function sendPrevious(
   { platform, streams }: RouteContext<LogsPlatform>,
   reply: FastifyReply,
-  of: LogsOf,
-  asked: LogsQuery,
+  target: LogTarget,
+  params: LogsQuery,
 ) {
-  if (asked.follow === 'true') {
-    throw new ShoalError('invalid-request', 'Removed containers write nothing more: leave `follow` out.', {
-      fieldErrors: [{ pointer: '/follow', detail: 'does not go with previous' }],
+  if (params.follow === 'true') {
+    throw new ShoalError('invalid-request', msg('logs.follow-with-previous'), {
+      fieldErrors: [{ pointer: '/follow', detail: msg('logs.field-not-with-previous') }],
     });
   }
-  const gone = new AbortController();
-  const entries = await platform.previousLogs(of, wishOf(asked, reply), gone.signal);
+  const disconnected = new AbortController();
+  const entries = await platform.previousLogs(target, optionsOf(params, reply), disconnected.signal);
   return streams.sendText(reply, 'application/x-ndjson', (signal) => {
-    signal.addEventListener('abort', () => gone.abort(), { once: true });
+    signal.addEventListener('abort', () => disconnected.abort(), { once: true });
     return asLines(entries);
   });
 }
 
-function wishOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { request }: FastifyReply): LogWish {
+function optionsOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { request }: FastifyReply): LogOptions {
   const nowMs = Date.now();
   const agoMs = parseDuration(since ?? '');
   return {
@@ -135,15 +141,15 @@ async function* asLines(batches: AsyncIterable<readonly LogEntry[]>): AsyncGener
   }
 }
 
-/** Comments in between show the client and its proxies that the stream lives. */
+/** Formats entries as server-sent events. Heartbeat comments keep the client and proxies from closing an idle stream. */
 async function* asEvents(batches: AsyncIterable<readonly LogEntry[]>, signal: AbortSignal): AsyncGenerator<string> {
   const iterator = batches[Symbol.asyncIterator]();
   yield ': begin\n\n';
   let next = iterator.next();
   while (!signal.aborted) {
     const waiting = new AbortController();
-    const quiet = sleep(HEARTBEAT_MS, undefined, { signal: AbortSignal.any([signal, waiting.signal]) }).catch(() => {});
-    const result = await Promise.race([next, quiet]);
+    const idle = sleep(HEARTBEAT_MS, undefined, { signal: AbortSignal.any([signal, waiting.signal]) }).catch(() => {});
+    const result = await Promise.race([next, idle]);
     waiting.abort();
     if (result === undefined) {
       yield ': still here\n\n';

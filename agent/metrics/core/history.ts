@@ -1,4 +1,4 @@
-/** One moment of usage in numbers, in the order of {@link usageFields}. */
+/** The usage at one point in time, in the order of {@link usageFields}. */
 export type UsageSample = readonly [number, number, number, number, number, number];
 
 export const usageFields = [
@@ -17,14 +17,14 @@ const usageSteps = [
   { stepMs: 300_000, points: 288 },
 ] as const;
 
-/** Columns of a history, oldest first. */
+/** A history in columns, oldest first. `values` has one column per usage field. */
 export interface UsageColumns {
   readonly stepMs: number;
   readonly atMs: number[];
   readonly values: readonly number[][];
 }
 
-/** A day of samples at falling resolution, in about 18 KiB. A coarser point is the mean of what fell into its step. */
+/** Keeps one day of samples in about 18 KiB, at lower resolution for older data. Each point is the mean of the samples in its step. */
 export class History {
   readonly #rings = usageSteps.map(({ stepMs, points }) => new Ring(stepMs, points));
 
@@ -32,19 +32,19 @@ export class History {
     for (const ring of this.#rings) ring.add(atMs, sample);
   }
 
-  /** @param stepMs of its resolutions; absent: the finest that goes back to `sinceMs` */
+  /** Returns the points since `sinceMs`. @param stepMs the resolution. Default: the finest one that reaches back to `sinceMs`. */
   columns(sinceMs: number, nowMs: number, stepMs?: number): UsageColumns {
     const fitting = this.#rings.find((ring) =>
-      // A step more: a question about the last ten minutes takes a moment to get here.
+      // Allow one extra step, because a request for exactly the last ten minutes takes a moment to arrive.
       stepMs === undefined ? nowMs - sinceMs <= ring.spanMs + ring.stepMs : ring.stepMs === stepMs,
     );
     const ring = fitting ?? this.#rings.at(-1);
-    if (ring === undefined) throw new Error('a history has rings');
+    if (ring === undefined) throw new Error('a history must have at least one ring');
     return ring.columns(sinceMs);
   }
 }
 
-/** The newest points of one resolution. Single floats: seven digits are more than a chart shows. */
+/** A ring buffer of points at one resolution. Values are 32-bit floats, which is precise enough for a chart. */
 class Ring {
   readonly stepMs: number;
   readonly #points: number;
@@ -67,7 +67,7 @@ class Ring {
   add(atMs: number, sample: UsageSample): void {
     const slot = Math.floor(atMs / this.stepMs);
     const at = slot % this.#points;
-    // A clock that was set back must not write over what is newer in the same place for long: the newer write wins.
+    // The position holds another time slot. The latest write always replaces it, even if the clock was set back.
     if (this.#slots[at] !== slot) {
       this.#slots[at] = slot;
       this.#counts[at] = 0;
@@ -75,9 +75,9 @@ class Ring {
     const count = (this.#counts[at] ?? 0) + 1;
     this.#counts[at] = count;
     sample.forEach((value, field) => {
-      const place = at * usageFields.length + field;
-      const before = count === 1 ? 0 : (this.#values[place] ?? 0);
-      this.#values[place] = before + (value - before) / count;
+      const index = at * usageFields.length + field;
+      const before = count === 1 ? 0 : (this.#values[index] ?? 0);
+      this.#values[index] = before + (value - before) / count;
     });
   }
 

@@ -1,6 +1,6 @@
 import type { UsageSample } from './history.ts';
 
-/** Totals since something began, and what it holds now. */
+/** Cumulative usage counters, and the current memory usage. */
 export interface Counters {
   readonly cpuMicros: number;
   readonly memoryBytes: number;
@@ -10,7 +10,7 @@ export interface Counters {
   readonly writtenBytes: number;
 }
 
-/** Means between two looks. A counter that went back began anew: what it shows came since then. */
+/** Returns the mean rates between two readings. A counter that decreased was reset, so its whole value counts as the increase. */
 export function sampleOf(before: Counters, now: Counters, elapsedMs: number): UsageSample {
   const perS = (field: keyof Counters): number => {
     const grown = now[field] >= before[field] ? now[field] - before[field] : now[field];

@@ -1,11 +1,11 @@
 /*
- * Texts of the kernel's files (proc(5), cgroups(7), Documentation/admin-guide/cgroup-v1 and cgroup-v2.rst) as numbers. What is missing
- * counts as nothing: kernels differ in what they offer.
+ * Parsers for the kernel's usage files. See proc(5), cgroups(7), and cgroup-v1 and cgroup-v2.rst in Documentation/admin-guide.
+ * A missing value counts as 0, because kernels differ in what they report.
  */
 
 const SECTOR_BYTES = 512;
 
-/** Directories of a process's cgroups below /sys/fs/cgroup, by controller; the unified hierarchy is ``. From /proc/PID/cgroup. */
+/** Parses /proc/PID/cgroup into directories below /sys/fs/cgroup, by controller. The unified hierarchy has the empty key. */
 export function cgroupDirectories(text: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const line of text.split('\n')) {
@@ -17,14 +17,14 @@ export function cgroupDirectories(text: string): ReadonlyMap<string, string> {
   return found;
 }
 
-/** A line `KEY N` of a flat keyed file. */
+/** Returns the number in the line `KEY N` of a flat keyed file. */
 export function keyed(text: string, key: string): number {
   return numberOf(new RegExp(`^${key}:?\\s+(\\d+)`, 'm').exec(text)?.[1]);
 }
 
 export const numberOf = (text: string | undefined): number => (text === undefined ? 0 : Number(text.trim()) || 0);
 
-/** Received and sent bytes of all interfaces that count. From /proc/PID/net/dev. */
+/** Sums the received and sent bytes of the selected interfaces in /proc/PID/net/dev. */
 export function networkBytes(
   text: string,
   isCounted = (name: string) => name !== 'lo',
@@ -40,17 +40,17 @@ export function networkBytes(
   return { receivedBytes, sentBytes };
 }
 
-/** Sums of `blkio.throttle.io_service_bytes`: lines `8:0 Read 4096`. */
+/** Sums the bytes in `blkio.throttle.io_service_bytes`, whose lines look like `8:0 Read 4096`. */
 export function blkioBytes(text: string): { readonly readBytes: number; readonly writtenBytes: number } {
   return { readBytes: sum(text, /^\S+ Read (\d+)$/gm), writtenBytes: sum(text, /^\S+ Write (\d+)$/gm) };
 }
 
-/** Sums of `io.stat`: lines `8:0 rbytes=1 wbytes=2 ...`. */
+/** Sums the bytes in `io.stat`, whose lines look like `8:0 rbytes=1 wbytes=2 ...`. */
 export function ioStatBytes(text: string): { readonly readBytes: number; readonly writtenBytes: number } {
   return { readBytes: sum(text, /\brbytes=(\d+)/g), writtenBytes: sum(text, /\bwbytes=(\d+)/g) };
 }
 
-/** Of whole disks: partitions would count twice. From /proc/diskstats. */
+/** Sums the bytes of whole disks in /proc/diskstats. Partitions are skipped, because they would be counted twice. */
 export function diskBytes(text: string): { readonly readBytes: number; readonly writtenBytes: number } {
   let [readBytes, writtenBytes] = [0, 0];
   for (const line of text.split('\n')) {
@@ -62,7 +62,7 @@ export function diskBytes(text: string): { readonly readBytes: number; readonly 
   return { readBytes, writtenBytes };
 }
 
-/** Time that all cores were busy, in ticks of 10 ms. From /proc/stat. */
+/** Returns the total busy time of all cores from /proc/stat, in ticks of 10 ms. */
 export function busyTicks(text: string): number {
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0, steal = 0] = (/^cpu\s+(.*)$/m.exec(text)?.[1] ?? '')
     .split(/\s+/)

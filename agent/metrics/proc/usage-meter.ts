@@ -18,7 +18,7 @@ const MICROS_PER_TICK = 10_000;
 const NANOS_PER_MICRO = 1_000;
 const KiB = 1024;
 
-/** Reads the kernel's own files: no call of the engine, which would cost it a millisecond for each container. */
+/** Creates a meter that reads /proc and cgroup files directly. Querying Docker would cost it a millisecond per container. */
 export const createUsageMeter = (): UsageMeter => ({ host, container });
 
 async function host(): Promise<UsageCounters> {
@@ -26,32 +26,32 @@ async function host(): Promise<UsageCounters> {
   return {
     cpuMicros: busyTicks(read('/proc/stat')) * MICROS_PER_TICK,
     memoryBytes: Math.max(0, keyed(memory, 'MemTotal') - keyed(memory, 'MemAvailable')) * KiB,
-    ...networkBytes(read('/proc/net/dev'), leadsOut()),
+    ...networkBytes(read('/proc/net/dev'), externalInterfaces()),
     ...diskBytes(read('/proc/diskstats')),
   };
 }
 
-/** Which interfaces lead out of the machine: bridges, and the ends of containers' cables, carry the same bytes once more. */
-function leadsOut(): (name: string) => boolean {
+/** Returns a filter for external interfaces. Bridges and veth pairs are excluded, because they would count the same traffic again. */
+function externalInterfaces(): (name: string) => boolean {
   const devices = new Set(readdirSync(INTERFACES).filter((name) => existsSync(`${INTERFACES}/${name}/device`)));
   return (name) => (devices.size === 0 ? !/^(lo$|docker|br-|veth)/.test(name) : devices.has(name));
 }
 
 async function container(pid: number): Promise<UsageCounters | undefined> {
-  await nextTurn(); // many containers hold nobody up
+  await nextTurn(); // Yield, so that reading many containers does not block the event loop.
   const cgroups = read(`/proc/${pid}/cgroup`);
   if (cgroups === '') return undefined;
   const directories = cgroupDirectories(cgroups);
   const unified = directories.get('');
   const isUnified = !directories.has('memory') && unified !== undefined;
-  const use = isUnified ? fromUnified(`${CGROUPS}${unified}`) : fromControllers(directories);
-  return { ...use, ...networkBytes(read(`/proc/${pid}/net/dev`)) };
+  const usage = isUnified ? fromUnified(`${CGROUPS}${unified}`) : fromControllers(directories);
+  return { ...usage, ...networkBytes(read(`/proc/${pid}/net/dev`)) };
 }
 
-type Use = Omit<UsageCounters, 'receivedBytes' | 'sentBytes'>;
+type CgroupUsage = Omit<UsageCounters, 'receivedBytes' | 'sentBytes'>;
 
-/** cgroup v1: a hierarchy for each controller. */
-function fromControllers(directories: ReadonlyMap<string, string>): Use {
+/** Reads cgroup v1, which has one hierarchy per controller. */
+function fromControllers(directories: ReadonlyMap<string, string>): CgroupUsage {
   const file = (controller: string, name: string) => read(`${CGROUPS}/${directories.get(controller)}/${name}`);
   const inactive = keyed(file('memory', 'memory.stat'), 'total_inactive_file');
   return {
@@ -61,8 +61,8 @@ function fromControllers(directories: ReadonlyMap<string, string>): Use {
   };
 }
 
-/** cgroup v2. */
-function fromUnified(directory: string): Use {
+/** Reads cgroup v2, which has one unified hierarchy. */
+function fromUnified(directory: string): CgroupUsage {
   const file = (name: string) => read(`${directory}/${name}`);
   return {
     cpuMicros: keyed(file('cpu.stat'), 'usage_usec'),
@@ -71,7 +71,7 @@ function fromUnified(directory: string): Use {
   };
 }
 
-/** Empty when there is none, or not any more. Not by the thread pool: the kernel has it in memory, and four hops would cost more than the read. */
+/** Returns a file's content, or '' if it cannot be read. These files are in memory, so a synchronous read is cheaper than the thread pool. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'latin1');

@@ -1,4 +1,4 @@
-/** What a recording begins with. */
+/** The metadata at the start of a recording. */
 export interface CastHeader {
   readonly width: number;
   readonly height: number;
@@ -7,7 +7,7 @@ export interface CastHeader {
   readonly title: string;
 }
 
-/** First line of a recording (asciicast v2, docs.asciinema.org/manual/asciicast/v2). */
+/** Formats the first line of a recording (asciicast v2, docs.asciinema.org/manual/asciicast/v2). */
 export const castHeader = ({ width, height, startedAtMs, command, title }: CastHeader): string =>
   `${JSON.stringify({
     version: 2,
@@ -20,10 +20,10 @@ export const castHeader = ({ width, height, startedAtMs, command, title }: CastH
   })}\n`;
 
 /**
- * One event of a recording.
+ * Formats one event of a recording as a line.
  *
- * @param sinceStartMs after the first one
- * @param code `o` output, `r` a size like `80x24`, `m` a mark
+ * @param sinceStartMs the time since the recording started
+ * @param code `o` for output, `r` for a resize such as `80x24`, `m` for a marker
  */
 export const castEvent = (sinceStartMs: number, code: 'o' | 'r' | 'm', data: string): string =>
   `[${(sinceStartMs / 1_000).toFixed(6)}, ${JSON.stringify(code)}, ${JSON.stringify(data)}]\n`;

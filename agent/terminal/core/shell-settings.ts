@@ -4,15 +4,15 @@ import type { ShellSettings } from '../../../protocol/schemas/recording.ts';
 import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { shellSettingsRecord } from '../records.ts';
 
-/** What holds until somebody says otherwise. */
+/** The settings that apply until a user changes them. */
 export const shellDefaults: ShellSettings = { recordShells: 'off' };
 
-/** Whether what shells into containers of a group show is recorded. */
+/** Returns whether shells in a group's containers are recorded. The group's setting overrides the mesh's. */
 export function isRecorded(group: Group | undefined, settings: ShellSettings = shellDefaults): boolean {
   return (group?.recordShells ?? settings.recordShells) === 'on';
 }
 
-/** Says how shells are treated where their group says nothing else; what is left out stays. */
+/** Updates the mesh-wide shell settings. An omitted field keeps its value. */
 export function setShells(command: CommandOf<'shells.set'>, view: CatalogView, context: DecideContext): Verdict {
   const key = shellSettingsRecord.key();
   const before = view.get(key) ?? shellDefaults;

@@ -4,6 +4,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Recording } from '../../../protocol/schemas/recording.ts';
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { may } from '../../access/core/access.ts';
@@ -16,33 +17,33 @@ import type { Transport } from '../../mesh/transport.ts';
 import type { RecordingPlatform } from '../api.ts';
 import type { Recordings } from './recordings.ts';
 
-/** Who does not answer by then is named as missing. Milliseconds. */
-const LIST_MS = 1_500;
-const CALL_MS = 5_000;
+/** A host that does not respond within this time is listed as missing. */
+const LIST_TIMEOUT_MS = 1_500;
+const CALL_TIMEOUT_MS = 5_000;
 const READ = 'recording.read';
 
-const Named = Type.Object({ id: ShellIdSchema });
+const ReadRequest = Type.Object({ id: ShellIdSchema });
 const Removal = Type.Object({ id: ShellIdSchema, actor: Type.String({ maxLength: 128 }) });
-const [named, removal, list] = [
-  Compile(Named),
+const [readRequest, removal, list] = [
+  Compile(ReadRequest),
   Compile(Removal),
   Compile(Type.Array(Recording, { maxItems: 2 * limits.recordings })),
 ];
 
-export interface MeshRecordingsParts {
+export interface MeshRecordingsDeps {
   readonly transport: Transport;
   readonly own: Recordings;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly losses: Pick<HostLoss, 'watch'>;
 }
 
-/** Recordings of all hosts: each keeps its own, and is asked for them. */
+/** Lists, reads and deletes recordings across the mesh. Each host stores its own, so each request queries the hosts. */
 export class MeshRecordings implements RecordingPlatform {
-  readonly #parts: MeshRecordingsParts;
+  readonly #deps: MeshRecordingsDeps;
 
-  constructor(parts: MeshRecordingsParts) {
-    this.#parts = parts;
-    const { transport, own } = parts;
+  constructor(deps: MeshRecordingsDeps) {
+    this.#deps = deps;
+    const { transport, own } = deps;
     transport.handle('recording.list', async () => encodeJson(await own.list()));
     transport.handle('recording.remove', async (_from, body) => {
       const { id, actor } = decodeJson<Type.Static<typeof Removal>>(body, (v) => removal.Check(v), 'removal');
@@ -50,7 +51,7 @@ export class MeshRecordings implements RecordingPlatform {
       return encodeJson({});
     });
     transport.handleStream(READ, async (_from, header) => {
-      const { id } = decodeJson<Type.Static<typeof Named>>(header, (v) => named.Check(v), 'recording');
+      const { id } = decodeJson<Type.Static<typeof ReadRequest>>(header, (v) => readRequest.Check(v), 'recording');
       const chunks = await own.read(id);
       return (stream) => {
         stream.resume();
@@ -66,7 +67,7 @@ export class MeshRecordings implements RecordingPlatform {
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
     const access = may(actor, 'recording.read', { type: 'mesh' });
     if (!access.ok) throw new ShoalError('forbidden', access.reason);
-    const { responses, missing } = await queryAllHosts(this.#parts.view, (hostId) => this.#listOf(hostId));
+    const { responses, missing } = await queryAllHosts(this.#deps.view, (hostId) => this.#listOf(hostId));
     const items = responses
       .flatMap(({ hostId, response }) => response.filter((recording) => recording.hostId === hostId))
       .filter(({ group, app }) => may(actor, 'recording.read', { type: 'app', group, app }).ok);
@@ -74,10 +75,10 @@ export class MeshRecordings implements RecordingPlatform {
   }
 
   async read(id: string, actor: Actor, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
-    const { transport, own, losses } = this.#parts;
+    const { transport, own, losses } = this.#deps;
     const { hostId } = await this.#find(id, actor, 'recording.read');
     if (hostId === transport.hostId) return own.read(id);
-    const stream = await transport.openStream(hostId, READ, encodeJson({ id }), { timeoutMs: CALL_MS, signal });
+    const stream = await transport.openStream(hostId, READ, encodeJson({ id }), { timeoutMs: CALL_TIMEOUT_MS, signal });
     const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
     stream.on('error', () => {}).once('close', unwatch);
     stream.end();
@@ -85,23 +86,22 @@ export class MeshRecordings implements RecordingPlatform {
   }
 
   async remove(id: string, actor: Actor): Promise<void> {
-    const { transport, own } = this.#parts;
+    const { transport, own } = this.#deps;
     const { hostId } = await this.#find(id, actor, 'recording.delete');
     if (hostId === transport.hostId) await own.remove(id, actor.id);
-    else await transport.call(hostId, 'recording.remove', encodeJson({ id, actor: actor.id }), { timeoutMs: CALL_MS });
+    else
+      await transport.call(hostId, 'recording.remove', encodeJson({ id, actor: actor.id }), {
+        timeoutMs: CALL_TIMEOUT_MS,
+      });
   }
 
   async #find(id: string, actor: Actor, action: 'recording.read' | 'recording.delete'): Promise<Recording> {
     const { items, missing } = await this.list(actor);
     const found = items.find((recording) => recording.id === id);
     if (found === undefined) {
-      const [silent] = missing;
-      if (silent === undefined) throw new ShoalError('not-found', `There is no recording ${id}.`);
-      const names = missing.map(({ hostName }) => hostName).join(', ');
-      throw new ShoalError(
-        'host-unreachable',
-        `No host that answers has the recording ${id}; ${names} did not answer.`,
-      );
+      if (missing.length === 0) throw new ShoalError('not-found', msg('terminal.recording-not-found', { id }));
+      const hosts = missing.map(({ hostName }) => hostName);
+      throw new ShoalError('host-unreachable', msg('terminal.recording-unreachable', { id, hosts }));
     }
     const access = may(actor, action, { type: 'app', group: found.group, app: found.app });
     if (!access.ok) throw new ShoalError('forbidden', access.reason);
@@ -109,9 +109,9 @@ export class MeshRecordings implements RecordingPlatform {
   }
 
   async #listOf(hostId: HostId): Promise<readonly Recording[]> {
-    const { transport, own } = this.#parts;
+    const { transport, own } = this.#deps;
     if (hostId === transport.hostId) return own.list();
-    const body = await transport.call(hostId, 'recording.list', encodeJson({}), { timeoutMs: LIST_MS });
+    const body = await transport.call(hostId, 'recording.list', encodeJson({}), { timeoutMs: LIST_TIMEOUT_MS });
     return decodeJson<Recording[]>(body, (value) => list.Check(value), 'recordings');
   }
 }

@@ -2,6 +2,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import { Recording } from '../../../protocol/schemas/recording.ts';
 import { encodeJson } from '../../catalog/record-body.ts';
@@ -17,7 +18,7 @@ const metaOf = (id: string): string => `${id}.json`;
 const castOf = (id: string): string => `${id}.cast`;
 const recording = Compile(Recording);
 
-export interface RecordingsParts {
+export interface RecordingsDeps {
   readonly folder: Folder;
   readonly clock: Clock;
   readonly log: Log;
@@ -26,7 +27,7 @@ export interface RecordingsParts {
   readonly hostName: string;
 }
 
-/** A shell that is about to open. */
+/** Describes a shell that is about to be opened and recorded. */
 export interface RecordedShell {
   readonly id: string;
   readonly container: ContainerState;
@@ -38,39 +39,39 @@ export interface RecordedShell {
   readonly openedBy: string;
 }
 
-/** What a shell is written down with. */
+/** A recording in progress. */
 export interface OpenRecording extends Pick<Recorder, 'output' | 'resize' | 'end'> {
-  /** The shell did not open after all. */
+  /** Deletes the recording, because the shell failed to open. */
   discard(): Promise<void>;
 }
 
-/** Recordings of shells into this host's containers: a text file each, and a small one that says whose it is. */
+/** Stores the recordings of shells on this host. Each has an asciicast file and a JSON file with its metadata. */
 export class Recordings {
-  readonly #parts: RecordingsParts;
-  readonly #known = new Map<string, Recording>();
+  readonly #deps: RecordingsDeps;
+  readonly #recordings = new Map<string, Recording>();
   #loading: Promise<void> | undefined;
 
-  constructor(parts: RecordingsParts) {
-    this.#parts = parts;
+  constructor(deps: RecordingsDeps) {
+    this.#deps = deps;
   }
 
-  /** @throws ShoalError not-stored when it can't be written down */
+  /** Starts a recording. @throws ShoalError not-stored if its files cannot be written */
   async begin(shell: RecordedShell): Promise<OpenRecording> {
     await this.#load();
     const { id, container, command, tty, cols, rows } = shell;
-    const about = this.#aboutOf(shell);
-    this.#known.set(id, about);
+    const metadata = this.#metadataOf(shell);
+    this.#recordings.set(id, metadata);
     const recorder = new Recorder({
-      ...this.#parts,
+      ...this.#deps,
       file: castOf(id),
       tty,
-      onGrown: (bytes) => this.#change(id, { sizeBytes: (this.#known.get(id)?.sizeBytes ?? 0) + bytes }),
-      onCut: (why) => this.#cut(id, why),
+      onGrown: (bytes) => this.#change(id, { sizeBytes: (this.#recordings.get(id)?.sizeBytes ?? 0) + bytes }),
+      onCut: (reason) => this.#cut(id, reason),
     });
     try {
-      await this.#save(about);
+      await this.#save(metadata);
       await recorder.begin({ cols, rows, command: command.join(' '), title: `${container.name} by ${shell.openedBy}` });
-      await this.#makeRoom();
+      await this.#prune();
     } catch (error) {
       await this.#drop(id).catch(() => {});
       throw error;
@@ -83,31 +84,31 @@ export class Recordings {
     };
   }
 
-  /** Oldest first. */
+  /** Lists the recordings, oldest first. */
   async list(): Promise<readonly Recording[]> {
     await this.#load();
-    return [...this.#known.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+    return [...this.#recordings.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  /** The asciicast, as far as it is on the disk. @throws ShoalError not-found */
+  /** Streams the part of a recording that has been written to disk. @throws ShoalError not-found */
   async read(id: string): Promise<AsyncIterable<Uint8Array>> {
     await this.#get(id);
     return this.#chunks(castOf(id));
   }
 
-  /** @throws ShoalError not-found, conflict while it is being made */
+  /** Deletes a recording. @throws ShoalError not-found, or conflict if its shell is still open */
   async remove(id: string, actor: string): Promise<void> {
     const { container, state, group, app, containerId, openedBy } = await this.#get(id);
-    if (state === 'running') throw new ShoalError('conflict', 'The shell is still open; close it first.');
+    if (state === 'running') throw new ShoalError('conflict', msg('terminal.recording-in-progress'));
     await this.#drop(id);
-    const { events, hostId } = this.#parts;
-    const message = `the recording ${id} of a shell of ${openedBy} in ${container} was deleted`;
+    const { events, hostId } = this.#deps;
+    const message = msg('terminal.recording-deleted', { id, user: openedBy, container });
     events.record({ kind: 'recording.deleted', message, group, app, container: containerId, host: hostId, actor });
   }
 
   async *#chunks(file: string): AsyncGenerator<Uint8Array> {
     for (let at = 0; ; ) {
-      const bytes = await this.#parts.folder.read(file, at, READ_BYTES);
+      const bytes = await this.#deps.folder.read(file, at, READ_BYTES);
       if (bytes.length === 0) return;
       at += bytes.length;
       yield bytes;
@@ -116,9 +117,9 @@ export class Recordings {
 
   async #get(id: string): Promise<Recording> {
     await this.#load();
-    const known = this.#known.get(id);
+    const known = this.#recordings.get(id);
     if (known !== undefined) return known;
-    throw new ShoalError('not-found', `There is no recording ${id} on ${this.#parts.hostName}.`);
+    throw new ShoalError('not-found', msg('terminal.recording-not-on-host', { id, host: this.#deps.hostName }));
   }
 
   #load(): Promise<void> {
@@ -129,25 +130,29 @@ export class Recordings {
     return this.#loading;
   }
 
-  /** Whatever is not a whole recording is left behind by a crash, and goes. */
+  /** Loads the metadata of all recordings, and deletes incomplete ones that a crash left behind. */
   async #readAll(): Promise<void> {
-    const { folder } = this.#parts;
+    const { folder } = this.#deps;
     const files = new Map((await folder.list()).map(({ name, sizeBytes }) => [name, sizeBytes]));
     for (const name of files.keys()) {
       const id = name.replace(/\.(json|cast)$/, '');
-      if (this.#known.has(id)) continue;
-      const about = parse(await folder.read(metaOf(id), 0, META_BYTES_MAX));
+      if (this.#recordings.has(id)) continue;
+      const metadata = parse(await folder.read(metaOf(id), 0, META_BYTES_MAX));
       const sizeBytes = files.get(castOf(id));
-      if (about?.id !== id || sizeBytes === undefined) {
+      if (metadata?.id !== id || sizeBytes === undefined) {
         await folder.remove(name).catch(() => {});
         continue;
       }
-      this.#known.set(id, { ...about, sizeBytes, state: about.state === 'running' ? 'broken-off' : about.state });
+      this.#recordings.set(id, {
+        ...metadata,
+        sizeBytes,
+        state: metadata.state === 'running' ? 'broken-off' : metadata.state,
+      });
     }
   }
 
-  #aboutOf({ id, container, command, user, tty, openedBy }: RecordedShell): Recording {
-    const { hostId, hostName, clock } = this.#parts;
+  #metadataOf({ id, container, command, user, tty, openedBy }: RecordedShell): Recording {
+    const { hostId, hostName, clock } = this.#deps;
     const { group, app } = container;
     return {
       ...{ id, containerId: container.id, container: container.name, group, app, hostId, hostName },
@@ -159,39 +164,39 @@ export class Recordings {
 
   async #end(id: string, recorder: Recorder, exitCode: number): Promise<void> {
     await recorder.end(exitCode);
-    const endedAt = new Date(this.#parts.clock.nowMs()).toISOString();
-    const about = this.#change(id, { state: 'ended', endedAt, exitCode });
+    const endedAt = new Date(this.#deps.clock.nowMs()).toISOString();
+    const metadata = this.#change(id, { state: 'ended', endedAt, exitCode });
     try {
-      if (about !== undefined) await this.#save(about);
-      await this.#makeRoom();
+      if (metadata !== undefined) await this.#save(metadata);
+      await this.#prune();
     } catch (error) {
-      this.#parts.log.warn({ error }, 'the end of a recording could not be written');
+      this.#deps.log.warn({ error }, 'could not finish a recording');
     }
   }
 
-  #cut(id: string, why: string): void {
-    const about = this.#change(id, { isCut: true });
-    if (about === undefined) return;
-    const { group, app, container, containerId, openedBy: actor } = about;
-    const message = `a shell in ${container} goes on without being recorded: ${why}`;
-    const { events, hostId: host } = this.#parts;
+  #cut(id: string, reason: Message): void {
+    const metadata = this.#change(id, { isCut: true });
+    if (metadata === undefined) return;
+    const { group, app, container, containerId, openedBy: actor } = metadata;
+    const message = msg('terminal.recording-stopped', { container, reason });
+    const { events, hostId: host } = this.#deps;
     events.record({ kind: 'recording.cut', message, group, app, container: containerId, host, actor });
   }
 
   #change(id: string, change: Partial<Recording>): Recording | undefined {
-    const known = this.#known.get(id);
+    const known = this.#recordings.get(id);
     if (known === undefined) return undefined;
     const changed = { ...known, ...change };
-    this.#known.set(id, changed);
+    this.#recordings.set(id, changed);
     return changed;
   }
 
-  #save(about: Recording): Promise<void> {
-    return this.#parts.folder.put(metaOf(about.id), encodeJson(about));
+  #save(metadata: Recording): Promise<void> {
+    return this.#deps.folder.put(metaOf(metadata.id), encodeJson(metadata));
   }
 
-  /** The oldest go, but none that is being made. */
-  async #makeRoom(): Promise<void> {
+  /** Deletes the oldest finished recordings until the host is within its limits. */
+  async #prune(): Promise<void> {
     const all = await this.list();
     let bytes = all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     let count = all.length;
@@ -205,10 +210,10 @@ export class Recordings {
   }
 
   async #drop(id: string): Promise<void> {
-    const { folder } = this.#parts;
+    const { folder } = this.#deps;
     await folder.remove(castOf(id));
     await folder.remove(metaOf(id));
-    this.#known.delete(id);
+    this.#recordings.delete(id);
   }
 }
 

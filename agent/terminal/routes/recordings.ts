@@ -13,7 +13,7 @@ const params = Type.Object({ recording: ShellIdSchema });
 const tags = ['shells'];
 const missing = Type.Array(
   Type.Object({ hostId: HostIdSchema, hostName: Name, code: Type.String({ maxLength: 64 }) }),
-  { description: 'hosts that did not answer: their recordings are not in the list' },
+  { description: 'The hosts that did not respond. Their recordings are not in the list.' },
 );
 
 export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, streams }) => {
@@ -23,15 +23,16 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       config: requires('recording.read', 'app'),
       schema: {
         operationId: 'listRecordings',
-        description: 'What people saw in shells, oldest first. Each host keeps those of its containers, within bounds.',
+        description:
+          'Lists shell recordings, oldest first. Each host stores those of its own containers, up to a size limit.',
         tags,
         querystring: query({
           ...pageQuery,
           id: Type.Optional(ShellIdSchema),
           group: Type.Optional(Name),
           app: Type.Optional(Name),
-          container: Type.Optional(Type.String({ maxLength: 200, description: 'id or name' })),
-          host: Type.Optional(Type.String({ maxLength: 128, description: 'id or name' })),
+          container: Type.Optional(Type.String({ maxLength: 200, description: 'A container id or name.' })),
+          host: Type.Optional(Type.String({ maxLength: 128, description: 'A host id or name.' })),
         }),
         response: responses({ 200: Type.Object({ ...pageOf(Recording).properties, missing }) }),
       },
@@ -57,7 +58,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       config: requires('recording.read', 'app'),
       schema: {
         operationId: 'readRecording',
-        description: 'The recording itself: asciicast v2, one JSON value a line.',
+        description: 'Returns a recording in asciicast v2 format, with one JSON value per line.',
         tags,
         params,
         response: responses({
@@ -69,10 +70,10 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       },
     },
     async (request, reply) => {
-      const gone = new AbortController();
-      const chunks = await platform.recordings.read(request.params.recording, actorOf(request), gone.signal);
+      const disconnected = new AbortController();
+      const chunks = await platform.recordings.read(request.params.recording, actorOf(request), disconnected.signal);
       return streams.sendText(reply, 'application/x-asciicast', (signal) => {
-        signal.addEventListener('abort', () => gone.abort(), { once: true });
+        signal.addEventListener('abort', () => disconnected.abort(), { once: true });
         return asText(chunks);
       });
     },
@@ -84,7 +85,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       config: { ...requires('recording.delete', 'app'), isNoCommand: true },
       schema: {
         operationId: 'deleteRecording',
-        description: 'Refused while the shell is open. Who deleted it is in the timeline.',
+        description: 'Deletes a recording and adds an event that names the user. Fails while the shell is still open.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),
@@ -112,7 +113,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       schema: {
         operationId: 'changeShellSettings',
         description:
-          'Whether shells are recorded where their group says nothing else. Holds for those opened from then on.',
+          'Sets whether shells are recorded in groups that have no setting of their own. Shells that are already open are not affected.',
         tags,
         body: ref(ShellSettingsChange),
         response: responses({ 200: ref(ShellSettings) }),
@@ -122,7 +123,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
   );
 };
 
-/** Characters are whole at each end. */
+/** Decodes chunks as UTF-8 without splitting multi-byte characters. */
 async function* asText(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   for await (const chunk of chunks) yield decoder.decode(chunk, { stream: true });

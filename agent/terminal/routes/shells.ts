@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { NoRequest } from '../../../protocol/schemas/request.ts';
 import {
   ShellClient,
@@ -15,7 +16,7 @@ import { publicRoute, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { containerParams, pageOf, query, ref, responses } from '../../http/schemas.ts';
 import type { TerminalPlatform } from '../api.ts';
-import { bridge } from '../shell-socket.ts';
+import { bridgeSocket } from '../bridge-socket.ts';
 
 const sessionParams = Type.Object({ ...containerParams.properties, session: ShellIdSchema });
 const tags = ['shells'];
@@ -27,7 +28,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
       config: requires('shell.open', 'container'),
       schema: {
         operationId: 'listShells',
-        description: 'Sessions on the container, those that ended within the last minute too.',
+        description: "Lists the container's shell sessions, including those that ended in the last minute.",
         tags,
         params: containerParams,
         response: responses({ 200: pageOf(ShellSession) }),
@@ -43,7 +44,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'openShell',
         description:
-          'Starts a process in the container and gives a ticket to attach to it, on any member, within 30 s.',
+          'Starts a process in the container, and returns a ticket to attach to it through any member within 30 s.',
         tags,
         params: containerParams,
         body: ref(ShellRequest),
@@ -62,7 +63,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
       config: { ...requires('shell.open', 'container'), isNoCommand: true },
       schema: {
         operationId: 'createShellTicket',
-        description: 'Another ticket, to come back to a session or to look at it too.',
+        description: 'Returns a new ticket to reconnect to a session, or to join it as another viewer.',
         tags,
         params: sessionParams,
         body: ref(NoRequest),
@@ -81,7 +82,7 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
       config: { ...requires('shell.open', 'container'), isNoCommand: true },
       schema: {
         operationId: 'closeShell',
-        description: 'Hangs up: the process ends.',
+        description: 'Closes the session and ends its process.',
         tags,
         params: sessionParams,
         response: responses({ 200: ref(ShellSession) }),
@@ -94,14 +95,14 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
   app.route({
     method: 'GET',
     url: '/v1/containers/:container/shells/:session/stream',
-    // The ticket says who comes: browsers can't send a header with a WebSocket.
+    // The ticket authenticates the client, because browsers cannot send headers with a WebSocket.
     config: publicRoute,
     schema: {
       operationId: 'attachShell',
       description:
-        'A WebSocket of binary messages, one frame each (protocol/shell-frames.ts). `offset`: the first byte of output that was ' +
-        'not seen yet. `client`: a name that is made up, and given again after a broken connection; the first `inputAck` then says ' +
-        'how much input had arrived. The ticket is used up.',
+        'Attaches to a session over a WebSocket, and consumes the ticket. Each binary message is one frame (protocol/shell-frames.ts). ' +
+        '`offset` is the first output byte that the client has not seen. `client` is an id that the client chooses and sends again when ' +
+        'it reconnects. The first `inputAck` frame then reports how much of its input has arrived.',
       tags,
       params: sessionParams,
       querystring: query({
@@ -111,34 +112,34 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
       }),
       response: responses({ 101: { type: 'null' } }),
     },
-    // Before the upgrade, so that a refusal is a problem document.
+    // Attach before the upgrade, so that an error can be returned as a problem document.
     preHandler: async (request, reply) => {
       checkOrigin(request);
-      if (!request.ws) throw new ShoalError('invalid-request', 'This is a WebSocket: send an upgrade.');
+      if (!request.ws) throw new ShoalError('invalid-request', msg('terminal.upgrade-required'));
       const { container, session } = request.params;
       const { ticket, offset = 0, client } = request.query;
       const attach = { ticket, offset, ...(client === undefined ? {} : { client }) };
       const stream = await platform.shells.attach(container, session, attach);
-      // Whoever goes away before the upgrade is done never gets to `wsHandler`.
+      // `wsHandler` is never called if the client disconnects during the upgrade, so clean up here.
       const { socket } = reply.raw;
       if (socket === null || socket.destroyed) stream.destroy();
       else socket.once('close', () => stream.destroy());
       attached.set(request, stream);
     },
     handler: () => {
-      throw new ShoalError('invalid-request', 'This is a WebSocket: send an upgrade.');
+      throw new ShoalError('invalid-request', msg('terminal.upgrade-required'));
     },
     wsHandler: (socket, request) => {
       const stream = attached.get(request);
       if (stream === undefined) socket.close(1011);
-      else bridge(socket, stream);
+      else bridgeSocket(socket, stream);
     },
   });
 };
 
-/** A page of another site must not use a ticket that it got hold of. Clients other than browsers send no origin. */
+/** Rejects cross-origin requests, so that another site cannot use a leaked ticket. Only browsers send an Origin header. */
 function checkOrigin({ headers }: FastifyRequest): void {
   const { origin, host } = headers;
   if (origin === undefined || URL.parse(origin)?.host === host) return;
-  throw new ShoalError('forbidden', 'A page of another site may not open a shell.');
+  throw new ShoalError('forbidden', msg('terminal.cross-origin'));
 }

@@ -115,7 +115,10 @@ describe('shell sessions, recordings and log retention', () => {
     expect(new Set(more.map(({ status }) => status))).toEqual(new Set([201]));
     expect(await open()).toMatchObject({
       status: 429,
-      body: { code: 'rate-limited', detail: 'h3 has 128 shells open already; close some.' },
+      body: {
+        code: 'rate-limited',
+        detail: 'h3 already has 128 open shells, which is the limit. Close one and try again.',
+      },
     });
     expect(viewers.filter((viewer) => viewer.exitCode() !== undefined || viewer.problem() !== '')).toEqual([]);
 

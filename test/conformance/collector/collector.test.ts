@@ -28,7 +28,7 @@ const portOf = async (server: Server): Promise<number> => {
 };
 
 describe('a syslog collector', () => {
-  it('gets messages behind their length, and the last batch again after its connection broke', async () => {
+  it('receives length-prefixed messages, and the last batch again after a broken connection', async () => {
     let received = '';
     const sockets: Socket[] = [];
     const port = await portOf(
@@ -47,7 +47,7 @@ describe('a syslog collector', () => {
     expect(received).toBe(octetCounted(syslogMessage(line('one'))) + octetCounted(syslogMessage(line('caf\u00e9'))));
     received = '';
     for (const socket of sockets) socket.destroy();
-    // It may look as if it was sent: nobody has noticed yet that the connection is gone.
+    // This send may appear to succeed, because the client has not detected the closed connection yet.
     await collector.send([line('three')], signal).catch(() => collector.send([line('three')], signal));
     await waitFor('the fourth', async () => {
       await collector.send([line('four')], signal).catch(() => {});
@@ -57,7 +57,7 @@ describe('a syslog collector', () => {
     collector.close();
   });
 
-  it('with TLS has to prove who it is, by an authority that is trusted, unless people say otherwise', async () => {
+  it('must present a trusted TLS certificate, unless verification is disabled', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-tls-'));
     const [keyFile, certFile] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
     const request = ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '1'];
@@ -76,16 +76,16 @@ describe('a syslog collector', () => {
     const url = `syslog+tls://127.0.0.1:${await portOf(server)}`;
     const trusting = new NetCollectors().open({ url, verify: true, ...(caPem === undefined ? {} : { caPem }) });
     await trusting.send([line('trusted')], signal);
-    const careless = new NetCollectors().open({ url, verify: false });
-    await careless.send([line('unchecked')], signal);
+    const unverified = new NetCollectors().open({ url, verify: false });
+    await unverified.send([line('unchecked')], signal);
     await waitFor('both', () => received.includes('trusted') && received.includes('unchecked'));
     const strict = new NetCollectors().open({ url, verify: true });
     await expect(strict.send([line('secret')], signal)).rejects.toMatchObject({ code: 'upstream-unavailable' });
     expect(received).not.toContain('secret');
-    for (const collector of [trusting, careless, strict]) collector.close();
+    for (const collector of [trusting, unverified, strict]) collector.close();
   });
 
-  it('that is not there, or proves nothing with TLS, fails with a code', async () => {
+  it('causes upstream-unavailable if it is unreachable or the TLS handshake fails', async () => {
     const port = await portOf(createServer((socket) => socket.on('error', () => {}).end('no TLS here\n')));
     for (const url of ['syslog+tcp://127.0.0.1:1', `syslog+tls://127.0.0.1:${port}`]) {
       const collector = new NetCollectors().open({ url, verify: true });
@@ -96,17 +96,17 @@ describe('a syslog collector', () => {
 });
 
 describe('an HTTP collector', () => {
-  it('gets JSON lines with the secret header; a refusal is one', async () => {
+  it('receives JSON lines with the secret header, and its error statuses become error codes', async () => {
     let received = '';
     let status = 204;
     const port = await portOf(
-      createHttpServer((request, answer) => {
+      createHttpServer((request, response) => {
         request.on('data', (chunk) => {
           received += chunk;
         });
         request.on('end', () => {
           received += request.headers['x-key'];
-          answer.writeHead(status).end();
+          response.writeHead(status).end();
         });
       }),
     );

@@ -14,7 +14,7 @@ const texts = (mesh: MemoryMesh) =>
   (mesh.collectors.lines.get(URL) ?? []).map(({ text, host }) => `${host} ${text}`).sort();
 
 describe('forwarded logs', () => {
-  it('of every host come to the collector, once, whatever agent was killed while it was dead', async () => {
+  it('from every host arrive exactly once, even if an agent is killed while the collector is down', async () => {
     await onMesh(three, async (mesh) => {
       mesh.collectors.dead.add(URL);
       await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { group: 'team' } });
@@ -22,6 +22,8 @@ describe('forwarded logs', () => {
       await mesh.advance(5_000);
       const states = await mesh.settle(mesh.host(3).platform.forwards.list());
       expect(states[0]?.hosts.map(({ state }) => state)).toEqual(['behind', 'behind', 'behind']);
+      for (const { codedDetail } of states[0]?.hosts ?? [])
+        expect(codedDetail?.code).toBe('logs.collector-unavailable');
       mesh.kill(2);
       await mesh.advance(1_000);
       await mesh.restart(2);
@@ -36,7 +38,7 @@ describe('forwarded logs', () => {
   });
 });
 
-it('what a container says that exits at once is forwarded too, once', async () => {
+it('the output of a container that exits immediately is forwarded exactly once', async () => {
   await onMesh(three, async (mesh) => {
     await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { group: 'team' } });
     await mesh.advance(2_000);
@@ -48,8 +50,8 @@ it('what a container says that exits at once is forwarded too, once', async () =
   });
 });
 
-describe('a log that is followed', () => {
-  it('ends with its container; an agent that restarts does not end it', async () => {
+describe('a followed log', () => {
+  it('ends when its container is removed, but not when the agent restarts', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, talker('talk'));
       const [container] = mesh.host(1).platform.containers({ host: 'h2' });
@@ -57,7 +59,7 @@ describe('a log that is followed', () => {
       let isOver = false;
       const read = async () => {
         const log = mesh.host(1).platform.logs({ container: container?.id ?? '' }, { follow: true }, never);
-        for await (const some of log) entries.push(...some);
+        for await (const batch of log) entries.push(...batch);
         isOver = true;
       };
       void read();
@@ -75,30 +77,30 @@ describe('a log that is followed', () => {
   });
 });
 
-describe('a log since some time ago', () => {
+describe('a relative `since`', () => {
   const ago = (mesh: MemoryMesh, agoMs: number) => {
     const { skewMs } = mesh.host(1);
     return { agoMs, since: new Date(mesh.clock.nowMs() + skewMs - agoMs).toISOString() };
   };
 
-  it('is reckoned by the clock of the host that wrote it, not of the member that is asked', async () => {
+  it("uses the clock of the container's host, not that of the member serving the request", async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, talker('talk'));
       await mesh.advance(3_000);
       mesh.host(1).skewMs = 5 * 60_000;
       const [container] = mesh.host(1).platform.containers({ host: 'h2' });
-      const wish = { follow: false, ...ago(mesh, 60_000) };
+      const options = { follow: false, ...ago(mesh, 60_000) };
       const read = async () => {
         const entries: LogEntry[] = [];
-        const log = mesh.host(1).platform.logs({ container: container?.id ?? '' }, wish, never);
-        for await (const some of log) entries.push(...some);
+        const log = mesh.host(1).platform.logs({ container: container?.id ?? '' }, options, never);
+        for await (const batch of log) entries.push(...batch);
         return entries;
       };
       expect(await mesh.settle(read())).toMatchObject([{ text: 'one' }, { text: 'two' }]);
     });
   });
 
-  it('begins there also when its host was away at first', async () => {
+  it('keeps its starting point if the host is unreachable at first', async () => {
     await onMesh(three, async (mesh) => {
       const command = ['sh', '-c', 'echo one; sleep 5; echo two; sleep 100000'];
       await deployed(mesh, 1, deployOf('talk', 3, { command }));
@@ -106,21 +108,21 @@ describe('a log since some time ago', () => {
       await mesh.stopAgent(2);
       const entries: LogEntry[] = [];
       const read = async () => {
-        const wish = { follow: true, ...ago(mesh, 1) };
-        const log = mesh.host(1).platform.logs({ container: container?.id ?? '' }, wish, never);
-        for await (const some of log) entries.push(...some);
+        const options = { follow: true, ...ago(mesh, 1) };
+        const log = mesh.host(1).platform.logs({ container: container?.id ?? '' }, options, never);
+        for await (const batch of log) entries.push(...batch);
       };
       void read();
       await mesh.advance(8_000);
       await mesh.restart(2);
       await mesh.advance(10_000);
-      expect(entries).toMatchObject([{ type: 'missing' }, { text: 'two' }]);
+      expect(entries).toMatchObject([{ type: 'missing', codedDetail: { code: expect.any(String) } }, { text: 'two' }]);
     });
   });
 });
 
-describe('what removed containers wrote last', () => {
-  it('is there for an hour, asked of any member', async () => {
+describe('the last output of removed containers', () => {
+  it('is available from any member for an hour', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, talker('talk'));
       await mesh.advance(3_000);
@@ -129,8 +131,8 @@ describe('what removed containers wrote last', () => {
       const of = { group: 'team', app: 'talk' };
       const read = async () => {
         const entries: LogEntry[] = [];
-        for await (const some of await mesh.host(2).platform.previousLogs(of, { follow: false }, never))
-          entries.push(...some);
+        for await (const batch of await mesh.host(2).platform.previousLogs(of, { follow: false }, never))
+          entries.push(...batch);
         return entries;
       };
       const entries = await mesh.settle(read());
@@ -150,7 +152,7 @@ describe('what removed containers wrote last', () => {
 });
 
 describe('a recorded shell', () => {
-  it('is found by any member, also after its agent was killed; what it left behind is ended', async () => {
+  it('is listed by any member after its agent was killed, and its orphaned process is ended', async () => {
     await onMesh(three, async (mesh) => {
       await mesh.run(1, { kind: 'shells.set', recordShells: 'on' });
       await deployed(mesh, 1, deployOf('web', 3));
@@ -172,7 +174,7 @@ describe('a recorded shell', () => {
   });
 });
 
-it('a member that has just started tells who comes back to a shell to ask again, until it knows the container', async () => {
+it('a member that has just started returns not-ready to a reconnecting shell client until it knows the container', async () => {
   await onMesh({ ...three, latencyMs: 50 }, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 3));
     const id = mesh.host(1).platform.containers({ host: 'h2' })[0]?.id ?? '';
@@ -181,13 +183,13 @@ it('a member that has just started tells who comes back to a shell to ask again,
     const { sessionId } = await mesh.settle(opening);
     mesh.kill(1);
     await mesh.restart(1);
-    const answers = new Set<string>();
-    for (let tries = 0; tries < 1_000 && !answers.has('ticket'); tries++) {
-      const asking = mesh.settle(shells().ticket(id, sessionId, admin));
-      answers.add(await asking.then(() => 'ticket').catch(({ code }: ShoalError) => code));
+    const results = new Set<string>();
+    for (let tries = 0; tries < 1_000 && !results.has('ticket'); tries++) {
+      const attempt = mesh.settle(shells().ticket(id, sessionId, admin));
+      results.add(await attempt.then(() => 'ticket').catch(({ code }: ShoalError) => code));
       await mesh.advance(10);
     }
-    expect([...answers]).toEqual(['not-ready', 'ticket']);
+    expect([...results]).toEqual(['not-ready', 'ticket']);
     await mesh.advance(15_000);
     await expect(shells().list('no-such-container', admin)).rejects.toMatchObject({ code: 'not-found' });
   });

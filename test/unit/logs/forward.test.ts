@@ -3,7 +3,7 @@ import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { FakeFolder } from '../../../agent/lib/folder-fake.ts';
 import { type ForwardedLine, octetCounted, syslogMessage } from '../../../agent/logs/core/forwarded-line.ts';
 import { SEGMENT_BYTES, Segments } from '../../../agent/logs/core/segments.ts';
-import { MemoryCollectors } from '../../../agent/logs/forwarding/collector-fake.ts';
+import { FakeCollectors } from '../../../agent/logs/forwarding/collector-fake.ts';
 import { Forwarder } from '../../../agent/logs/forwarding/forwarder.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 
@@ -14,14 +14,14 @@ const line = (text: string, change: Partial<ForwardedLine> = {}): ForwardedLine 
 });
 
 describe('a syslog message', () => {
-  it('is RFC 5424, with six digits of a second', () => {
+  it('follows RFC 5424, with a timestamp in microseconds', () => {
     expect(syslogMessage(line('hello'))).toBe(
       '<14>1 2026-01-31T12:00:00.123456Z h1 team/web team-web-2-abcd - [shoal@32473 group="team" app="web" replica="2" ' +
         'version="3" container="team-web-2-abcd" containerId="ct_1" stream="stdout"] hello',
     );
   });
 
-  it('tells errors from the rest, and escapes what would end a value', () => {
+  it('has error severity for stderr, and escapes special characters in values', () => {
     const message = syslogMessage(line('x', { stream: 'stderr', container: 'a"]\\ b' }));
     expect(message).toMatch(/^<11>1 \S+ h1 team\/web a"]\\_b - /);
     expect(message).toContain('container="a\\"\\]\\\\ b"');
@@ -32,39 +32,39 @@ describe('a syslog message', () => {
   });
 });
 
-describe('the files of a spool', () => {
-  it('go oldest first when there is too much, and what was not sent of them is counted', () => {
+describe('the segments of a spool', () => {
+  it('are dropped oldest first when the spool is full, and their unsent lines are counted', () => {
     const segments = new Segments(3 * SEGMENT_BYTES, []);
     const fill = (lines: number) => {
-      const segment = segments.room();
+      const segment = segments.appendTarget();
       segment.sizeBytes += SEGMENT_BYTES;
       segment.lines += lines;
     };
     for (const lines of [10, 20, 30]) fill(lines);
-    expect(segments.overflow()).toEqual([]);
-    expect(segments.sent(1, 100, 4)).toBeUndefined();
+    expect(segments.dropOverflow()).toEqual([]);
+    expect(segments.markSent(1, 100, 4)).toBeUndefined();
     fill(40);
     fill(50);
-    expect(segments.overflow()).toEqual([
+    expect(segments.dropOverflow()).toEqual([
       { number: 1, lostLines: 6 },
       { number: 2, lostLines: 20 },
     ]);
-    expect(segments.sent(1, 100, 4)).toBeUndefined();
-    expect(segments.sent(3, SEGMENT_BYTES, 30)).toBe(3);
+    expect(segments.markSent(1, 100, 4)).toBeUndefined();
+    expect(segments.markSent(3, SEGMENT_BYTES, 30)).toBe(3);
   });
 
-  it('of an earlier agent are gone on with, but not appended to', () => {
+  it('are resumed after a restart, but not appended to', () => {
     const segments = new Segments(SEGMENT_BYTES, [{ number: 7, sizeBytes: 100, lines: 3 }]);
     segments.resume(7, 40);
     expect(segments.waitingBytes).toBe(60);
-    expect(segments.room().number).toBe(8);
+    expect(segments.appendTarget().number).toBe(8);
   });
 });
 
-describe('forwarding to one place', () => {
+describe('a forwarder', () => {
   const URL = 'http://collector/';
   function host() {
-    const [folder, store, collectors] = [new FakeFolder(), new FakeStore(), new MemoryCollectors()];
+    const [folder, store, collectors] = [new FakeFolder(), new FakeStore(), new FakeCollectors()];
     const clock = new FakeClock();
     const start = (maxBytes = 64 * 1024 ** 2) =>
       new Forwarder({
@@ -75,7 +75,7 @@ describe('forwarding to one place', () => {
     return { start, collectors, clock, texts, folder };
   }
 
-  it('brings lines in order, and nothing twice after a proper restart', async () => {
+  it('sends lines in order, without duplicates after a clean restart', async () => {
     const { start, clock, texts, folder } = host();
     const first = start();
     await first.add('ct_1', [line('one'), line('two', { at: '2026-01-31T12:00:01.000000000Z' })]);
@@ -91,13 +91,17 @@ describe('forwarding to one place', () => {
     await second.stop();
   });
 
-  it('keeps lines for a dead collector, also over a restart of the agent', async () => {
+  it('keeps lines while the collector is down, even across an agent restart', async () => {
     const { start, clock, collectors, texts } = host();
     collectors.dead.add(URL);
     const first = start();
     await first.add('ct_1', [line('kept')]);
     await clock.advance(5_000);
-    expect(first.progress).toMatchObject({ state: 'behind', detail: expect.stringContaining('does not answer') });
+    expect(first.progress).toMatchObject({
+      state: 'behind',
+      detail: 'Cannot send logs to collector: the collector did not respond in time',
+      codedDetail: { code: 'logs.collector-unavailable' },
+    });
     const stopping = first.stop();
     await clock.advance(1_000);
     await stopping;
@@ -108,7 +112,7 @@ describe('forwarding to one place', () => {
     await second.stop();
   });
 
-  it('drops the oldest when too much waits, and tells the collector how many', async () => {
+  it('drops the oldest lines when the spool is full, and reports their number to the collector', async () => {
     const { start, clock, collectors, texts } = host();
     collectors.dead.add(URL);
     const forwarder = start(SEGMENT_BYTES);
@@ -120,7 +124,7 @@ describe('forwarding to one place', () => {
     expect(droppedLines).toBeGreaterThan(100);
     collectors.dead.clear();
     await clock.advance(300_000);
-    expect(texts()[0]).toContain(`${droppedLines} lines of this host were lost`);
+    expect(texts()[0]).toContain(`${droppedLines} log lines from this host were dropped`);
     expect(texts()).toHaveLength(1 + 400 - droppedLines);
     expect(texts().at(-1)).toMatch(/^399 /);
     await forwarder.stop();

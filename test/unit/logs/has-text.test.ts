@@ -5,6 +5,6 @@ it.each([
   ['\u001b[31mred 130\u001b[0m plain', '130 plain', true],
   ['\u001b[31mred\u001b[0m', '31m', false],
   ['red 130 plain', '130  plain', false],
-])('a filter looks through colours: %j has %j', (line, text, isFound) => {
+])('a filter ignores colour codes: %j contains %j', (line, text, isFound) => {
   expect(hasText(line, text)).toBe(isFound);
 });

@@ -6,9 +6,9 @@ import { World } from '../../framework/model-world.ts';
 const put = { kind: 'log-forward.put', forward: 'main' } as const;
 const url = 'https://logs.example/in';
 
-describe('where logs are forwarded to', () => {
+describe('a log forward', () => {
   it.each([
-    { name: 'without an address', command: put, pointer: '/url' },
+    { name: 'without a URL', command: put, pointer: '/url' },
     { name: 'an app without its group', command: { ...put, url, scope: { app: 'web' } }, pointer: '/scope/group' },
     { name: 'a header without a value', command: { ...put, url, headerName: 'x-key' }, pointer: '/headerValue' },
     { name: 'a value without a header', command: { ...put, url, sealedHeader: 'abc' }, pointer: '/headerName' },
@@ -22,7 +22,7 @@ describe('where logs are forwarded to', () => {
     expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors: [{ pointer }] });
   });
 
-  it('keeps what is left out, takes away what is null, checks certificates unless told otherwise, and shows no secret', () => {
+  it('keeps omitted fields, removes null fields, verifies certificates by default, and never returns the secret', () => {
     const world = new World();
     const made = world.do({ ...put, url, headerName: 'x-key', sealedHeader: 'abc' });
     expect(made.body).toMatchObject({ url, scope: {}, verify: true, headerName: 'x-key' });
@@ -42,8 +42,8 @@ describe('where logs are forwarded to', () => {
   });
 });
 
-describe('whether shells are recorded', () => {
-  it('is said for the mesh and for a group, which forgets it with null', () => {
+describe('the shell recording setting', () => {
+  it("can be set for the mesh and for a group, and null removes the group's setting", () => {
     const world = new World();
     expect(world.do({ kind: 'shells.set', recordShells: 'on' }).body).toMatchObject({ recordShells: 'on' });
     world.do({ kind: 'group.put', group: 'team', recordShells: 'off' });

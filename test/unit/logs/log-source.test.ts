@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { LogSource, type LogSourceParts } from '../../../agent/logs/log-source.ts';
+import { LogSource, type LogSourceDeps } from '../../../agent/logs/log-source.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 
-it('guests leave half of the log streams of a host to others', () => {
-  const parts = { transport: { handleStream: () => {} }, clock: { nowMs: () => 0 }, find: () => ({}) };
-  const source = new LogSource(parts as unknown as LogSourceParts);
+it("guests may use only half of a host's log streams", () => {
+  const deps = { transport: { handleStream: () => {} }, clock: { nowMs: () => 0 }, find: () => ({}) };
+  const source = new LogSource(deps as unknown as LogSourceDeps);
   const ending = new AbortController();
   const read = (isGuest: boolean) => () =>
     source.read({ containerId: 'ct_1' as ContainerId, follow: true, isGuest }, ending.signal);

@@ -1,22 +1,22 @@
 import { getEventListeners } from 'node:events';
 import { queryObjects } from 'node:v8';
 import { expect, it } from 'vitest';
-import { MergedLogs, type Piece } from '../../../agent/logs/merged-logs.ts';
+import { type LogBatch, MergedLogs } from '../../../agent/logs/merged-logs.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import type { LogLine } from '../../../protocol/schemas/logs.ts';
 
-/** Shows that reading logs holds no more the longer it goes on. */
+/** Tests that merging logs uses constant memory, however long it runs. */
 
 const line: LogLine = {
   ...{ type: 'line', containerId: 'ct_1' as ContainerId, container: 'shop-web-0', hostName: 'h1', replica: 0 },
   ...{ at: '2030-01-01T00:00:00.5Z', stream: 'stdout', text: 'hello' },
 };
 
-async function* endless(isLive: boolean): AsyncGenerator<Piece> {
+async function* endless(isLive: boolean): AsyncGenerator<LogBatch> {
   for (;;) yield { entries: [line], isLive };
 }
 
-const logOf = (next: () => Promise<IteratorResult<Piece>>): AsyncIterable<Piece> => ({
+const logOf = (next: () => Promise<IteratorResult<LogBatch>>): AsyncIterable<LogBatch> => ({
   [Symbol.asyncIterator]: () => ({ next }),
 });
 
@@ -29,9 +29,9 @@ it('a long history leaves no listeners behind', async () => {
   expect(getEventListeners(signal, 'abort')).toHaveLength(1);
 });
 
-it('nothing piles up at a silent container while another one talks', async () => {
+it('an idle log does not leak promises while another log is busy', async () => {
   const merged = new MergedLogs(new AbortController().signal);
-  const silence = Promise.withResolvers<IteratorResult<Piece>>();
+  const silence = Promise.withResolvers<IteratorResult<LogBatch>>();
   for (const log of [logOf(() => silence.promise), endless(true)]) merged.add(log, true);
   const entries = merged.entries(true);
   const before = queryObjects(Promise, { format: 'count' });
@@ -40,17 +40,17 @@ it('nothing piles up at a silent container while another one talks', async () =>
   silence.resolve({ done: true, value: undefined });
 });
 
-it.each([false, true])('a log that breaks ends the reading with its error (live: %s)', async (isLive) => {
+it.each([false, true])('a failing log ends the merge with its error (live: %s)', async (isLive) => {
   const merged = new MergedLogs(new AbortController().signal);
   const broken = logOf(() => Promise.reject(new Error('broken')));
   merged.add(broken, isLive);
   await expect(merged.entries(true).next()).rejects.toThrow('broken');
 });
 
-it("what comes while another container's lines are being sent is not lost", async () => {
+it("lines that arrive while another container's lines are being sent are not lost", async () => {
   const merged = new MergedLogs(new AbortController().signal);
   const late = Promise.withResolvers<void>();
-  async function* once(text: string, when?: Promise<void>): AsyncGenerator<Piece> {
+  async function* once(text: string, when?: Promise<void>): AsyncGenerator<LogBatch> {
     await when;
     yield { entries: [{ ...line, text }], isLive: true };
     yield { entries: [], isLive: true };

@@ -21,13 +21,13 @@ const counters = (n: number) => ({
 describe('usage', () => {
   it.each([
     ['grows', 1_000_000, 3_000_000, 1_000, [2_000, 3_000_000, 2_000_000, 2_000_000, 2_000_000, 2_000_000]],
-    ['begins anew', 5_000_000, 1_000_000, 1_000, [1_000, 1_000_000, 1_000_000, 1_000_000, 1_000_000, 1_000_000]],
-    ['is looked at twice at once', 1, 2, 0, [0, 2, 0, 0, 0, 0]],
-  ])('is a rate between two looks when it %s', (_, before, now, elapsedMs, expected) => {
+    ['resets', 5_000_000, 1_000_000, 1_000, [1_000, 1_000_000, 1_000_000, 1_000_000, 1_000_000, 1_000_000]],
+    ['is read twice at the same time', 1, 2, 0, [0, 2, 0, 0, 0, 0]],
+  ])('is the rate between two readings when a counter %s', (_, before, now, elapsedMs, expected) => {
     expect(sampleOf(counters(before), counters(now), elapsedMs)).toEqual(expected);
   });
 
-  it('is kept for a day at falling resolution, each point the mean of its step', () => {
+  it('is kept for a day at decreasing resolution, with each point the mean of its step', () => {
     const history = new History();
     const startMs = 300_000 * 1_000;
     const nowMs = startMs + 26 * 3_600_000;

@@ -15,13 +15,13 @@ const container = { id: `ct_${ULID}00`, name: 'team-web-0-abcd', group: 'team', 
 
 function host(folder = new FakeFolder()) {
   const clock = new FakeClock();
-  const told: string[] = [];
+  const eventKinds: string[] = [];
   const start = () =>
     new Recordings({
       ...{ folder, clock, log: silentLog, hostId, hostName: 'h1' },
-      events: { record: ({ kind }) => told.push(kind) },
+      events: { record: ({ kind }) => eventKinds.push(kind) },
     });
-  return { folder, clock, told, start };
+  return { folder, clock, eventKinds, start };
 }
 const shell = (number: number): RecordedShell => ({
   ...{ id: `sh_${ULID}${String(number).padStart(2, '0')}`, container, command: ['sh'], tty: true, cols: 80, rows: 24 },
@@ -36,26 +36,26 @@ const read = async (recordings: Recordings, id: string): Promise<string> => {
 describe('whether shells are recorded', () => {
   const group = { name: 'team', createdAt: '' };
   it.each([
-    { name: 'nobody said anything', group, settings: undefined, expected: false },
-    { name: 'the mesh does', group, settings: { recordShells: 'on' as const }, expected: true },
+    { name: 'off by default', group, settings: undefined, expected: false },
+    { name: 'on for the mesh', group, settings: { recordShells: 'on' as const }, expected: true },
     {
-      name: 'the group does not',
+      name: 'on for the mesh, but off for the group',
       group: { ...group, recordShells: 'off' as const },
       settings: { recordShells: 'on' as const },
       expected: false,
     },
-    { name: 'the group does', group: { ...group, recordShells: 'on' as const }, settings: undefined, expected: true },
+    { name: 'on for the group', group: { ...group, recordShells: 'on' as const }, settings: undefined, expected: true },
   ])('$name', ({ group: of, settings, expected }) => {
     expect(isRecorded(of, settings)).toBe(expected);
   });
 });
 
 describe('recordings of a host', () => {
-  it('are asciicast v2 with what was shown and when, sizes and the exit code', async () => {
+  it('are asciicast v2 files with timed output, resizes and the exit code', async () => {
     const { clock, start } = host();
     const recordings = start();
     const recording = await recordings.begin(shell(1));
-    // The first half of a character comes alone.
+    // Split a two-byte character across two chunks.
     await recording.output(Uint8Array.of(0x61, 0xc3));
     await clock.advance(1_500);
     await recording.output(Uint8Array.of(0xa9));
@@ -72,7 +72,7 @@ describe('recordings of a host', () => {
     expect(await recordings.list()).toMatchObject([{ state: 'ended', exitCode: 3, openedBy: 'admin' }]);
   });
 
-  it('are found again by the next agent; those that it broke off are marked', async () => {
+  it('survive an agent restart, and interrupted ones are marked', async () => {
     const { clock, start } = host();
     const first = start();
     await (await first.begin(shell(1))).end(0);
@@ -84,8 +84,8 @@ describe('recordings of a host', () => {
     expect(await read(again, shell(2).id)).toContain('half');
   });
 
-  it('end at their bound, say so, and let the shell go on', async () => {
-    const { start, told } = host();
+  it('stop at the size limit with a marker and an event, while the shell continues', async () => {
+    const { start, eventKinds } = host();
     const recordings = start();
     const recording = await recordings.begin(shell(1));
     for (let mib = 0; mib < 10; mib++) await recording.output(Buffer.alloc(1024 ** 2, 'x'));
@@ -94,10 +94,10 @@ describe('recordings of a host', () => {
     expect(found).toMatchObject({ isCut: true, state: 'ended' });
     expect(found?.sizeBytes).toBeLessThanOrEqual(limits.recordingBytes);
     expect(await read(recordings, shell(1).id)).toContain('the rest is not recorded');
-    expect(told).toEqual(['recording.cut']);
+    expect(eventKinds).toEqual(['recording.cut']);
   });
 
-  it('go when there is too much, the oldest first', async () => {
+  it("are deleted oldest first when they exceed the host's limit", async () => {
     const { start } = host();
     const recordings = start();
     for (let number = 0; number < 40; number++) {
@@ -111,7 +111,7 @@ describe('recordings of a host', () => {
     expect(left.length).toBeLessThan(40);
   }, 30_000);
 
-  it('do not begin, nor leave anything, when the disk takes nothing', async () => {
+  it('fail to start and leave nothing behind if the disk is full', async () => {
     const folder = new FakeFolder();
     folder.append = folder.put = () => Promise.reject(new ShoalError('not-stored', 'No space left on device.'));
     const recordings = host(folder).start();
@@ -119,14 +119,14 @@ describe('recordings of a host', () => {
     expect(await recordings.list()).toEqual([]);
   });
 
-  it('are not removed while they are made; who removes one is told', async () => {
-    const { start, told } = host();
+  it('cannot be deleted while the shell is open, and a deletion is recorded as an event', async () => {
+    const { start, eventKinds } = host();
     const recordings = start();
     const recording = await recordings.begin(shell(1));
     await expect(recordings.remove(shell(1).id, 'admin')).rejects.toMatchObject({ code: 'conflict' });
     await recording.end(0);
     await recordings.remove(shell(1).id, 'admin');
-    expect(told).toEqual(['recording.deleted']);
+    expect(eventKinds).toEqual(['recording.deleted']);
     await expect(recordings.read(shell(1).id)).rejects.toMatchObject({ code: 'not-found' });
   });
 });

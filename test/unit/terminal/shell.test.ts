@@ -2,31 +2,32 @@ import { duplexPair } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { FakeExec } from '../../../agent/docker/exec-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
-import { Replay } from '../../../agent/terminal/core/replay.ts';
-import { FrameCutter, framed } from '../../../agent/terminal/frame-stream.ts';
-import { ShellSession, type ShellSessionParts } from '../../../agent/terminal/shell-session.ts';
+import { ReplayBuffer } from '../../../agent/terminal/core/replay-buffer.ts';
+import { FrameSplitter, framed } from '../../../agent/terminal/frame-stream.ts';
+import { ShellSession, type ShellSessionDeps } from '../../../agent/terminal/shell-session.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { PendingInput } from '../../../protocol/pending-input.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const request = { tty: true, cols: 80, rows: 24 };
 
-/** A session of the engine's twin, and somebody who looks at it and acknowledges when told to. */
-function shell(command: string, parts: Omit<Partial<ShellSessionParts>, 'exec'> = {}) {
+/** Starts a session on a fake process. `connect` attaches a viewer, which acknowledges output only when the test sends an ack. */
+function shell(command: string, deps: Omit<Partial<ShellSessionDeps>, 'exec'> = {}) {
   const exec = new FakeExec({ ...request, command: [command] });
   const clock = new FakeClock();
-  const session = new ShellSession({ exec, clock, ...parts });
+  const session = new ShellSession({ exec, clock, ...deps });
   void session.run();
-  const look = (offset = 0, client?: string) => {
+  const connect = (offset = 0, client?: string) => {
     const [near, far] = duplexPair();
-    const cutter = new FrameCutter();
+    const splitter = new FrameSplitter();
     const frames: ShellFrame[] = [];
     near
       .on('error', () => {})
       .on('data', (chunk: Buffer) => {
-        for (const frame of cutter.push(chunk)) {
+        for (const frame of splitter.push(chunk)) {
           const decoded = decodeShellFrame(frame);
           if (decoded !== undefined) frames.push(decoded);
         }
@@ -40,12 +41,12 @@ function shell(command: string, parts: Omit<Partial<ShellSessionParts>, 'exec'> 
       bytes: () => frames.reduce((sum, f) => sum + (f.type === 'output' ? f.bytes.length : 0), 0),
     };
   };
-  return { exec, session, look, clock };
+  return { exec, session, connect, clock };
 }
 
 describe('the replay buffer', () => {
   it('keeps the newest bytes by their offset', () => {
-    const replay = new Replay(10_000);
+    const replay = new ReplayBuffer(10_000);
     for (let at = 0; at < 30; at++) replay.add({ stream: 'stdout', bytes: new Uint8Array(1_000).fill(at) });
     expect(replay.end).toBe(30_000);
     expect(replay.end - replay.start).toBeLessThanOrEqual(10_000 + 4_096);
@@ -54,8 +55,8 @@ describe('the replay buffer', () => {
     expect(replay.at(0, 100)).toBeUndefined();
   });
 
-  it('keeps the two outputs apart', () => {
-    const replay = new Replay(100);
+  it('keeps stdout and stderr separate', () => {
+    const replay = new ReplayBuffer(100);
     replay.add({ stream: 'stdout', bytes: Buffer.from('out') });
     replay.add({ stream: 'stderr', bytes: Buffer.from('err') });
     expect(replay.at(1, 10)).toMatchObject({ stream: 'stdout', bytes: Buffer.from('ut') });
@@ -72,12 +73,12 @@ describe('frames of a shell', () => {
     { type: 'exit', code: -1 },
     { type: 'inputEnd' },
     { type: 'problem', text: '{}' },
-  ])('come through: %o', (frame) => {
+  ])('survive encoding and decoding: %o', (frame) => {
     expect(decodeShellFrame(encodeShellFrame(frame))).toEqual(frame);
   });
 
   it.each([[[]], [[99]], [[2, 0, 0, 0, 1]], [[3, 1]], [[3, 255, 255, 255, 255, 255, 255, 255, 255]]])(
-    'that are none are refused: %o',
+    'are rejected if they are invalid: %o',
     (bytes) => {
       expect(decodeShellFrame(Uint8Array.from(bytes))).toBeUndefined();
     },
@@ -85,9 +86,9 @@ describe('frames of a shell', () => {
 });
 
 describe('a shell session', () => {
-  it('gives back input, resizes, and tells the exit code', async () => {
-    const { exec, look } = shell('sh');
-    const viewer = look();
+  it('echoes input, resizes, and reports the exit code', async () => {
+    const { exec, connect } = shell('sh');
+    const viewer = connect();
     viewer.send({ type: 'input', bytes: Buffer.from('hello') });
     viewer.send({ type: 'resize', cols: 132, rows: 43 });
     await waitFor('the echo', () => viewer.text() === 'hello');
@@ -97,42 +98,42 @@ describe('a shell session', () => {
     expect(viewer.frames.at(-1)).toEqual({ type: 'exit', code: 3 });
   });
 
-  it('shows who comes back what it missed, from the byte it names', async () => {
-    const { look } = shell('sh');
-    const first = look();
+  it('replays missed output from the offset that a reconnecting client gives', async () => {
+    const { connect } = shell('sh');
+    const first = connect();
     first.send({ type: 'input', bytes: Buffer.from('abcdef') });
     await waitFor('the echo', () => first.text() === 'abcdef');
     first.leave();
-    const second = look(4);
+    const second = connect(4);
     await waitFor('the rest', () => second.text() === 'ef');
     expect(second.frames[0]).toEqual({ type: 'attached', offset: 4 });
   });
 
-  it('waits for who lost the connection, then goes on and loses the oldest output', async () => {
-    const { look, clock } = shell('yes');
-    const first = look();
+  it('waits for a disconnected client, then continues and drops the oldest output', async () => {
+    const { connect, clock } = shell('yes');
+    const first = connect();
     await waitFor('the flood', () => first.bytes() >= limits.shellWindowBytes);
     first.leave();
     await clock.advance(20_000);
-    const back = look(first.bytes());
-    await waitFor('its place', () => back.frames.length > 0);
+    const back = connect(first.bytes());
+    await waitFor('the attached frame', () => back.frames.length > 0);
     expect(back.frames[0]).toEqual({ type: 'attached', offset: first.bytes() });
     back.leave();
     await clock.advance(60_000);
-    const late = look(first.bytes());
-    await waitFor('its place', () => late.frames.length > 0);
+    const late = connect(first.bytes());
+    await waitFor('the attached frame', () => late.frames.length > 0);
     const [attached] = late.frames;
     expect(attached?.type === 'attached' ? attached.offset : 0).toBeGreaterThan(first.bytes() + 10 * 1024 * 1024);
   });
 
-  it('is drawn for the smallest of its viewers, and each is told', async () => {
-    const { exec, look, session } = shell('sh');
-    const sizes = ({ frames }: ReturnType<typeof look>) =>
+  it('uses the smallest size of its viewers, and notifies each of them', async () => {
+    const { exec, connect, session } = shell('sh');
+    const sizes = ({ frames }: ReturnType<typeof connect>) =>
       frames.flatMap((frame) => (frame.type === 'resize' ? [`${frame.cols}x${frame.rows}`] : []));
-    const desk = look();
+    const desk = connect();
     desk.send({ type: 'resize', cols: 200, rows: 50 });
     await waitFor('its size', () => sizes(desk).length === 1);
-    const phone = look();
+    const phone = connect();
     phone.send({ type: 'resize', cols: 40, rows: 60 });
     await waitFor('the smaller size', () => sizes(desk).length === 2);
     expect(exec.size).toEqual([40, 50]);
@@ -144,9 +145,9 @@ describe('a shell session', () => {
     await session.close();
   });
 
-  it('reads a flood only as far ahead of the foremost viewer as a window, and goes on with acknowledgements', async () => {
-    const { look, session } = shell('yes');
-    const viewer = look();
+  it('reads at most one window ahead of the fastest viewer, and continues after an acknowledgement', async () => {
+    const { connect, session } = shell('yes');
+    const viewer = connect();
     await waitFor('a full window', () => viewer.bytes() >= limits.shellWindowBytes);
     expect(viewer.bytes()).toBe(limits.shellWindowBytes);
     viewer.send({ type: 'ack', offset: 100_000 });
@@ -154,23 +155,23 @@ describe('a shell session', () => {
     await session.close();
   });
 
-  it('takes no notice of frames that only it may send, and takes input of any length', async () => {
-    const { look, session } = shell('sh');
-    const viewer = look();
+  it('ignores session-only frames from a client, and accepts large input', async () => {
+    const { connect, session } = shell('sh');
+    const viewer = connect();
     viewer.send({ type: 'exit', code: 1 });
     viewer.send({ type: 'input', bytes: new Uint8Array(100_000) });
     await waitFor('the echo', () => viewer.bytes() === 100_000);
     await session.close();
   });
 
-  it('tells a client that comes back how much of its input arrived, and listens to its new connection only', async () => {
-    const { look, session } = shell('sh');
-    const first = look(0, 'somebody');
+  it('reports the received input to a reconnecting client, and ignores its old connection', async () => {
+    const { connect, session } = shell('sh');
+    const first = connect(0, 'client-1');
     await waitFor('that it is ready', () => first.frames.some(({ type }) => type === 'inputAck'));
     expect(first.frames).toContainEqual({ type: 'inputAck', offset: 0 });
     first.send({ type: 'input', bytes: Buffer.from('abc') });
     await waitFor('the echo', () => first.text() === 'abc');
-    const second = look(3, 'somebody');
+    const second = connect(3, 'client-1');
     await waitFor('what arrived', () => second.frames.some(({ type }) => type === 'inputAck'));
     expect(second.frames.slice(0, 2)).toEqual([
       { type: 'attached', offset: 3 },
@@ -183,7 +184,7 @@ describe('a shell session', () => {
     await session.close();
   });
 
-  it('tells the exit code to who hangs up, also when the output was cut off by that', async () => {
+  it('reports the exit code after a close, even if closing interrupted the output', async () => {
     class CutOff extends FakeExec {
       override get output(): FakeExec['output'] {
         const all = super.output;
@@ -200,23 +201,25 @@ describe('a shell session', () => {
     expect(session.exitCode).toBe(129);
   });
 
-  it('tells everybody what ended it, if it was not itself', async () => {
-    const { exec, look } = shell('sh', {
-      whyEnded: async () => new ShoalError('container-exited', 'web was removed.'),
+  it('reports an external reason for its end to viewers', async () => {
+    const { exec, connect } = shell('sh', {
+      findEndReason: async () =>
+        new ShoalError('container-exited', msg('terminal.container-removed', { container: 'web' })),
     });
-    const viewer = look();
+    const viewer = connect();
     await exec.kill();
     await waitFor('the end', () => viewer.frames.some(({ type }) => type === 'problem'));
     const end = viewer.frames.at(-1);
     expect(end?.type === 'problem' && JSON.parse(end.text)).toMatchObject({
       code: 'container-exited',
-      detail: 'web was removed.',
+      detail: 'Container web was removed.',
+      codedDetail: { code: 'terminal.container-removed', params: { container: 'web' } },
     });
   });
 });
 
-describe('input that may not have arrived', () => {
-  it('is what is left after what has, also in the middle of a piece', () => {
+describe('pending input', () => {
+  it('is the input that has not been acknowledged, even in the middle of a chunk', () => {
     const typed = new PendingInput();
     typed.add(Buffer.from('abc'));
     typed.add(Buffer.from('def'));

@@ -7,12 +7,15 @@ import { waitFor } from '../../framework/wait.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** Shows that the bound is on shells, not on how often they are opened: an ended one is remembered, but never in the way. */
+/** Tests that the limit counts open shells only. An ended shell stays listed, but never blocks a new one. */
 describe('shells of a host', () => {
-  it('are refused above the bound, and let in again as soon as one has ended', async () => {
+  it('are rejected above the limit, and accepted again as soon as one has ended', async () => {
     const { shells, open } = shellsOfHost();
     const opened = await Promise.all(Array.from({ length: limits.shells }, () => open()));
-    const refusal = { code: 'rate-limited', message: 'h1 has 128 shells open already; close some.' };
+    const refusal = {
+      code: 'rate-limited',
+      message: 'h1 already has 128 open shells, which is the limit. Close one and try again.',
+    };
     await expect(open()).rejects.toMatchObject(refusal);
     const [first, second] = opened;
     await shells.close(first?.id ?? '');
@@ -27,8 +30,8 @@ describe('shells of a host', () => {
   });
 });
 
-describe('shells that many open at once', () => {
-  it('start a few at a time, for an engine that starts all is slower than it is waited for', async () => {
+describe('shells that are opened concurrently', () => {
+  it('start a few at a time, so that Docker does not time out', async () => {
     const { shells, engine, open } = shellsOfHost();
     const ready = Promise.withResolvers<void>();
     engine.ready = ready.promise;
@@ -41,8 +44,8 @@ describe('shells that many open at once', () => {
   });
 });
 
-describe('shells that wait for their turn when the agent stops', () => {
-  it('never start, for nobody would end them', async () => {
+describe('shells that are still queued when the agent stops', () => {
+  it('never start, because nothing would end them', async () => {
     const { shells, engine, open } = shellsOfHost();
     const ready = Promise.withResolvers<void>();
     engine.ready = ready.promise;
@@ -56,8 +59,8 @@ describe('shells that wait for their turn when the agent stops', () => {
   });
 });
 
-describe('a shell in which nothing happens', () => {
-  it('lives as long as somebody looks at it, and two hours more', async () => {
+describe('an idle shell', () => {
+  it('stays open while it has a viewer, and for two more hours', async () => {
     const { shells, open, attach, clock } = shellsOfHost();
     const { id } = await open();
     const session = () => shells.list('ct_1')[0];
@@ -74,8 +77,8 @@ describe('a shell in which nothing happens', () => {
   });
 });
 
-describe('a shell that somebody else joins', () => {
-  it('is told of once, whoever comes how often', async () => {
+describe('a shell that another user joins', () => {
+  it('records one event per user, however often they attach', async () => {
     const { shells, open, attach, events } = shellsOfHost();
     const { id } = await open('bob');
     for (const who of ['bob', 'ann', 'ann']) attach(id, who);
@@ -84,11 +87,11 @@ describe('a shell that somebody else joins', () => {
   });
 });
 
-describe('somebody whose token is revoked', () => {
+describe('a user whose token is revoked', () => {
   const states = (shells: Shells) =>
     Object.fromEntries(shells.list('ct_1').map(({ openedBy, state }) => [openedBy, state]));
 
-  it('loses the shells that they opened, also one that is just being opened; others keep theirs', async () => {
+  it('loses their shells, including one that is still starting, while other users keep theirs', async () => {
     const { shells, open, revoked } = shellsOfHost();
     await Promise.all([open('ann'), open('bob')]);
     revoked.add('ann').add('late');
@@ -99,7 +102,7 @@ describe('somebody whose token is revoked', () => {
     await shells.stop();
   });
 
-  it('is cut off from the shells of others, and can use no ticket any more', async () => {
+  it("is disconnected from other users' shells, and can no longer use tickets", async () => {
     const { shells, open, attach, revoked } = shellsOfHost();
     const { id } = await open('bob');
     const [anns, bobs] = [attach(id, 'ann'), attach(id, 'bob')];

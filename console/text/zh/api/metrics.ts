@@ -1,3 +1,6 @@
 import type { metrics as english } from '../../../../protocol/messages/metrics.ts';
 
-export const metrics: Record<keyof typeof english, string> = {};
+export const metrics: Record<keyof typeof english, string> = {
+  'metrics.host-not-found': '主机“{host}”不存在。',
+  'metrics.no-usage': '没有该容器的用量数据。',
+};

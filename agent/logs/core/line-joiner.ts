@@ -1,14 +1,14 @@
 import { limits } from '../../../protocol/limits.ts';
 
-/** A message as the engine noted it. */
-export interface Message {
+/** A log message from Docker. Docker splits a long line into several messages. */
+export interface EngineMessage {
   readonly stream: 'stdout' | 'stderr';
   readonly at: string;
   readonly bytes: Uint8Array;
   readonly isLineEnd: boolean;
 }
 
-/** A line fit for JSON. */
+/** A complete log line, decoded as text. */
 export interface Line {
   readonly stream: 'stdout' | 'stderr';
   readonly at: string;
@@ -16,7 +16,7 @@ export interface Line {
   readonly isCut: boolean;
 }
 
-interface Partial {
+interface PartialLine {
   at: string;
   chunks: Uint8Array[];
   bytes: number;
@@ -26,35 +26,35 @@ interface Partial {
 const decoder = new TextDecoder();
 
 /**
- * Puts the engine's messages together to lines. A long line is cut at `limits.logLineBytes` and the rest of it thrown away as it
- * comes; what is no UTF-8 becomes U+FFFD.
+ * Joins Docker's log messages into lines. A line is truncated at `limits.logLineBytes`, and the rest is discarded as it arrives.
+ * Invalid UTF-8 becomes U+FFFD.
  */
 export class LineJoiner {
-  readonly #open: { stdout?: Partial; stderr?: Partial } = {};
-  /** Messages and their bytes so far, those that were thrown away among them. */
-  readonly taken = { messages: 0, bytes: 0 };
+  readonly #open: { stdout?: PartialLine; stderr?: PartialLine } = {};
+  /** The number and size of all messages so far, including discarded ones. */
+  readonly consumed = { messages: 0, bytes: 0 };
 
-  /** The line that this message ends, if it ends one. */
-  take({ stream, at, bytes, isLineEnd }: Message): Line | undefined {
-    this.taken.messages += 1;
-    this.taken.bytes += bytes.length;
+  /** Adds a message. Returns the line that it completes, if any. */
+  push({ stream, at, bytes, isLineEnd }: EngineMessage): Line | undefined {
+    this.consumed.messages += 1;
+    this.consumed.bytes += bytes.length;
     const open = this.#open[stream];
     if (open === undefined && isLineEnd && bytes.length <= limits.logLineBytes) {
       return { stream, at, text: decode(bytes), isCut: false };
     }
     const line = open ?? { at, chunks: [], bytes: 0, isCut: false };
-    const room = limits.logLineBytes - line.bytes;
-    if (bytes.length > room) line.isCut = true;
-    const kept = bytes.subarray(0, room);
-    // A copy: a window would keep the whole chunk of the engine's answer.
+    const freeBytes = limits.logLineBytes - line.bytes;
+    if (bytes.length > freeBytes) line.isCut = true;
+    const kept = bytes.subarray(0, freeBytes);
+    // Copy the bytes, because a view would keep Docker's whole response chunk in memory.
     if (kept.length > 0) line.chunks.push(kept.slice());
     line.bytes += kept.length;
     this.#open[stream] = line;
     return isLineEnd ? this.#close(stream) : undefined;
   }
 
-  /** What was written without a line end, at the end of the log. */
-  rest(): Line[] {
+  /** Returns the unfinished lines. Call it at the end of the log. */
+  flush(): Line[] {
     return (['stdout', 'stderr'] as const).flatMap((stream) => this.#close(stream) ?? []);
   }
 

@@ -1,5 +1,5 @@
-/** Keeps the newest so many, within so many characters. */
-export class Newest<T> {
+/** Keeps the most recently added items, up to a maximum count and a maximum total size in characters. */
+export class TailBuffer<T> {
   readonly #countMax: number;
   readonly #charsMax: number;
   readonly #sizeOf: (item: T) => number;
@@ -22,7 +22,7 @@ export class Newest<T> {
       this.#first += 1;
       this.#chars -= this.#sizeOf(dropped);
     }
-    // Not at each one: that would move all the others each time.
+    // Compact only occasionally, because it copies all remaining items.
     if (this.#first > 1_024 && this.#first * 2 > this.#items.length) {
       this.#items = this.#items.slice(this.#first);
       this.#first = 0;

@@ -5,34 +5,34 @@ import { limits } from '../../protocol/limits.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import { encodeShellFrame } from '../../protocol/shell-frames.ts';
 
-/** Proxies close a quiet connection after a minute. Milliseconds. */
+/** The ping interval. Proxies typically close a connection that is idle for a minute. */
 const PING_MS = 20_000;
-/** Unsent bytes of one socket at which its session is not read on: its window, and what acknowledgements lag. */
+/** The session's stream is paused when the socket has more than this buffered. */
 const UNSENT_BYTES_MAX = limits.shellWindowBytes;
 const FRAME_BYTES_MAX = 64 * 1024;
 const PREFIX_BYTES = 4;
-const SIGN_OF_LIFE = encodeShellFrame({ type: 'output', bytes: new Uint8Array(0) });
+const HEARTBEAT = encodeShellFrame({ type: 'output', bytes: new Uint8Array(0) });
 
 /**
- * Passes frames on between a client and the stream of a session, one message a frame. Holds little: a slow client stops the stream, a
- * slow session the client. A client that answers no ping is gone.
+ * Relays frames between a client's WebSocket and a session's stream, one frame per message, with backpressure in both directions.
+ * A client that does not respond to a ping is disconnected.
  */
-export function bridge(socket: WebSocket, stream: Duplex): void {
+export function bridgeSocket(socket: WebSocket, stream: Duplex): void {
   let isAlive = true;
   let rest: Buffer = Buffer.alloc(0);
-  // From the first one on a client takes silence for a dead connection.
-  socket.send(SIGN_OF_LIFE);
+  // After its first heartbeat, the client treats silence as a dead connection.
+  socket.send(HEARTBEAT);
   const pings = setInterval(() => {
     if (!isAlive) socket.terminate();
     isAlive = false;
     socket.ping();
-    // Pages don't see pings.
-    socket.send(SIGN_OF_LIFE);
+    // Browsers do not expose pings to scripts, so send a heartbeat frame too.
+    socket.send(HEARTBEAT);
   }, PING_MS);
   const end = () => {
     clearInterval(pings);
     stream.destroy();
-    // A paused socket would not see the client's part of the closing, and hold it up for half a minute.
+    // A paused socket would not read the client's close frame, which would delay closing by 30 s.
     socket.resume();
     socket.close(1000);
   };

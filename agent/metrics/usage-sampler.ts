@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type UsageHistory, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import type { Engine } from '../docker/engine.ts';
@@ -9,29 +10,29 @@ import { History, type UsageSample, usageFields } from './core/history.ts';
 import { sampleOf } from './core/rates.ts';
 import type { UsageCounters, UsageMeter } from './usage-meter.ts';
 
-/** Milliseconds between looks: the finest step of a history. */
+/** The sampling interval, which is also the finest resolution of a history. */
 const SAMPLE_MS = 5_000;
-/** A container that is gone keeps its history so long: its last minutes tell why. Milliseconds. */
-const GONE_MS = 30 * 60_000;
+/** How long the history of a stopped or removed container is kept, so that users can investigate why it ended. */
+const ENDED_RETENTION_MS = 30 * 60_000;
 
-/** Newest numbers of one thing. */
-export interface Newest {
+/** The most recent sample of a host or container. */
+export interface LatestSample {
   readonly atMs: number;
   readonly sample: UsageSample;
 }
 
 interface Track {
   readonly history: History;
-  /** What tells one run of a container from the next, and its first process. */
+  /** Identifies one run of a container. When it changes, `pid` (the container's main process) is looked up again. */
   run: string;
   pid: number | undefined;
   counters: UsageCounters | undefined;
-  /** Monotonic. */
+  /** The monotonic time of the last reading. */
   readAtMs: number;
-  newest: Newest | undefined;
+  latest: LatestSample | undefined;
 }
 
-export interface SamplerParts {
+export interface UsageSamplerDeps {
   readonly meter: UsageMeter;
   readonly engine: Pick<Engine, 'inspect'>;
   readonly clock: Clock;
@@ -39,22 +40,22 @@ export interface SamplerParts {
   readonly containers: () => readonly ContainerState[];
 }
 
-/** Looks at what this host and its containers use, and remembers a day of it in memory. */
+/** Samples the resource usage of this host and its containers, and keeps one day of history in memory. */
 export class UsageSampler {
-  readonly #parts: SamplerParts;
+  readonly #deps: UsageSamplerDeps;
   readonly #host = newTrack();
   readonly #containers = new Map<ContainerId, Track>();
   readonly #stopped = new AbortController();
   #stopTicking = () => {};
-  #isLooking = false;
+  #isSampling = false;
 
-  constructor(parts: SamplerParts) {
-    this.#parts = parts;
+  constructor(deps: UsageSamplerDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#stopTicking = this.#parts.clock.every(SAMPLE_MS, () => void this.#look());
-    void this.#look();
+    this.#stopTicking = this.#deps.clock.every(SAMPLE_MS, () => void this.#sampleAll());
+    void this.#sampleAll();
   }
 
   stop(): void {
@@ -62,25 +63,25 @@ export class UsageSampler {
     this.#stopped.abort();
   }
 
-  get host(): Newest | undefined {
-    return this.#host.newest;
+  get host(): LatestSample | undefined {
+    return this.#host.latest;
   }
 
-  /** Those that run now. */
-  get containers(): ReadonlyMap<ContainerId, Newest> {
-    const { clock } = this.#parts;
-    const found = new Map<ContainerId, Newest>();
-    for (const [id, { newest, readAtMs }] of this.#containers) {
-      if (newest !== undefined && clock.monotonicMs() - readAtMs < 3 * SAMPLE_MS) found.set(id, newest);
+  /** The latest sample of each running container. */
+  get containers(): ReadonlyMap<ContainerId, LatestSample> {
+    const { clock } = this.#deps;
+    const found = new Map<ContainerId, LatestSample>();
+    for (const [id, { latest, readAtMs }] of this.#containers) {
+      if (latest !== undefined && clock.monotonicMs() - readAtMs < 3 * SAMPLE_MS) found.set(id, latest);
     }
     return found;
   }
 
-  /** @throws ShoalError not-found */
+  /** Returns the history of a container, or of this host if `containerId` is undefined. @throws ShoalError not-found */
   history(containerId: ContainerId | undefined, sinceMs: number, stepMs?: number): UsageHistory {
     const track = containerId === undefined ? this.#host : this.#containers.get(containerId);
-    if (track === undefined) throw new ShoalError('not-found', 'Nothing is known of what this container uses.');
-    const nowMs = this.#parts.clock.nowMs();
+    if (track === undefined) throw new ShoalError('not-found', msg('metrics.no-usage'));
+    const nowMs = this.#deps.clock.nowMs();
     const columns = track.history.columns(Math.max(sinceMs, nowMs - usageSpanMs), nowMs, stepMs);
     const named = usageFields.map((field, index) => [field, columns.values[index] ?? []] as const);
     return {
@@ -90,29 +91,29 @@ export class UsageSampler {
     };
   }
 
-  /** A look that takes longer than the time between two leaves the next one out. */
-  async #look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
-    const { meter, containers, clock, log } = this.#parts;
+  /** Samples the host and all running containers. It is skipped if the previous round is still running. */
+  async #sampleAll(): Promise<void> {
+    if (this.#isSampling) return;
+    this.#isSampling = true;
+    const { meter, containers, clock, log } = this.#deps;
     try {
-      this.#note(this.#host, await meter.host());
+      this.#addReading(this.#host, await meter.host());
       for (const container of containers()) {
         if (this.#stopped.signal.aborted) return;
-        if (container.phase === 'running' && container.engineId !== undefined) await this.#lookAt(container);
+        if (container.phase === 'running' && container.engineId !== undefined) await this.#sampleContainer(container);
       }
       for (const [id, { readAtMs }] of this.#containers) {
-        if (clock.monotonicMs() - readAtMs > GONE_MS) this.#containers.delete(id);
+        if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) this.#containers.delete(id);
       }
     } catch (error) {
-      log.debug({ error }, 'what is used could not be read');
+      log.debug({ error }, 'could not read resource usage');
     } finally {
-      this.#isLooking = false;
+      this.#isSampling = false;
     }
   }
 
-  async #lookAt({ id, engineId = '', startedAt = '' }: ContainerState): Promise<void> {
-    const { meter, engine, clock } = this.#parts;
+  async #sampleContainer({ id, engineId = '', startedAt = '' }: ContainerState): Promise<void> {
+    const { meter, engine, clock } = this.#deps;
     const track = this.#containers.get(id) ?? newTrack();
     this.#containers.set(id, track);
     track.readAtMs ||= clock.monotonicMs();
@@ -123,15 +124,15 @@ export class UsageSampler {
     }
     const counters = track.pid === undefined ? undefined : await meter.container(track.pid);
     if (counters === undefined) track.pid = undefined;
-    else this.#note(track, counters);
+    else this.#addReading(track, counters);
   }
 
-  #note(track: Track, counters: UsageCounters): void {
-    const { clock } = this.#parts;
+  #addReading(track: Track, counters: UsageCounters): void {
+    const { clock } = this.#deps;
     const readAtMs = clock.monotonicMs();
     if (track.counters !== undefined) {
       const sample = sampleOf(track.counters, counters, readAtMs - track.readAtMs);
-      track.newest = { atMs: clock.nowMs(), sample };
+      track.latest = { atMs: clock.nowMs(), sample };
       track.history.add(clock.nowMs(), sample);
     }
     track.counters = counters;
@@ -145,5 +146,5 @@ const newTrack = (): Track => ({
   pid: undefined,
   counters: undefined,
   readAtMs: 0,
-  newest: undefined,
+  latest: undefined,
 });

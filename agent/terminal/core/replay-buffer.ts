@@ -1,4 +1,4 @@
-/** Some output of a process. */
+/** A chunk of a process's output. */
 export interface Output {
   readonly stream: 'stdout' | 'stderr';
   readonly bytes: Uint8Array;
@@ -6,8 +6,8 @@ export interface Output {
 
 const SMALL_BYTES = 4 * 1024;
 
-/** The newest output of a session, by its place in all of it. Holds at most `maxBytes`, and the one chunk that is newest. */
-export class Replay {
+/** Keeps the most recent output of a session, addressed by offset. It holds at most `maxBytes`, but always keeps the newest chunk. */
+export class ReplayBuffer {
   readonly #maxBytes: number;
   #chunks: Output[] = [];
   #start = 0;
@@ -17,12 +17,12 @@ export class Replay {
     this.#maxBytes = maxBytes;
   }
 
-  /** Offset of the first byte that is still there. */
+  /** The offset of the oldest byte in the buffer. */
   get start(): number {
     return this.#start;
   }
 
-  /** Offset after the last byte: how many there were. */
+  /** The offset after the newest byte, which is the total size of the output so far. */
   get end(): number {
     return this.#end;
   }
@@ -37,7 +37,7 @@ export class Replay {
     }
   }
 
-  /** Echoes of single keys share a chunk: a million of them would take far more than their bytes. */
+  /** Merges small chunks, such as echoed keystrokes. One object per keystroke would use far more memory than the data. */
   #append(stream: Output['stream'], bytes: Uint8Array): void {
     const last = this.#chunks.at(-1);
     if (last?.stream !== stream || last.bytes.length + bytes.length > SMALL_BYTES) {
@@ -50,13 +50,13 @@ export class Replay {
     this.#chunks[this.#chunks.length - 1] = { stream, bytes: joined };
   }
 
-  /** What comes at an offset that is still there: at most so many bytes of one stream, undefined at the end. */
+  /** Returns up to `maxBytes` of one stream from `offset`, or undefined if the offset is outside the buffer. */
   at(offset: number, maxBytes: number): Output | undefined {
-    let place = this.#start;
+    let chunkStart = this.#start;
     for (const { stream, bytes } of this.#chunks) {
-      const within = offset - place;
+      const within = offset - chunkStart;
       if (within >= 0 && within < bytes.length) return { stream, bytes: bytes.subarray(within, within + maxBytes) };
-      place += bytes.length;
+      chunkStart += bytes.length;
     }
     return undefined;
   }
