@@ -14,23 +14,23 @@ import type { ImageResolution } from '../apps/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { OperationsPlatform } from '../operations/api.ts';
 
-/** What the API shows of images. Reads are local unless they return a promise. Throws ShoalError. */
+/** The image queries that the API serves. Synchronous methods read only local state. Methods throw `ShoalError`. */
 export interface ImagePlatform extends ImageResolution {
   repositories(): readonly Repository[];
   repository(name: string): Repository | undefined;
-  /** Newest first. */
+  /** Lists the images of a repository, newest first. */
   images(repository: string): readonly Image[];
-  /** By tag or digest. */
+  /** Looks up an image by tag or digest. */
   image(repository: string, reference: string): ImageDetail | undefined;
-  /** Who holds the blobs of an image, its children's included. */
+  /** Returns the hosts that hold each blob of an image. For an index, this includes the blobs of its child images. */
   locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]>;
-  /** Blobs on their way to any host; hosts that don't answer are left out. */
+  /** Lists the blob downloads in progress on all hosts. Hosts that do not respond are left out. */
   transfers(): Promise<readonly Transfer[]>;
   usage(): readonly HostImageUsage[];
   namespaces(): readonly Namespace[];
   upstreams(): readonly Upstream[];
   settings(): ImageSettings;
-  /** Seals a registry's password for the catalog. */
+  /** Encrypts the password of an upstream registry so that it can be stored in the catalog. */
   encrypt(password: string, host: string): string;
 }
 

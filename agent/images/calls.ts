@@ -3,6 +3,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { Bytes, HostIdSchema } from '../../protocol/schemas/common.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
@@ -10,12 +11,12 @@ import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Transport } from '../mesh/transport.ts';
 
-/** Entries of one announcement; more go in further ones. */
+/** The maximum number of blobs in one announcement. Longer lists are split across several calls. */
 export const ANNOUNCED_MAX = 8_192;
-/** Blobs asked about in one call. */
+/** The maximum number of blobs in one locate, touch or drop call. */
 export const LOCATED_MAX = 1_024;
 const HOLDERS_MAX = limits.members;
-/** Trackers without room for a blob that are passed over for the next in line. */
+/** How many trackers a download may skip because their disks are full. */
 export const PASSED_OVER_MAX = 8;
 
 const size = Bytes;
@@ -25,11 +26,11 @@ const Failure = Type.Object({
   codedDetail,
 });
 const bits = Type.String({ pattern: '^[A-Za-z0-9+/=]*$', maxLength: limits.pieces });
-/** A tag or a digest; what it may be is checked where it is used. */
+/** A tag or a digest. The handler validates the format. */
 const Reference = Type.String({ minLength: 1, maxLength: 160 });
 
 const bodies = {
-  /** To a blob's tracker: "I want it", every few seconds while pieces are missing. */
+  /** Asks a blob's tracker for peers. A downloading host repeats this every few seconds until it has all pieces. */
   'images.join': {
     request: Type.Object({
       digest: DigestSchema,
@@ -37,31 +38,31 @@ const bodies = {
       /** Base64 of `PieceSet.bits`. */
       have: bits,
       origin: Type.Optional(RepositoryName),
-      /** Trackers that can't fetch it; whoever comes after them does. Agents of earlier releases don't say. */
+      /** Trackers to skip because they cannot store the blob. The next member in rank takes over. Older agents omit this. */
       passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: PASSED_OVER_MAX })),
     }),
     reply: Type.Object({
       peers: Type.Array(HostIdSchema, { maxItems: 64 }),
-      /** When to join again, in milliseconds. Agents of earlier releases don't say. */
+      /** When to join again, in milliseconds. Older agents omit this. */
       rejoinMs: Type.Optional(Type.Integer({ minimum: 1_000, maximum: 60_000 })),
       failure: Type.Optional(Failure),
     }),
   },
-  /** To a blob's tracker: "not any more". */
+  /** Notifies a blob's tracker that the sender has stopped downloading the blob. */
   'images.leave': { request: Type.Object({ digest: DigestSchema }), reply: Type.Object({}) },
-  /** To trackers: what the sender holds whole. */
+  /** Announces to a tracker which complete blobs the sender holds. */
   'images.announce': {
     request: Type.Object({
       held: Type.Array(Type.Object({ digest: DigestSchema, sizeBytes: size, isPinned: Type.Boolean() }), {
         maxItems: ANNOUNCED_MAX,
       }),
       dropped: Type.Array(DigestSchema, { maxItems: ANNOUNCED_MAX }),
-      /** It holds nothing else that this tracker is to know of. */
+      /** If true, `held` is the full list and replaces the sender's earlier announcements to this tracker. */
       isAll: Type.Boolean(),
     }),
     reply: Type.Object({}),
   },
-  /** To a blob's tracker: who holds these. */
+  /** Asks a tracker which hosts hold these blobs. */
   'images.locate': {
     request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
     reply: Type.Object({
@@ -77,12 +78,12 @@ const bodies = {
       ),
     }),
   },
-  /** To a host that is to keep a copy: answered once it has the blob on its disk. */
+  /** Asks a host to store a replica of a blob. It responds once the blob is on its disk. */
   'images.keep': {
     request: Type.Object({ digest: DigestSchema, sizeBytes: size }),
     reply: Type.Object({}),
   },
-  /** To holders: which of these are there; when somebody is about to refer to them, they are kept for now. */
+  /** Asks a host which of these blobs it holds. With `isPromise`, the host also leases them, so that they are not garbage-collected. */
   'images.touch': {
     request: Type.Object({
       digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }),
@@ -90,22 +91,22 @@ const bodies = {
     }),
     reply: Type.Object({ held: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
   },
-  /** To holders: nothing names these any more; what something names after all stays. Answers what goes, now or with a sweep. */
+  /** Asks a host to delete blobs that no manifest references. Returns those that it deletes, now or in a later sweep. */
   'images.drop': {
     request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
     reply: Type.Object({ dropped: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
   },
-  /** To an upstream repository's steward: what a reference stands for there now. */
+  /** Asks a repository's steward to resolve a tag or digest to a manifest. */
   'images.resolve': {
     request: Type.Object({
       repository: RepositoryName,
       reference: Reference,
-      /** Its bytes were lost: fetch them again. */
+      /** Fetch the manifest from the upstream again, because no member can provide its content. */
       refetch: Type.Boolean(),
     }),
     reply: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]) }),
   },
-  /** To a host: blobs on their way to it. */
+  /** Asks a host for its blob downloads in progress. */
   'images.transfers': {
     request: Type.Object({}),
     reply: Type.Object({
@@ -150,7 +151,7 @@ export type ImageHandler<M extends ImageMethod> = (
   signal: AbortSignal,
 ) => Promise<ReplyOf<M>>;
 
-/** Calls between the image parts of two agents; one to this host itself goes straight to its handler. */
+/** Typed, validated calls between the images modules of two agents. A call to this host goes directly to the handler. */
 export class ImageCalls {
   readonly #transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
   readonly #clock: Clock;
@@ -170,7 +171,7 @@ export class ImageCalls {
     });
   }
 
-  /** @throws ShoalError as `Transport.call` does, or what the handler threw */
+  /** @throws ShoalError the errors of `Transport.call`, or the error that the handler threw */
   async call<M extends ImageMethod>(
     to: HostId,
     method: M,
@@ -186,7 +187,7 @@ export class ImageCalls {
   async #inTime<T>({ timeoutMs, signal }: CallBounds, task: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const late = new AbortController();
     const cancel = this.#clock.after(timeoutMs, () =>
-      late.abort(new ShoalError('timeout', `This host did not do it in ${timeoutMs / 1_000} s.`)),
+      late.abort(new ShoalError('timeout', msg('images.local-call-timeout', { seconds: timeoutMs / 1_000 }))),
     );
     try {
       return await task(signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]));

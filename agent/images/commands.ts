@@ -1,4 +1,5 @@
 import { namespaceOf } from '../../protocol/image-reference.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -50,7 +51,10 @@ export const imageCommands = [
     decide: pushImage,
     event: ({ repository, tag, manifest }) => ({
       kind: 'image.pushed',
-      message: `${repository}:${tag ?? manifest.digest} was pushed`,
+      message:
+        tag === undefined
+          ? msg('images.pushed-by-digest', { repository, digest: manifest.digest })
+          : msg('images.pushed', { repository, tag }),
     }),
   }),
   defineCommand('image.untag', {
@@ -58,26 +62,32 @@ export const imageCommands = [
     action: 'image.untag',
     references: ({ repository, tag }) => [tagRecords.key(repository, tag)],
     decide: untagImage,
-    event: ({ repository, tag }) => ({ kind: 'image.untagged', message: `${repository}:${tag} was taken away` }),
+    event: ({ repository, tag }) => ({ kind: 'image.untagged', message: msg('images.untagged', { repository, tag }) }),
   }),
   defineCommand('image.delete', {
     ...onRepository,
     action: 'image.delete',
     references: ({ repository, digest }) => [manifestRecords.key(repository, digest)],
     decide: deleteImage,
-    event: ({ repository, digest }) => ({ kind: 'image.deleted', message: `${repository}@${digest} was deleted` }),
+    event: ({ repository, digest }) => ({
+      kind: 'image.deleted',
+      message: msg('images.deleted', { repository, digest }),
+    }),
   }),
   defineCommand('repository.put', {
     ...onRepository,
     action: 'repository.put',
     decide: putRepository,
-    event: ({ repository }) => ({ kind: 'repository.set', message: `repository ${repository} was set` }),
+    event: ({ repository }) => ({ kind: 'repository.set', message: msg('images.repository-updated', { repository }) }),
   }),
   defineCommand('repository.delete', {
     ...onRepository,
     action: 'repository.delete',
     decide: deleteRepository,
-    event: ({ repository }) => ({ kind: 'repository.deleted', message: `repository ${repository} was deleted` }),
+    event: ({ repository }) => ({
+      kind: 'repository.deleted',
+      message: msg('images.repository-deleted', { repository }),
+    }),
   }),
   defineCommand('namespace.put', {
     action: 'namespace.put',
@@ -85,7 +95,7 @@ export const imageCommands = [
     stewardKey: ({ namespace }) => namespaceRecords.key(namespace),
     references: ({ namespace }) => [namespaceRecords.key(namespace)],
     decide: putNamespace,
-    event: ({ namespace }) => ({ kind: 'namespace.set', message: `namespace ${namespace} was set` }),
+    event: ({ namespace }) => ({ kind: 'namespace.set', message: msg('images.namespace-updated', { namespace }) }),
   }),
   defineCommand('image.preheat', {
     ...onAllImages,
@@ -95,20 +105,20 @@ export const imageCommands = [
     decide: preheat,
     event: ({ image, hosts }) => ({
       kind: 'image.preheat',
-      message: `${image} is to be brought to ${hosts.length} hosts`,
+      message: msg('images.preheat-requested', { image, count: hosts.length }),
     }),
   }),
   defineCommand('image.verify', {
     ...onAllImages,
     action: 'image.verify',
     decide: verify,
-    event: ({ hosts }) => ({ kind: 'image.verify', message: `${hosts.length} hosts are to verify their blobs` }),
+    event: ({ hosts }) => ({ kind: 'image.verify', message: msg('images.verify-requested', { count: hosts.length }) }),
   }),
   defineCommand('image.gc', {
     ...onAllImages,
     action: 'image.gc',
     decide: collect,
-    event: ({ hosts }) => ({ kind: 'image.gc', message: `${hosts.length} hosts are to drop what nothing needs` }),
+    event: ({ hosts }) => ({ kind: 'image.gc', message: msg('images.gc-requested', { count: hosts.length }) }),
   }),
   defineCommand('image-operation.cancel', {
     ...onAllImages,
@@ -117,7 +127,7 @@ export const imageCommands = [
     decide: cancelImageOperation,
     event: ({ operationId }) => ({
       kind: 'operation.cancel',
-      message: `operation ${operationId} on images is to be cancelled`,
+      message: msg('images.cancel-requested', { operationId }),
     }),
   }),
   defineCommand('images.set', {
@@ -125,18 +135,18 @@ export const imageCommands = [
     action: 'images.set',
     references: () => [imageSettingsRecord.key()],
     decide: setImages,
-    event: () => ({ kind: 'images.set', message: 'caps of image transfers were set' }),
+    event: () => ({ kind: 'images.set', message: msg('images.limits-updated') }),
   }),
   defineCommand('upstream.put', {
     ...onUpstream,
     action: 'upstream.put',
     decide: putUpstream,
-    event: ({ host }) => ({ kind: 'upstream.set', message: `registry ${host} was set` }),
+    event: ({ host }) => ({ kind: 'upstream.set', message: msg('images.upstream-updated', { host }) }),
   }),
   defineCommand('upstream.delete', {
     ...onUpstream,
     action: 'upstream.delete',
     decide: deleteUpstream,
-    event: ({ host }) => ({ kind: 'upstream.deleted', message: `registry ${host} was taken away` }),
+    event: ({ host }) => ({ kind: 'upstream.deleted', message: msg('images.upstream-deleted', { host }) }),
   }),
 ];

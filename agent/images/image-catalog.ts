@@ -8,13 +8,13 @@ import { manifestsOf, tagsOf } from './core/repository-contents.ts';
 import { blobsOf } from './core/sizes.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
-/** Repositories whose blobs' sizes are remembered between two changes of the catalog. */
+/** The maximum number of repositories whose blob sizes are cached. */
 const SIZES_MAX = 256;
 
-/** What the catalog says of images. */
+/** Reads tags, manifests and repository settings from the catalog. */
 export class ImageCatalog {
   readonly #catalog: Pick<Catalog, 'get' | 'list' | 'onChange'>;
-  /** Blob sizes by repository; dropped when its manifests change. */
+  /** Blob sizes by repository. The cache is cleared when any tag or manifest changes. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();
   #repositories: readonly string[] | undefined;
 
@@ -39,7 +39,7 @@ export class ImageCatalog {
     return this.#catalog.get(repositoryRecords.key(repository))?.value;
   }
 
-  /** In lexical order. */
+  /** Returns the tags of a repository in lexical order. */
   tags(repository: string): readonly TagRecord[] {
     return tagsOf(this.#catalog, repository);
   }
@@ -56,12 +56,12 @@ export class ImageCatalog {
     return this.#catalog.list(tagRecords.prefix()).map(({ value }) => value);
   }
 
-  /** What tags stood for on the side of a partition that lost them, as long as the catalog remembers. */
+  /** Returns the tag values that lost a conflict when a partition healed, for as long as the catalog's history keeps them. */
   lostTags(): readonly TagRecord[] {
     return this.#catalog.list(historyOf(tagRecords.prefix())).map(({ value }) => value);
   }
 
-  /** Names of all that have a manifest, sorted. */
+  /** Returns the sorted names of all repositories that have a manifest. */
   repositories(): readonly string[] {
     this.#repositories ??= [...new Set(this.allManifests().map(({ repository }) => repository))].sort(compareText);
     return this.#repositories;
@@ -71,7 +71,7 @@ export class ImageCatalog {
     return this.repositories().includes(repository);
   }
 
-  /** Size of a blob that some manifest of the repository names. */
+  /** Returns the size of a blob, or undefined if no manifest in the repository references it. */
   sizeOf(repository: string, digest: Digest): number | undefined {
     let sizes = this.#sizes.get(repository);
     if (sizes === undefined) {
@@ -86,12 +86,12 @@ export class ImageCatalog {
     return sizes.get(digest);
   }
 
-  /** Blobs that any manifest names, also of other registries. */
+  /** Returns the blobs that any manifest references, including manifests cached from upstream registries. */
   namedBlobs(): ReadonlySet<Digest> {
     return new Set(this.allManifests().flatMap((manifest) => blobsOf(manifest).map(({ digest }) => digest)));
   }
 
-  /** Blobs that the mesh itself has to keep: those of everything that was pushed to it. */
+  /** Returns the blobs of all pushed images, with their sizes. The mesh must replicate these, because no upstream has them. */
   ownBlobs(): ReadonlyMap<Digest, number> {
     const own = this.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
     return new Map(own.flatMap(blobsOf).map(({ digest, sizeBytes }) => [digest, sizeBytes]));

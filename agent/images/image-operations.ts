@@ -1,4 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -14,7 +15,7 @@ import { judgeImageOperation } from './core/task-progress.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { imageSettingsRecord } from './records.ts';
 
-/** Hosts tell of their parts as they go; this finds those that went silent. */
+/** Host reports trigger an evaluation. This periodic one catches hosts that have stopped reporting. */
 const SWEEP_MS = 5_000;
 const SOON_MS = 50;
 const RETRY_MS = 1_000;
@@ -30,7 +31,7 @@ export interface ImageOperationsParts {
   readonly isReady: () => boolean;
 }
 
-/** Ends image operations, as their steward. All it needs is in the catalog and in host records, so an heir goes on anywhere. */
+/** Finishes image operations while this member is their steward. All state is in the catalog and host records, so any successor can continue. */
 export class ImageOperations {
   readonly #parts: ImageOperationsParts;
   readonly #rounds: ReconcileLoop;
@@ -38,7 +39,7 @@ export class ImageOperations {
   constructor(parts: ImageOperationsParts) {
     this.#parts = parts;
     this.#rounds = new ReconcileLoop({
-      ...{ clock: parts.clock, log: parts.log, what: 'ending image operations' },
+      ...{ clock: parts.clock, log: parts.log, what: 'evaluating image operations' },
       ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {
         for (const operation of this.#own()) await this.#judge(operation);
@@ -54,7 +55,7 @@ export class ImageOperations {
     this.#rounds.stop();
   }
 
-  /** A host told of its part, an operation was asked for or is to be cancelled. */
+  /** Called when a host reports progress, or when an operation is created or cancelled. */
   wake(): void {
     this.#rounds.wake();
   }
@@ -81,12 +82,18 @@ export class ImageOperations {
       return [{ key: operationRecords.key(id), value: ended }];
     });
     if (ended === undefined) return;
-    const { kind, state, image, problem } = ended;
-    const what = `${kind}${image === undefined ? '' : ` of ${image.reference}`}`;
-    events.record({
-      kind: `operation.${state}`,
-      message: problem === undefined ? `${what} ${state}` : `${what} ${state}: ${problem.detail}`.slice(0, 2_048),
-      operation: id,
-    });
+    events.record({ kind: `operation.${ended.state}`, message: outcomeMessage(ended), operation: id });
   }
+}
+
+function outcomeMessage(record: ImageOperationRecord): Message {
+  const operation = nameOf(record);
+  if (record.state === 'cancelled') return msg('images.operation-cancelled', { operation });
+  if (record.problem === undefined) return msg('images.operation-succeeded', { operation });
+  return msg('images.operation-failed', { operation, reason: fromDetail(record.problem) });
+}
+
+function nameOf({ kind, image }: ImageOperationRecord): Message {
+  if (kind === 'preheat') return msg('images.operation-preheat', { image: image?.reference ?? '' });
+  return kind === 'verify' ? msg('images.operation-verify') : msg('images.operation-gc');
 }

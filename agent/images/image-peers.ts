@@ -7,17 +7,17 @@ import type { PieceSource } from './blobs.ts';
 import { holdersOf, rendezvousKey } from './core/holders.ts';
 import { RecentAnswers } from './recent-answers.ts';
 
-/** Copies that the mesh keeps of what was pushed to it, when it has that many hosts. */
+/** The number of replicas of each pushed blob, if the mesh has that many hosts. */
 export const COPIES = 3;
-/** Of these, so many are on disk before a push is answered. */
+/** The number of replicas that must be on disk before a push succeeds. */
 export const WRITE_COPIES = 2;
-/** A holder that is away counts as one for this long: a reboot moves no blobs. */
+/** A dead host still counts as a holder for this long, so that a reboot does not move any blobs. */
 const AWAY_MS = 60_000;
-/** The tracker of a blob, and its heir, which is told the same. */
+/** Each blob has a tracker and a successor. Both receive the same announcements. */
 const TRACKERS = 2;
-/** Placements remembered; a mesh of twice as many blobs computes some anew. */
+/** The size of one generation of the placement caches. With more than twice as many blobs, some placements are recomputed. */
 const KNOWN_MAX = 50_000;
-/** A blob's holders are asked for thousands of times in a row: who can be one is looked at this often. */
+/** How long the list of eligible holders is cached. Holders are looked up thousands of times in a row. */
 const LOOK_MS = 500;
 
 export interface ImagePeersParts {
@@ -26,7 +26,7 @@ export interface ImagePeersParts {
   readonly clock: Clock;
 }
 
-/** Who has to do with which blob, as this member sees the mesh. */
+/** Maps each blob to its trackers and holders, based on this member's view of the mesh. */
 export class ImagePeers {
   readonly hostId: HostId;
   readonly #parts: ImagePeersParts;
@@ -60,10 +60,10 @@ export class ImagePeers {
     return this.#parts.view.host(hostId)?.labels.zone ?? '';
   }
 
-  /** The steward of a blob, then the one that takes over after it. This host when nobody else is known. */
+  /** Returns the tracker (steward) of a blob and then its successor. Returns this host if no live member is known. */
   trackersOf(digest: Digest): readonly HostId[] {
     const alive = this.alive();
-    // The view makes a new list when somebody comes or goes, and only then.
+    // The view creates a new array only when membership changes, so comparing references is enough.
     if (alive !== this.#trackersFor) {
       this.#trackersFor = alive;
       this.#trackers.clear();
@@ -74,38 +74,38 @@ export class ImagePeers {
     });
   }
 
-  /** @param passedOver members that can't track it, since their disks are full */
+  /** @param passedOver members to skip because their disks are full */
   trackerOf(digest: Digest, passedOver: readonly HostId[] = []): HostId {
     const tracker = passedOver.length === 0 ? this.trackersOf(digest)[0] : this.nextFor(digest, passedOver, 1)[0];
     return tracker ?? this.hostId;
   }
 
-  /** The first `count` members for a blob that are up and not among these; such that leave only when there are too few others. */
+  /** Returns the `count` highest-ranked live members for a blob, apart from `except`. Draining hosts are used only if there are too few others. */
   nextFor(digest: Digest, except: readonly HostId[], count: number): readonly HostId[] {
     const others = this.alive().filter((hostId) => !except.includes(hostId));
     const staying = others.filter((hostId) => !this.isLeaving(hostId));
     return rank(rendezvousKey(digest), staying.length < count ? others : staying, count);
   }
 
-  /** Whether it is a member, or was one until it was evicted; it may be dead. */
+  /** Whether a host is a member or an evicted member. It may be dead. */
   wasAdmitted(hostId: HostId): boolean {
     const { view } = this.#parts;
     return view.memberIds().includes(hostId) || view.isEvicted(hostId);
   }
 
-  /** The hosts that are to keep a blob of the mesh's own. */
+  /** Returns the hosts that should store the replicas of a pushed blob. */
   holdersOf(digest: Digest): readonly HostId[] {
     const members = this.#dependable();
     return this.#holders.of(digest, () => holdersOf(digest, members, COPIES));
   }
 
-  /** Whether it is drained, or has been. */
+  /** Whether a host is being drained or has been drained. */
   isLeaving(hostId: HostId): boolean {
     const host = this.#parts.view.host(hostId);
     return host?.drainedBy !== undefined || host?.drainedAt !== undefined;
   }
 
-  /** Where another member hands out pieces; undefined until its host record says so. */
+  /** Returns the address of a member's piece server, or undefined until its host record has the port. */
   sourceOf(hostId: HostId): PieceSource | undefined {
     const { view } = this.#parts;
     const port = view.recordOf(hostId)?.blobs?.port;
@@ -114,7 +114,7 @@ export class ImagePeers {
     return { hostId, addresses: [...new Set(addresses)], port };
   }
 
-  /** Members that are up, or were until a moment ago, with their zones. */
+  /** Returns the members that can hold replicas, with their zones: those that are up or went down only recently. */
   #dependable(): readonly { readonly hostId: HostId; readonly zone: string }[] {
     const { view, clock } = this.#parts;
     if (clock.monotonicMs() - this.#membersAtMs < LOOK_MS) return this.#members;
@@ -126,7 +126,7 @@ export class ImagePeers {
       return host.status === 'dead' && host.incarnation > 0 && clock.nowMs() - host.sinceMs < AWAY_MS;
     };
     const dependable = view.memberIds().filter(isDependable);
-    // What leaves is no place for copies, unless there is no other.
+    // Draining hosts get no replicas unless there are no other hosts.
     const staying = dependable.filter((hostId) => !this.isLeaving(hostId));
     const members = (staying.length === 0 ? dependable : staying).map((hostId) => ({
       hostId,

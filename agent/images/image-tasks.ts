@@ -2,6 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { HostTask } from '../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../protocol/schemas/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -13,11 +14,11 @@ import type { Garbage } from './replication/garbage.ts';
 import type { Replication } from './replication/replication.ts';
 import type { ReportedUsage } from './replication/reported-usage.ts';
 
-/** Progress travels through the mesh, so it is told this often at most. */
+/** The minimum interval between progress reports. Each report is gossiped to the whole mesh. */
 const TELL_EVERY_MS = 500;
 const DETAIL_MAX = 1_024;
 
-/** Brings an image to this host's engine. */
+/** Pulls an image into this host's Docker engine. */
 type PullImage = (
   image: { readonly repository: string; readonly digest: Digest },
   onProgress: (progress: { readonly bytes: number; readonly totalBytes: number; readonly peers: number }) => void,
@@ -34,7 +35,7 @@ export interface ImageTasksParts {
   readonly usage: Pick<ReportedUsage, 'look'>;
   readonly pull: PullImage;
   readonly clock: Clock;
-  /** The host's record has to tell of it. */
+  /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
 
@@ -44,8 +45,8 @@ interface Running {
 }
 
 /**
- * This host's part of image operations. The catalog says what is asked for and the host record how far it is, so an agent that
- * was restarted begins its part again, which does no harm.
+ * Runs this host's tasks in image operations. The catalog holds the request and the host record reports the progress. After a
+ * restart, the agent starts its tasks from the beginning, which is safe because they are idempotent.
  */
 export class ImageTasks {
   readonly #parts: ImageTasksParts;
@@ -60,22 +61,22 @@ export class ImageTasks {
   stop(): void {
     this.#isStopped = true;
     for (const { cancel } of this.#running.values())
-      cancel.abort(new ShoalError('not-ready', 'This agent is stopping.'));
+      cancel.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
     this.#running.clear();
   }
 
-  /** For the host record, by operation. */
+  /** Returns the tasks for the host record, sorted by operation id. */
   tasks(): readonly HostTask[] {
     return [...this.#running.values()].map(({ task }) => task).sort((a, b) => (a.operationId < b.operationId ? -1 : 1));
   }
 
-  /** Operations may have begun or ended. */
+  /** Starts and cancels tasks to match the running operations in the catalog. */
   wake(): void {
     if (this.#isStopped) return;
     const wanted = new Map(this.#asked().map((operation) => [operation.id, operation]));
     for (const [id, { cancel }] of this.#running) {
       if (wanted.has(id)) continue;
-      cancel.abort(new ShoalError('cancelled', 'The operation has ended.'));
+      cancel.abort(new ShoalError('cancelled', msg('images.operation-ended')));
       this.#running.delete(id);
       this.#parts.changed();
     }
@@ -101,38 +102,39 @@ export class ImageTasks {
     const running: Running = { task, cancel: new AbortController() };
     this.#running.set(operation.id, running);
     this.#parts.changed();
-    // Who hears of its end also hears how full the store is after it.
+    // Sample the disk usage first, so that the record that reports the end of the task also has the new usage.
     const performed = this.#perform(operation, running).finally(() => this.#parts.usage.look({ isAwaited: true }));
     performed.then(
-      (detail) => this.#end(running, { state: 'done', detail }),
+      (findings) => this.#end(running, 'done', findings),
       (error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
-        this.#end(running, { state: 'failed', detail: error.message });
+        this.#end(running, 'failed', error.codedMessage);
       },
     );
   }
 
-  /** Resolves with what there is to say about it. */
-  async #perform(operation: ImageOperationRecord, running: Running): Promise<string> {
+  /** Runs a task. Resolves with its findings, or undefined if there is nothing to report. */
+  async #perform(operation: ImageOperationRecord, running: Running): Promise<Message | undefined> {
     const { garbage, pull } = this.#parts;
     const { signal } = running.cancel;
     switch (operation.kind) {
       case 'preheat': {
-        if (operation.image === undefined) throw new ShoalError('invalid-request', 'The operation names no image.');
+        if (operation.image === undefined)
+          throw new ShoalError('invalid-request', msg('images.operation-without-image'));
         await pull(operation.image, (progress) => this.#noteAhead(running, progress), signal);
-        return '';
+        return undefined;
       }
       case 'verify':
         return this.#verify(running, signal);
       case 'collect': {
         const { freedBytes, blobs } = await garbage.collect(operation.graceMs);
         this.#note(running, { bytes: freedBytes, totalBytes: freedBytes, peers: 0 });
-        return blobs === 0 ? '' : `${blobs} blobs dropped`;
+        return blobs === 0 ? undefined : msg('images.blobs-removed', { count: blobs });
       }
     }
   }
 
-  async #verify(running: Running, signal: AbortSignal): Promise<string> {
+  async #verify(running: Running, signal: AbortSignal): Promise<Message> {
     const { blobs, replication, images, hostId } = this.#parts;
     const stored = (await blobs.list()).filter(({ isComplete }) => isComplete);
     const totalBytes = stored.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -144,18 +146,17 @@ export class ImageTasks {
       bytes += sizeBytes;
       this.#note(running, { bytes, totalBytes, peers: 0 });
     }
-    if (damaged.length === 0) return `${stored.length} blobs are sound`;
+    if (damaged.length === 0) return msg('images.blobs-intact', { count: stored.length });
     const located = await replication.locate(damaged);
     const named = images.namedBlobs();
     const isElsewhere = (digest: Digest): boolean =>
       (located.get(digest)?.holders ?? []).some((holder) => holder.hostId !== hostId);
     const lost = damaged.filter((digest) => named.has(digest) && !isElsewhere(digest));
-    if (lost.length === 0)
-      return `${damaged.length} of ${stored.length} blobs were damaged and are fetched again: ${damaged.join(' ')}`;
-    throw new ShoalError('blob-unknown', `damaged, and no other host has them: ${lost.join(' ')}`);
+    if (lost.length > 0) throw new ShoalError('blob-unknown', msg('images.blobs-lost', { digests: lost.join(' ') }));
+    return msg('images.blobs-corrupt', { count: damaged.length, total: stored.length, digests: damaged.join(' ') });
   }
 
-  /** What the host has is told by its layers as long as they move, and then by the engine, which begins later: it never goes back. */
+  /** Keeps progress from going backwards. It comes from the swarm while layers download, and then from Docker, which lags behind. */
   #noteAhead(running: Running, progress: Pick<HostTask, 'bytes' | 'totalBytes' | 'peers'>): void {
     const { bytes, totalBytes } = running.task;
     if (progress.bytes >= bytes || progress.totalBytes > totalBytes) this.#note(running, progress);
@@ -169,8 +170,9 @@ export class ImageTasks {
     this.#parts.changed();
   }
 
-  #end(running: Running, outcome: Pick<HostTask, 'state' | 'detail'>): void {
-    running.task = { ...running.task, ...outcome, peers: 0, detail: outcome.detail.slice(0, DETAIL_MAX) };
+  #end(running: Running, state: HostTask['state'], message: Message | undefined): void {
+    const detail = message === undefined ? {} : toDetail(message, DETAIL_MAX);
+    running.task = { ...running.task, state, peers: 0, ...detail };
     if (!this.#isStopped) this.#parts.changed();
   }
 }

@@ -2,6 +2,7 @@ import { type Digest, isDigest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type {
   BlobLocation,
   HostImageUsage,
@@ -32,7 +33,7 @@ import type { Replication } from './replication/replication.ts';
 import type { ImageResolver } from './resolver.ts';
 
 const TRANSFERS_CALL_MS = 1_500;
-/** Hosts asked at once, so that a large mesh is not asked all in one moment. */
+/** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const ASKED_AT_ONCE = 32;
 
 export interface ImageViewsParts {
@@ -47,7 +48,7 @@ export interface ImageViewsParts {
   readonly log: Log;
 }
 
-/** Images as people look at them, composed on read from the catalog, the host records and what trackers and hosts answer. */
+/** Builds the API's view of images on each read, from the catalog, the host records and calls to trackers and hosts. */
 export class ImageViews implements ImagePlatform {
   readonly #parts: ImageViewsParts;
 
@@ -97,7 +98,7 @@ export class ImageViews implements ImagePlatform {
     };
   }
 
-  /** What the tag stood for before, and what lost against it on the other side of a partition, the newest first. */
+  /** Returns the earlier values of a tag, newest first, including those that lost a conflict when a partition healed. */
   #historyOf({ repository, tag, history, ...now }: TagRecord): TagRecord['history'] {
     const known = new Set([now, ...history].map(({ digest }) => digest));
     const lost = this.#parts.images
@@ -111,18 +112,19 @@ export class ImageViews implements ImagePlatform {
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {
     const { images, replication, peers } = this.#parts;
     const manifest = images.manifest(repository, digest);
-    if (manifest === undefined) throw new ShoalError('not-found', `${repository} has no image ${digest}.`);
-    const parts = new Map(
+    if (manifest === undefined)
+      throw new ShoalError('not-found', msg('images.manifest-not-found', { repository, digest }));
+    const blobs = new Map(
       this.#family(manifest)
         .flatMap(descriptorsOf)
-        .map((part) => [part.digest, part]),
+        .map((blob) => [blob.digest, blob]),
     );
-    const located = await replication.locate([...parts.keys()]);
+    const located = await replication.locate([...blobs.keys()]);
     const wantedCopies = upstreamOf(repository) === undefined ? Math.min(COPIES, peers.alive().length) : 0;
-    return [...parts.values()].map((part) => ({
-      ...part,
+    return [...blobs.values()].map((blob) => ({
+      ...blob,
       wantedCopies,
-      holders: (located.get(part.digest)?.holders ?? []).map(({ hostId, isPinned }) => ({
+      holders: (located.get(blob.digest)?.holders ?? []).map(({ hostId, isPinned }) => ({
         hostId,
         hostName: peers.nameOf(hostId),
         isPinned,
@@ -199,7 +201,7 @@ export class ImageViews implements ImagePlatform {
       }));
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ hostId, error }, 'a host did not tell of its transfers');
+      log.debug({ hostId, error }, 'could not get the transfers of a host');
       return [];
     }
   }
@@ -222,7 +224,7 @@ export class ImageViews implements ImagePlatform {
     };
   }
 
-  /** Pushed when its last tag was, if it has one: its content may be older. */
+  /** The push time is that of the image's newest tag, if it has one. The manifest itself may be older. */
   #image(manifest: ManifestRecord, tags: readonly TagRecord[]): Image {
     const { peers } = this.#parts;
     const { repository, digest, mediaType, revision } = manifest;
@@ -246,7 +248,7 @@ export class ImageViews implements ImagePlatform {
     };
   }
 
-  /** A manifest and those that it lists, as far as the mesh knows them; itself first. */
+  /** Returns a manifest followed by all its descendants that the catalog has. */
   #family(manifest: ManifestRecord): readonly ManifestRecord[] {
     return reachedFrom(manifest, (digest) => this.#parts.images.manifest(manifest.repository, digest));
   }

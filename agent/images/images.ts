@@ -2,6 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../protocol/image-reference.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
@@ -45,9 +46,9 @@ import { Swarm } from './swarm/swarm.ts';
 import { Tracking } from './swarm/tracking.ts';
 import { UpstreamImages } from './upstream-images.ts';
 
-/** How often the store's size is looked at. */
+/** How often the disk usage of the blob store is sampled. */
 const USAGE_EVERY_MS = 5_000;
-/** What this host holds is told again in full every minute and a half. */
+/** This host announces its full list of blobs every 18 samples (90 s). */
 const LOOKS_PER_REPEAT = 18;
 
 export interface ImagesParts {
@@ -65,19 +66,19 @@ export interface ImagesParts {
   readonly cipher: SecretCipher;
   readonly clock: Clock;
   readonly log: Log;
-  /** `127.0.0.1:5000`: where this host's engine reaches the registry; undefined when it is off. */
+  /** The address at which this host's Docker engine reaches the registry, such as `127.0.0.1:5000`. Undefined if the registry is disabled. */
   readonly registryHost: string | undefined;
-  /** Whether this member knows enough to act. */
+  /** Whether this member has synced enough of the catalog to act on it. */
   readonly isReady: () => boolean;
-  /** Whether it is sure to be with the others, so that it may delete for all. */
+  /** Whether this member is certain to be in the majority, so that it may delete records for the whole mesh. */
   readonly isInMajority: () => boolean;
-  /** Whom an API token stands for. */
+  /** Returns the actor that an API token belongs to. */
   readonly actorOf: (token: string) => Actor | undefined;
-  /** The host record has to tell something new. */
+  /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
 
-/** Everything of images on this host: the registry's decisions, the swarm, copies, garbage. Wired here. */
+/** Creates and connects this host's image services: the registry backend, the swarm, replication and garbage collection. */
 export class Images implements HostImages {
   readonly registry: MeshRegistry;
   readonly platform: ImagePlatform;
@@ -93,7 +94,7 @@ export class Images implements HostImages {
   readonly #prefetch: Prefetch;
   readonly #incarnations = new Map<HostId, number>();
   readonly #usage: ReportedUsage;
-  /** Trackers may know wrong things of this host: at first those of its last run. */
+  /** Set when trackers may have stale entries for this host. At startup they may still have those of its previous run. */
   #isRepeatDue = true;
   #looks = 0;
   #stopLooking = () => {};
@@ -195,46 +196,46 @@ export class Images implements HostImages {
     this.#holdings.stop();
   }
 
-  /** Goes on with this host's part of image operations. Its engine has been looked for by now. */
+  /** Resumes this host's tasks in running image operations. Call it after the first attempt to connect to Docker. */
   resume(): void {
     this.#tasks.wake();
   }
 
-  /** As `HostImages.blobs`. */
+  /** Implements `HostImages.blobs`. */
   blobs(): HostBlobs | undefined {
     const { leftBytes } = this.#keeper;
     const { told } = this.#usage;
     return told === undefined || leftBytes === undefined ? told : { ...told, leftBytes };
   }
 
-  /** As `HostImages.tasks`. */
+  /** Implements `HostImages.tasks`. */
   tasks(): readonly HostTask[] {
     return this.#tasks.tasks();
   }
 
-  /** As `HostImages.engineReference`: an engine gets what it runs from the registry of its own host. */
+  /** Implements `HostImages.engineReference`. Docker always pulls from the registry on its own host. */
   engineReference(resolved: string): string | undefined {
     const { registryHost } = this.#parts;
     return registryHost === undefined ? undefined : `${registryHost}/${nameInPath(resolved)}`;
   }
 
-  /** As `HostImages.progressOf`. */
+  /** Implements `HostImages.progressOf`. */
   progressOf(resolved: string): PullProgress | undefined {
     const image = parseResolvedImage(resolved);
     return image === undefined ? undefined : this.#progress.of(image.repository, image.digest);
   }
 
-  /** As `HostImages.needed`. */
+  /** Implements `HostImages.needed`. */
   needed(): ReadonlySet<Digest> | undefined {
     const { isReady, catalog, clock } = this.#parts;
     return isReady() ? neededOnHosts(catalog, clock.nowMs()) : undefined;
   }
 
-  /** Somebody was admitted, evicted, or is alive or dead now. */
+  /** Called when a member joins, is evicted, goes down or comes back. */
   membersChanged(): void {
     const { blobs, view, log } = this.#parts;
     blobs.setMembers([...view.memberIds()]).catch((error: unknown) => {
-      log.error({ error }, 'the piece server could not be told who is a member');
+      log.error({ error }, 'could not update the member list of the piece server');
     });
     this.#tracking.membersChanged();
     this.#holdings.membersChanged();
@@ -242,20 +243,20 @@ export class Images implements HostImages {
     this.#keeper.wake();
   }
 
-  /** What a member holds and wants is nothing to build on any more. */
+  /** Called when a member dies, leaves or is evicted. Forgets the blobs that it holds and is downloading. */
   lost(hostId: HostId): void {
     this.#tracking.gone(hostId);
     this.#swarm.gone(hostId);
   }
 
-  /** A member is alive. An agent that started anew knows nothing of what others hold. */
+  /** Called when a member is alive. If its agent restarted, it has lost its tracker state, so this host announces its blobs again. */
   alive(hostId: HostId, incarnation: number): void {
     const before = this.#incarnations.get(hostId);
     this.#incarnations.set(hostId, incarnation);
     if (before !== undefined && isNewRun(before, incarnation)) this.#holdings.forgotten(hostId);
   }
 
-  /** Others took this host for dead and forgot what it holds. */
+  /** Called when other members declared this host dead. They have forgotten its blobs, so it announces them again. */
   takenForLost(): void {
     this.#isRepeatDue = true;
   }
@@ -290,10 +291,7 @@ export class Images implements HostImages {
   async #pull(...[image, onProgress, signal]: Parameters<ConstructorParameters<typeof ImageTasks>[0]['pull']>) {
     const reference = this.engineReference(resolvedImage(image.repository, image.digest));
     if (reference === undefined) {
-      throw new ShoalError(
-        'not-ready',
-        'The registry of this host is off (SHOAL_REGISTRY_LISTEN), so nothing can be brought.',
-      );
+      throw new ShoalError('not-ready', msg('images.registry-disabled'));
     }
     const arrived = () => this.#progress.of(image.repository, image.digest);
     await this.#parts.engine.pull(
@@ -310,11 +308,11 @@ export class Images implements HostImages {
     try {
       await blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
     } catch (error) {
-      log.error({ error }, 'the bounds for moving layers could not be set');
+      log.error({ error }, 'could not apply the bandwidth limits for image transfers');
     }
   }
 
-  /** Now and then in any case: words may have got lost. */
+  /** Also runs periodically without a known reason, because announcements can be lost. */
   #repeatIfNeeded(): void {
     this.#looks += 1;
     if (!this.#isRepeatDue && this.#looks % LOOKS_PER_REPEAT !== 0) return;
@@ -323,7 +321,7 @@ export class Images implements HostImages {
   }
 }
 
-/** Docker takes `localhost` as it takes loopback addresses: both name the registry of the host that one is on. */
+/** Returns the names of this host's registry. Docker treats `localhost` the same as a loopback address. */
 const namesOf = (registryHost: string): readonly string[] => [
   registryHost,
   registryHost.replace(/^(127\.0\.0\.1|\[::1\])(?=:)/, 'localhost'),

@@ -4,7 +4,7 @@ import type { ImageCatalog } from './image-catalog.ts';
 import type { Holdings } from './replication/holdings.ts';
 import type { Swarm } from './swarm/swarm.ts';
 
-/** How far an image is on its way to this host, by its layers. */
+/** Computes the download progress of an image on this host from the progress of its blobs. */
 export class LayerProgress {
   readonly #images: Pick<ImageCatalog, 'manifest'>;
   readonly #holdings: Pick<Holdings, 'sizeOf'>;
@@ -20,7 +20,7 @@ export class LayerProgress {
     this.#swarm = swarm;
   }
 
-  /** Undefined when nothing of it is on its way. Of an index, the images of other platforms don't count. */
+  /** Returns undefined if none of the image's blobs is downloading. For an index, images of other platforms are not counted. */
   of(repository: string, digest: Digest): { bytes: number; totalBytes: number; peers: number } | undefined {
     const find = (wanted: Digest) => this.#images.manifest(repository, wanted);
     const root = find(digest);

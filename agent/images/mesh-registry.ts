@@ -3,6 +3,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { may } from '../access/core/access.ts';
@@ -33,11 +34,11 @@ import type { Swarm } from './swarm/swarm.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
-/** Whoever reaches the registry: on the loopback address nobody says who asks. */
+/** The actor for all registry requests. Clients on the loopback address do not authenticate. */
 const LOCAL: Actor = { id: 'registry', role: 'admin' };
 const GIVEN_MAX = 64;
 const RENEW_MS = 60_000;
-/** So long members have to give a manifest of another registry: the only one that holds it may be out of this host's reach. */
+/** How long to wait for members to provide an upstream manifest. Its only holder may be unreachable from this host. */
 const MANIFEST_MS = 15_000;
 const CONFIG_BYTES_MAX = 1024 ** 2;
 
@@ -55,15 +56,15 @@ export interface MeshRegistryParts {
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
-  /** Whom an API token stands for. */
+  /** Returns the actor that an API token belongs to. */
   readonly actorOf: (token: string) => Actor | undefined;
   readonly clock: Clock;
 }
 
-/** The registry as the mesh has it: tags and manifests are catalog records, bytes are blobs of several hosts. */
+/** Implements the registry on the mesh: tags and manifests are catalog records, and blobs are replicated across hosts. */
 export class MeshRegistry implements RegistryBackend {
   readonly #parts: MeshRegistryParts;
-  /** Manifests given out last, by repository and digest: an engine asks for their blobs before their record may have come here. */
+  /** Recently served manifests, by repository and digest. An engine may request their blobs before the record has replicated to this host. */
   readonly #given = new Map<string, ManifestRecord>();
   readonly #unnamed: UnnamedBlobs;
 
@@ -72,7 +73,7 @@ export class MeshRegistry implements RegistryBackend {
     this.#unnamed = new UnnamedBlobs(parts.clock);
   }
 
-  /** A push may go on over a restart of the agent. */
+  /** Treats recently used blobs as pending, because a push may continue across a restart of the agent. */
   async start(): Promise<void> {
     const { blobs, clock } = this.#parts;
     const sinceMs = clock.nowMs() - UNNAMED_KEPT_MS;
@@ -98,14 +99,15 @@ export class MeshRegistry implements RegistryBackend {
   async manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array> {
     const { blobs, prefetch } = this.#parts;
     const record = await this.#record(repository, digest, signal);
-    if (record === undefined) throw new ShoalError('not-found', `${repository} has no manifest ${digest}.`);
+    if (record === undefined)
+      throw new ShoalError('not-found', msg('images.manifest-not-found', { repository, digest }));
     this.#remember(record);
     const left = reader === 'engine' ? prefetch.pulling(digest, signal) : undefined;
     await this.#bring(record, signal).finally(left);
     try {
       return await blobs.readAll(digest, limits.manifestBytes);
     } catch (error) {
-      // Damaged on this disk, and dropped for that.
+      // The store found the manifest corrupt and removed it, so download it again.
       if (!isNotFound(error)) throw error;
       await this.#bring(record, signal);
       return await blobs.readAll(digest, limits.manifestBytes);
@@ -117,15 +119,15 @@ export class MeshRegistry implements RegistryBackend {
     this.#refuseUpstream(repository);
     const digest = sha256Of(bytes);
     if (put.digest !== undefined && put.digest !== digest) {
-      const fault = { pointer: '/digest', detail: `is ${digest}` };
-      const detail = 'The manifest does not have the digest it was sent under; manifests are named by sha256 here.';
-      throw new ShoalError('invalid-request', detail, { fieldErrors: [fault] });
+      throw new ShoalError('invalid-request', msg('images.manifest-digest-mismatch'), {
+        fieldErrors: [{ pointer: '/digest', detail: msg('images.field-actual-digest', { digest }) }],
+      });
     }
     const read = readManifest(bytes, mediaType, digest);
-    if (!read.ok) throw new ShoalError('invalid-request', read.detail, { fieldErrors: read.fieldErrors });
+    if (!read.ok) throw new ShoalError('invalid-request', read.message, { fieldErrors: read.fieldErrors });
     const { blobs, replication } = this.#parts;
     const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
-    // Such layers are the lowest of an image.
+    // Non-distributable layers are always the base layers of an image.
     const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
     const facts = { ...read.facts, layers };
     await this.#secureParts(repository, facts);
@@ -152,7 +154,7 @@ export class MeshRegistry implements RegistryBackend {
   async tags(repository: string, { count, last }: { count: number; last: string | undefined }) {
     const { images } = this.#parts;
     if (!images.has(repository)) return undefined;
-    // The specification's lexical order.
+    // The distribution spec requires lexical order.
     const after = images
       .tags(repository)
       .map(({ tag }) => tag)
@@ -200,7 +202,7 @@ export class MeshRegistry implements RegistryBackend {
     }
     if (isUpstream) return own ?? this.#sizeInRecords(repository, digest);
     const sizeBytes = own ?? (await replication.promise(digest));
-    // Also when a manifest names it: that may be deleted before the next one comes.
+    // Track it even if a manifest references it now. That manifest may be deleted before the new one is pushed.
     if (sizeBytes !== undefined) this.#unnamed.found(repository, digest);
     return sizeBytes;
   }
@@ -241,17 +243,20 @@ export class MeshRegistry implements RegistryBackend {
       ...this.#unnamed.of(namespace).filter(({ digest }) => holdings.sizeOf(digest) !== undefined),
     ]);
     if (usedBytes + sizeBytes <= quotaBytes) return;
-    const more = usedBytes >= quotaBytes ? 'nothing more fits' : `${humanBytes(sizeBytes)} more do not fit`;
-    const detail = `Namespace "${namespace}" uses ${humanBytes(usedBytes)} of its quota of ${humanBytes(quotaBytes)}; ${more}. Delete images, or raise the quota.`;
-    throw new ShoalError('quota-exceeded', detail);
+    const usage = { namespace, used: humanBytes(usedBytes), quota: humanBytes(quotaBytes) };
+    const message =
+      usedBytes >= quotaBytes
+        ? msg('images.quota-full', usage)
+        : msg('images.quota-upload-too-large', { ...usage, size: humanBytes(sizeBytes) });
+    throw new ShoalError('quota-exceeded', message);
   }
 
   async uploaded(repository: string, digest: Digest, sizeBytes: number): Promise<void> {
     const { blobs, replication, clock } = this.#parts;
     this.#unnamed.uploaded(repository, { digest, sizeBytes });
-    // Its answer comes after the news that the blob is here.
+    // The worker thread responds after it has sent the `stored` event, so the local index knows the blob after this call.
     await blobs.touch([digest]);
-    // The client says nothing until the copies are made.
+    // The client sends nothing while it waits for replication, so renew its other blobs from here.
     const stop = clock.every(RENEW_MS, () => this.#renewUnnamed(repository));
     try {
       await replication.spread({ digest, sizeBytes });
@@ -262,18 +267,18 @@ export class MeshRegistry implements RegistryBackend {
 
   async deleteBlob(_repository: string, digest: Digest): Promise<void> {
     if (!(await this.#parts.garbage.dropEverywhere(digest))) {
-      throw new ShoalError('not-found', `Nobody holds the blob ${digest}.`);
+      throw new ShoalError('not-found', msg('images.blob-not-found', { digest }));
     }
   }
 
-  /** Whoever holds what a push has brought so far keeps it until its manifest comes. */
+  /** Touches the blobs of an unfinished push on all their holders, so that they are kept until the manifest arrives. */
   #renewUnnamed(repository: string): void {
     const { replication, log } = this.#parts;
     const digests = this.#unnamed.renew(repository);
     if (digests.length === 0) return;
     replication
       .find(digests)
-      .catch((error: unknown) => log.warn({ repository, error }, 'holders were not told that a push goes on'));
+      .catch((error: unknown) => log.warn({ repository, error }, 'could not renew the blobs of an unfinished push'));
   }
 
   async #record(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
@@ -282,14 +287,14 @@ export class MeshRegistry implements RegistryBackend {
     return (await upstreams.resolve(repository, reference, signal))?.record;
   }
 
-  /** The bytes of a manifest, to this host. One of another registry that no member gives is looked for there again. */
+  /** Downloads a manifest to this host. If no member provides an upstream manifest, it is fetched from the upstream again. */
   async #bring({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
     const { holdings, swarm, upstreams, clock } = this.#parts;
     if (holdings.sizeOf(digest) !== undefined) return;
     if (upstreamOf(repository) === undefined) return swarm.want({ digest, sizeBytes, holder }, signal).done;
     const late = new AbortController();
     const cancel = clock.after(MANIFEST_MS, () =>
-      late.abort(new ShoalError('not-found', `No member gives ${digest}.`)),
+      late.abort(new ShoalError('not-found', msg('images.manifest-unavailable', { digest }))),
     );
     try {
       await swarm.want({ digest, sizeBytes, holder }, AbortSignal.any([signal, late.signal])).done;
@@ -304,22 +309,20 @@ export class MeshRegistry implements RegistryBackend {
     }
   }
 
-  /** Everything that a manifest names has to be safe before it is. */
+  /** Ensures that everything a manifest references exists and is replicated, before the manifest is stored. */
   async #secureParts(repository: string, facts: ManifestFacts) {
     const { images, replication } = this.#parts;
     const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
     const lost = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
     const missing = [...lost.map(({ digest }) => digest), ...(await replication.secure(blobs))];
     if (missing.length === 0) return;
-    const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: 'is not there' }));
-    throw new ShoalError(
-      'blob-unknown',
-      `The manifest names what is not there: ${missing.join(', ')}. Push it first.`,
-      { fieldErrors },
-    );
+    const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: msg('images.field-blob-missing') }));
+    throw new ShoalError('blob-unknown', msg('images.manifest-references-missing', { digests: missing }), {
+      fieldErrors,
+    });
   }
 
-  /** Builders write the git commit into a label of the image; that is in its config, which this host has as a rule. */
+  /** Reads the git commit from the label that builders put in the image config. This host usually has the config blob. */
   async #revisionOf({ config }: ManifestFacts): Promise<string | undefined> {
     const { holdings, blobs, log } = this.#parts;
     if (config === undefined || config.sizeBytes > CONFIG_BYTES_MAX || holdings.sizeOf(config.digest) === undefined) {
@@ -329,7 +332,7 @@ export class MeshRegistry implements RegistryBackend {
       const text = new TextDecoder().decode(await blobs.readAll(config.digest, CONFIG_BYTES_MAX));
       return revisionOfConfig(JSON.parse(text));
     } catch (error) {
-      log.debug({ digest: config.digest, error }, 'the config of an image does not say what it was built from');
+      log.debug({ digest: config.digest, error }, 'could not read the git revision from the image config');
       return undefined;
     }
   }
@@ -352,10 +355,7 @@ export class MeshRegistry implements RegistryBackend {
 
   #refuseUpstream(repository: string): void {
     if (upstreamOf(repository) === undefined) return;
-    throw new ShoalError(
-      'forbidden',
-      `${repository} belongs to another registry; push there, or to a name without its host.`,
-    );
+    throw new ShoalError('forbidden', msg('images.push-to-upstream', { repository }));
   }
 
   async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>): Promise<void> {

@@ -1,7 +1,7 @@
-/** Answers that nobody asked for during one such period are gone after the next. Longer than any round that asks for all of them. */
+/** An entry that is not read for a whole period is dropped. The period is longer than any loop that reads all entries. */
 const PERIOD_MS = 5 * 60_000;
 
-/** Remembers answers for as long as they are asked for, so that those about things long gone need no word to be forgotten. */
+/** Caches computed values in two generations. Entries that are no longer read expire, so callers never have to delete them. */
 export class RecentAnswers<K, V> {
   readonly #monotonicMs: () => number;
   readonly #max: number;
@@ -9,13 +9,13 @@ export class RecentAnswers<K, V> {
   #before: ReadonlyMap<K, V> = new Map();
   #sinceMs = Number.NEGATIVE_INFINITY;
 
-  /** @param max answers of one period; with more of them the next one begins early */
+  /** @param max the size limit of one generation. When it is reached, the next period starts early. */
   constructor(monotonicMs: () => number, max: number) {
     this.#monotonicMs = monotonicMs;
     this.#max = max;
   }
 
-  /** What was answered before, or else what `answer` says now. */
+  /** Returns the cached value, or calls `compute` and caches its result. */
   of(key: K, answer: () => V): V {
     const nowMs = this.#monotonicMs();
     if (nowMs - this.#sinceMs >= PERIOD_MS || this.#now.size >= this.#max) {

@@ -15,72 +15,78 @@ export interface Referrer extends ResolvedManifest {
 
 export interface PutManifest {
   readonly repository: string;
-  /** Undefined: by its digest alone. */
+  /** Undefined when the manifest is pushed by digest only. */
   readonly tag: string | undefined;
-  /** What the client said it would be; undefined when it named only a tag. */
+  /** The digest that the client expects. Undefined when the manifest is pushed by tag. */
   readonly digest: Digest | undefined;
   readonly mediaType: string;
   readonly bytes: Uint8Array;
 }
 
-/** Whether somebody may change what the registry has, or only read what was pushed to it. */
+/** The access level of a client. `pull` can read only images that were pushed to the mesh. */
 export type RegistryAccess = 'push' | 'pull';
 
 /**
- * What the registry's HTTP side asks of the mesh. It works in the thread of the bytes, this in the thread of the decisions.
- * Repository names are those of the path, checked (`isRepository`), with the upstream's host in front where there is one.
+ * The interface between the registry's HTTP server (in the image worker thread) and the mesh (in the main thread).
+ * Repository names come from the URL path and are already validated (`isRepository`). Upstream repositories start with their registry's host.
  *
  * Errors are ShoalErrors: `not-found`, `invalid-request`, `forbidden`, `quota-exceeded`, `upstream-denied`,
  * `upstream-unavailable`, `not-replicated`, `not-stored`, `not-ready`, `timeout`.
  */
 export interface RegistryBackend {
-  /** What somebody who comes over a network may do: the password is an API token. Undefined: nothing. */
+  /** Authenticates a remote client. The password is an API token. Returns undefined if the client has no access. */
   authenticate(username: string, password: string): Promise<RegistryAccess | undefined>;
-  /** What a tag or digest stands for; undefined when the mesh and the upstream don't know it. */
+  /** Resolves a tag or digest to a manifest. Returns undefined if neither the mesh nor the upstream has it. */
   resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined>;
   /**
-   * Its bytes.
+   * Returns the content of a manifest.
    *
-   * @param reader an engine goes on to ask for the layers that it lacks; others may only look
+   * @param reader `engine` if a Docker engine is pulling and will request the missing layers next. Other clients may only inspect.
    * @throws not-found
    */
   manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array>;
-  /** Resolves when it is safe: bytes and record on two hosts. @throws invalid-request (with the field), blob-unknown when it names blobs that are not there */
+  /**
+   * Stores a manifest. Resolves once its content and its record are on two hosts.
+   *
+   * @throws invalid-request (with field errors), blob-unknown if it references blobs that the mesh does not have
+   */
   putManifest(manifest: PutManifest): Promise<{ readonly digest: Digest; readonly subject: Digest | undefined }>;
   /** @throws not-found */
   deleteTag(repository: string, tag: string): Promise<void>;
-  /** With all tags of it. @throws not-found */
+  /** Deletes a manifest and all its tags. @throws not-found */
   deleteManifest(repository: string, digest: Digest): Promise<void>;
-  /** In lexical order, those after `last`, at most `count`. Undefined when there is no such repository. */
+  /** Lists up to `count` tags after `last`, in lexical order. Returns undefined if the repository does not exist. */
   tags(
     repository: string,
     page: { readonly count: number; readonly last: string | undefined },
   ): Promise<{ readonly tags: readonly string[]; readonly hasMore: boolean } | undefined>;
   referrers(repository: string, digest: Digest): Promise<readonly Referrer[]>;
-  /** Tags or referrers in a repository of an upstream, as that lists them now. @throws not-found */
+  /** Fetches the current tag list or referrers list of a repository from its upstream registry. @throws not-found */
   upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList>;
-  /** In lexical order, those after `last`, at most `count`; without those of other registries for whom may only pull. */
+  /** Lists up to `count` repositories after `last`, in lexical order. Pull-only clients do not see upstream repositories. */
   repositories(page: {
     readonly count: number;
     readonly last: string | undefined;
     readonly access: RegistryAccess;
   }): Promise<{ readonly repositories: readonly string[]; readonly hasMore: boolean }>;
 
-  /** Whether an image of the repository names a blob. The mesh gives blobs under any name otherwise, as pushes need it. */
+  /** Whether an image in the repository references the blob. The other methods serve a blob under any repository name, which pushes rely on. */
   isNamed(repository: string, digest: Digest): Promise<boolean>;
-  /** Whether the mesh holds a blob, without waiting for bytes of it. It stays for now: a manifest may be about to name it. */
+  /** Returns the size of a blob if the mesh has it, without downloading it. Leases the blob, because a manifest may be about to reference it. */
   blobSize(repository: string, digest: Digest): Promise<number | undefined>;
   /**
-   * Brings a blob here. Resolves with its size as soon as this host's store has it open, so that `BlobStore.read` gives what
-   * arrives; undefined when nobody has it. It goes on being fetched until the signal aborts or it is whole.
+   * Starts downloading a blob to this host. Resolves with its size as soon as `BlobStore.read` can stream it, or with undefined
+   * if the blob is not available. The download continues until the blob is complete or the signal aborts.
    */
   wantBlob(repository: string, digest: Digest, signal: AbortSignal): Promise<number | undefined>;
   /**
-   * Before an upload, and every minute or so while it goes on: whether the namespace may have that many bytes more; 0 always fit.
-   * What else was pushed to the repository stays meanwhile. @throws quota-exceeded, forbidden (an upstream's repository)
+   * Checks that the namespace's quota allows `sizeBytes` more; 0 always passes. Call it before an upload and about once a minute
+   * during it: each call also protects the blobs already pushed to the repository from garbage collection.
+   *
+   * @throws quota-exceeded, forbidden (for an upstream repository)
    */
   admitUpload(repository: string, sizeBytes: number): Promise<void>;
-  /** An upload was finished in this host's store. Resolves when enough hosts hold the blob. */
+  /** Reports that an upload is complete in this host's store. Resolves once enough hosts hold the blob. */
   uploaded(repository: string, digest: Digest, sizeBytes: number): Promise<void>;
   /** @throws not-found */
   deleteBlob(repository: string, digest: Digest): Promise<void>;

@@ -1,25 +1,26 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import { DOCKER_HUB, fullName, parseImageReference, upstreamOf } from '../../protocol/image-reference.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ResolvedImage } from '../apps/api.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
 const DEFAULT_TAG = 'latest';
-/** The registry does not have it, or can't be asked now: what engines have by that name has to do. */
+/** The upstream does not have the image or cannot be reached. A local Docker image of that name is then used instead. */
 const unknown: readonly ErrorCode[] = ['image-not-found', 'upstream-unavailable', 'timeout'];
 
 export interface ResolverParts {
   readonly images: ImageCatalog;
   readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolveOwn'>;
   readonly view: Pick<MeshView, 'hosts'>;
-  /** Under which addresses people know this mesh's registry, such as `127.0.0.1:5000`. */
+  /** The addresses that users may write for this mesh's registry, such as `127.0.0.1:5000`. */
   readonly ownHosts: readonly string[];
-  /** Whether this host's engine has an image by this name. */
+  /** Whether this host's Docker engine has an image with this name. */
   readonly isOnOwnEngine: (reference: string, signal: AbortSignal) => Promise<boolean>;
 }
 
-/** Finds what an image stands for at the moment of a request, so that every host runs the same. */
+/** Resolves an image reference to a digest when a request is made, so that every host runs the same image. */
 export class ImageResolver {
   readonly #parts: ResolverParts;
 
@@ -27,13 +28,12 @@ export class ImageResolver {
     this.#parts = parts;
   }
 
-  /** As `ImagePlatform.resolve`. */
+  /** Implements `ImagePlatform.resolve`. */
   async resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {
     const parsed = parseImageReference(image);
     if (parsed === undefined) {
-      const fault = { pointer: '/spec/image', detail: 'expected [REGISTRY/]NAME[:TAG][@DIGEST]' };
-      throw new ShoalError('invalid-request', `"${image.slice(0, 200)}" is no image reference.`, {
-        fieldErrors: [fault],
+      throw new ShoalError('invalid-request', msg('images.invalid-reference', { image: image.slice(0, 200) }), {
+        fieldErrors: [{ pointer: '/spec/image', detail: msg('images.field-reference-format') }],
       });
     }
     const name = this.#withoutOwnHost(parsed.name);
@@ -44,10 +44,7 @@ export class ImageResolver {
       if (own !== undefined) return { repository: name, digest: own.digest };
     }
     if (upstreamOf(name) === undefined && (images.has(name) || name !== parsed.name)) {
-      throw notFound(
-        image,
-        `The mesh has the repository ${name}, but not ${parsed.digest ?? tag}; shoal image ls ${name} lists what it has.`,
-      );
+      throw notFound(msg('images.not-in-repository', { image, repository: name, reference: parsed.digest ?? tag }));
     }
     const isBare = upstreamOf(name) === undefined;
     if (isBare && parsed.digest === undefined && this.#isLocalOnly(parsed.name, tag)) return undefined;
@@ -57,20 +54,23 @@ export class ImageResolver {
     } catch (error) {
       if (!isUnknown(error, repository) || parsed.digest !== undefined) throw error;
       const written = `${parsed.name}:${tag}`;
-      // Host records tell of new images a little late; this host's engine knows what was just built or loaded here.
+      // Host records list new images with a delay, so also ask this host's engine about an image that was just built or loaded.
       if (this.#isOnEngine(written) || (await this.#parts.isOnOwnEngine(written, signal))) return undefined;
-      // Who means an image of the mesh is not helped by what Docker Hub says.
-      throw isBare ? new ShoalError(error.code, `The mesh has no ${written}. ${error.message}`, error) : error;
+      // The user may have meant a pushed image. Docker Hub's error alone would be confusing.
+      if (!isBare) throw error;
+      throw new ShoalError(
+        error.code,
+        msg('images.not-in-mesh', { image: written, reason: error.codedMessage }),
+        error,
+      );
     }
   }
 
   async #upstream(image: string, repository: string, reference: string, signal: AbortSignal): Promise<ResolvedImage> {
     const found = await this.#parts.upstreams.resolve(repository, reference, signal);
     if (found !== undefined) return { repository, digest: found.record.digest };
-    throw notFound(
-      image,
-      `${upstreamOf(repository)?.host} does not have ${repository}:${reference}. Check the name and the tag.`,
-    );
+    const host = upstreamOf(repository)?.host ?? '';
+    throw notFound(msg('images.not-in-upstream', { image, host, repository, reference }));
   }
 
   #withoutOwnHost(name: string): string {
@@ -79,8 +79,8 @@ export class ImageResolver {
   }
 
   /**
-   * Whether engines have the image by this name and none ever pulled that repository: it was built or loaded there. Docker Hub
-   * is not to be asked for it; a registry that the name itself names is. containerd's store lists every image as if it had been pulled.
+   * Whether the image was built or loaded locally: an engine has it, and no engine has ever pulled that repository. Docker Hub is
+   * not asked for such an image, but a registry that appears in its name is. containerd's image store lists every image as pulled.
    */
   #isLocalOnly(name: string, tag: string): boolean {
     return this.#isOnEngine(`${name}:${tag}`) && !this.#engineImages().some((held) => held.startsWith(`${name}@`));
@@ -95,12 +95,12 @@ export class ImageResolver {
   }
 }
 
-/** Docker Hub denies what it does not have; others mean that the login does not do. */
+/** Docker Hub returns "denied" for an image that does not exist. From other registries, "denied" means that the login was rejected. */
 const isUnknown = (error: unknown, repository: string): error is ShoalError =>
   error instanceof ShoalError &&
   (unknown.includes(error.code) || (error.code === 'upstream-denied' && upstreamOf(repository)?.host === DOCKER_HUB));
 
-const notFound = (image: string, why: string): ShoalError =>
-  new ShoalError('image-not-found', `The image ${image} was not found. ${why}`, {
-    fieldErrors: [{ pointer: '/spec/image', detail: 'no such image' }],
+const notFound = (message: Message): ShoalError =>
+  new ShoalError('image-not-found', message, {
+    fieldErrors: [{ pointer: '/spec/image', detail: msg('images.field-image-not-found') }],
   });

@@ -3,6 +3,7 @@ import { isDigest } from '../../protocol/digest.ts';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { upstreamOf } from '../../protocol/image-reference.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { ManifestRecord } from '../../protocol/schemas/image.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -18,22 +19,22 @@ import { repositoryRecords } from './records.ts';
 import type { Origins } from './swarm/origins.ts';
 import type { ListPath, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
 
-/** A tag is asked for at its registry again after this long. */
+/** How long a resolved tag is cached before the upstream is asked again. */
 const FRESH_MS = 5_000;
-/** An engine that got no answer to HEAD sends GET at once: that the registry is silent, or has no such image, is known for this long. */
+/** How long "not found" and "unavailable" are cached. Docker sends a GET immediately after a failed HEAD. */
 const SILENT_MS = 1_000;
-/** What a tag stood for is taken for what it stands for while its registry is silent; it is asked again after this long. */
+/** After an upstream fails, its tags resolve to their last known digests for this long without another request. */
 const DOWN_MS = 30_000;
-/** Of the steward: two requests to the registry, and a write. */
+/** The timeout for a steward to resolve an upstream reference, which takes two upstream requests and a catalog write. */
 const RESOLVE_CALL_MS = 45_000;
-/** Of a steward that has to ask nobody. */
+/** The timeout for a call that the steward can serve from local state. */
 const ANSWER_MS = 2_000;
-/** Members asked, before this one asks the registry itself. */
+/** How many stewards are tried before this member asks the upstream itself. */
 const STEWARDS = 2;
-/** Of a steward, which another member need not have. */
+/** Errors that are specific to one steward, so another member may succeed. */
 const ownTroubles: readonly ErrorCode[] = ['host-unreachable', 'not-stored'];
 const RESOLVED_MAX = 1_024;
-/** The registry can't be reached or does not want to answer now: what the mesh knows already has to do. */
+/** Errors that mean the upstream is temporarily unavailable. The last known digest is used instead. */
 const passing: readonly ErrorCode[] = ['upstream-unavailable', 'timeout'];
 
 export interface UpstreamImagesParts {
@@ -53,14 +54,14 @@ interface Resolved {
 }
 
 /**
- * Images of other registries. The steward of a repository asks for all members, once at a time, and writes down what it
- * learnt: so the mesh is one client to the registry, and knows what was there when the registry is gone.
+ * Resolves images of upstream registries. The steward of a repository makes one request on behalf of all members and records
+ * the result in the catalog. The upstream therefore sees a single client, and known images still resolve while it is down.
  */
 export class UpstreamImages {
   readonly #parts: UpstreamImagesParts;
-  /** The oldest first. */
+  /** Cached and in-flight lookups, oldest first. */
   readonly #resolved = new Map<string, Resolved>();
-  /** Registries that did not answer, and until when they are left in peace. */
+  /** Upstreams that are down, with the monotonic time until which they are not asked again. */
   readonly #downUntilMs = new Map<string, number>();
 
   constructor(parts: UpstreamImagesParts) {
@@ -72,10 +73,10 @@ export class UpstreamImages {
   }
 
   /**
-   * What a tag or digest of an upstream repository stands for; undefined when that registry does not have it.
+   * Resolves a tag or digest of an upstream repository. Returns undefined if the upstream does not have it.
    *
-   * @param refetch also fetch a manifest that is known: its bytes were lost
-   * @throws ShoalError upstream-denied, or upstream-unavailable when the mesh does not know it from before
+   * @param refetch fetch the manifest even if the catalog has its record, because its content was lost
+   * @throws ShoalError upstream-denied, or upstream-unavailable if the mesh has not resolved the reference before
    */
   async resolve(
     repository: string,
@@ -86,7 +87,7 @@ export class UpstreamImages {
     const { peers, images, log } = this.#parts;
     const known = isDigest(reference) && !refetch ? images.manifest(repository, reference) : undefined;
     if (known !== undefined) return { record: known, holder: known.pushedTo };
-    // One that is out of reach, or can't store a manifest, leaves it to the next of those who are alive by then.
+    // If a steward is unreachable or cannot store the manifest, try the next live member in rank.
     const asked: HostId[] = [];
     while (asked.length < STEWARDS) {
       const others = peers.alive().filter((hostId) => !asked.includes(hostId));
@@ -99,7 +100,7 @@ export class UpstreamImages {
       } catch (error) {
         const isItsOwn = error instanceof ShoalError && ownTroubles.includes(error.code);
         if (!isItsOwn || signal.aborted) throw error;
-        log.debug({ steward, repository, error }, 'the steward of a repository did not answer');
+        log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       }
     }
     const record = await this.#once(repository, reference, refetch, signal);
@@ -107,8 +108,8 @@ export class UpstreamImages {
   }
 
   /**
-   * What a tag or digest of the mesh's own repositories stands for, by the word of the repository's steward: it knows what
-   * was pushed a moment ago through another host. What this member knows has to do when the steward is out of reach.
+   * Resolves a tag or digest of a pushed image. It asks the repository's steward, which also knows about a push that has just
+   * gone through another host. If the steward is unreachable, it uses the local catalog.
    */
   async resolveOwn(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
     const { peers, calls, log } = this.#parts;
@@ -121,12 +122,12 @@ export class UpstreamImages {
       return record ?? own;
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
-      log.debug({ steward, repository, error }, 'the steward of a repository did not answer');
+      log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       return own;
     }
   }
 
-  /** Asked by whoever is asked, for it is rare: what the mesh knows is only what was pulled. */
+  /** Lists tags or referrers directly from the upstream, because the catalog has only what was pulled. This is rare, so it bypasses the steward. */
   async list(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
     const { blobs, origins } = this.#parts;
     const { access, name } = origins.of(repository);
@@ -134,8 +135,8 @@ export class UpstreamImages {
   }
 
   /**
-   * A steward may wait long for the registry. But a connection to one that has lost its power, or is cut off, stays open longer than a deploy
-   * waits: so it has to answer a small question now and then.
+   * Calls the steward and pings it while waiting. The call needs a long timeout because the upstream may be slow. Without the
+   * pings, a steward that lost power or was partitioned would not be noticed before a deploy times out.
    */
   async #askSteward(steward: HostId, request: RequestOf<'images.resolve'>, signal: AbortSignal) {
     const { calls, clock } = this.#parts;
@@ -147,7 +148,8 @@ export class UpstreamImages {
       const bounds = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, silence.signal]) };
       return await calls.call(steward, 'images.resolve', request, bounds);
     } catch (cause) {
-      throw silence.signal.aborted ? new ShoalError('host-unreachable', 'It does not answer.', { cause }) : cause;
+      if (!silence.signal.aborted) throw cause;
+      throw new ShoalError('host-unreachable', msg('images.host-not-responding'), { cause });
     } finally {
       stopProbing();
     }
@@ -159,7 +161,7 @@ export class UpstreamImages {
     return digest === undefined ? undefined : images.manifest(repository, digest);
   }
 
-  /** However many ask at once, the registry is asked once; a tag that was asked for a moment ago is not asked for again. */
+  /** Shares one upstream request among concurrent callers, and caches its result briefly. */
   #once(
     repository: string,
     reference: string,
@@ -171,7 +173,7 @@ export class UpstreamImages {
     const known = this.#resolved.get(key);
     if (known !== undefined && !refetch && known.untilMs > clock.monotonicMs()) return known.record;
     this.#forgetOldAnswers();
-    // Others may wait for it when this caller has gone: the upstream client bounds it in time.
+    // The caller's signal is not passed on, because other callers may share this request. The upstream client has its own timeout.
     const record = this.#ask(repository, reference, refetch);
     const entry = { record, untilMs: Number.POSITIVE_INFINITY };
     this.#resolved.delete(key);
@@ -254,7 +256,7 @@ export class UpstreamImages {
     );
   }
 
-  /** Writes down what a tag stands for, when that is new, and now and then that it is still asked for. */
+  /** Writes the tag to the catalog if its digest changed, or if its last-use time is due for renewal. */
   async #keepTag(record: ManifestRecord, tag: string): Promise<void> {
     const { images, clock } = this.#parts;
     const before = images.tag(record.repository, tag);
@@ -266,7 +268,7 @@ export class UpstreamImages {
     const digest = images.tag(repository, tag)?.digest;
     const record = digest === undefined ? undefined : images.manifest(repository, digest);
     if (record === undefined) throw cause;
-    log.warn({ repository, digest }, 'another registry does not answer; its tag stands for what it was last');
+    log.warn({ repository, digest }, 'the upstream registry is unavailable; using the last known digest of the tag');
     await this.#keepTag(record, tag);
     return record;
   }
@@ -277,8 +279,11 @@ const isPassing = (error: unknown): boolean => error instanceof ShoalError && pa
 function factsOf(manifest: UpstreamManifest, repository: string) {
   const read = readManifest(manifest.bytes, manifest.mediaType, manifest.digest);
   if (read.ok) return read.facts;
-  const detail = `The registry's manifest of ${repository}@${manifest.digest} can't be used: ${read.detail}.`;
-  throw new ShoalError('upstream-unavailable', detail);
+  const image = `${repository}@${manifest.digest}`;
+  throw new ShoalError(
+    'upstream-unavailable',
+    msg('images.upstream-manifest-invalid', { image, reason: read.message }),
+  );
 }
 
 function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {

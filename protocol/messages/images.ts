@@ -1,2 +1,174 @@
-/** English templates for the messages of `agent/images`. */
-export const images = {} as const;
+/** English templates for the messages of `agent/images`. Those of the worker thread are in `registry.ts`. */
+export const images = {
+  // Events
+  'images.pushed': 'Pushed {repository}:{tag}',
+  'images.pushed-by-digest': 'Pushed {repository}@{digest}',
+  'images.untagged': 'Deleted tag {repository}:{tag}',
+  'images.deleted': 'Deleted image {repository}@{digest}',
+  'images.repository-updated': 'Updated repository {repository}',
+  'images.repository-deleted': 'Deleted repository {repository}',
+  'images.namespace-updated': 'Updated the quota of namespace "{namespace}"',
+  'images.preheat-requested': 'Requested a preheat of {image} on {count} {count|host|hosts}',
+  'images.verify-requested': 'Requested blob verification on {count} {count|host|hosts}',
+  'images.gc-requested': 'Requested image garbage collection on {count} {count|host|hosts}',
+  'images.cancel-requested': 'Requested cancellation of image operation {operationId}',
+  'images.limits-updated': 'Updated the bandwidth limits for image transfers',
+  'images.upstream-updated': 'Updated upstream registry {host}',
+  'images.upstream-deleted': 'Deleted upstream registry {host}',
+  'images.operation-preheat': 'Preheat of {image}',
+  'images.operation-verify': 'Blob verification',
+  'images.operation-gc': 'Image garbage collection',
+  'images.operation-succeeded': '{operation} succeeded',
+  'images.operation-failed': '{operation} failed: {reason}',
+  'images.operation-cancelled': '{operation} was cancelled',
+
+  // Resolving images
+  'images.invalid-reference': '"{image}" is not a valid image reference.',
+  'images.image-not-found': 'Image "{image}" does not exist.',
+  'images.not-in-repository':
+    'Image {image} was not found: repository {repository} has no tag or digest {reference}. Run "shoal image ls {repository}" to list its images.',
+  'images.not-in-upstream':
+    'Image {image} was not found: {host} does not have {repository}:{reference}. Check the name and the tag.',
+  'images.not-in-mesh': '{image} has not been pushed to the mesh. {reason}',
+  'images.local-only':
+    '{image} exists only as a local Docker image. Push it to the mesh so that other hosts can pull it.',
+  'images.manifest-not-found': 'Repository "{repository}" has no manifest {digest}.',
+  'images.manifest-unavailable': 'No host could provide the manifest {digest}.',
+  'images.tag-not-found': 'Repository "{repository}" has no tag "{tag}".',
+  'images.repository-not-found': 'Repository "{repository}" does not exist.',
+  'images.blob-not-found': 'No host has the blob {digest}.',
+
+  // Pushing and deleting
+  'images.manifest-invalid': 'Invalid manifest: {problems*; }.',
+  'images.manifest-field-error': '{pointer} {problem}',
+  'images.manifest-digest-mismatch':
+    'The manifest does not match the digest in the request. Manifest digests must use sha256.',
+  'images.manifest-references-missing':
+    'The manifest references content that the registry does not have: {digests}. Push it first.',
+  'images.manifest-size-mismatch':
+    'The manifest declares {sizeBytes} bytes for {digest}, but the blob has {actualBytes} bytes.',
+  'images.push-to-upstream':
+    'Cannot push to {repository} because it belongs to an upstream registry. Push to that registry directly, or use a name without its host.',
+  'images.too-many-tags':
+    'Repository "{repository}" has reached the limit of {max} tags. Delete some tags, or set a retention rule.',
+  'images.too-many-repositories':
+    'The mesh has reached the limit of {max} repositories with retention rules or a description.',
+  'images.repository-too-large':
+    'Repository "{repository}" has {count} tags and manifests, too many to delete at once. Delete some images first, or set a retention rule.',
+  'images.repository-in-use':
+    'Repository "{repository}" is used by {dependent}. Delete that first, or force the deletion.',
+  'images.image-in-use':
+    'Image "{repository}@{digest}" is used by {dependent}. Delete that first, or force the deletion.',
+  'images.dependent-version': 'app "{group}/{app}", version {number}',
+  'images.dependent-index': 'the index tagged "{tag}"',
+  'images.blob-in-use':
+    'Cannot delete the blob because a manifest references it. It is garbage-collected once it is unreferenced.',
+
+  // Quotas
+  'images.quota-full':
+    'Namespace "{namespace}" is full: it uses {used} of its {quota} quota. Delete images, or raise the quota.',
+  'images.quota-upload-too-large':
+    'Namespace "{namespace}" uses {used} of its {quota} quota, so another {size} does not fit. Delete images, or raise the quota.',
+  'images.quota-image-too-large':
+    'Namespace "{namespace}" uses {used} of its {quota} quota, and this image would bring it to {after}. Delete images, or raise the quota.',
+  'images.quota-on-upstream': 'Cannot set a quota on an upstream registry, because its images are only cached.',
+  'images.too-many-namespaces': 'The mesh has reached the limit of {max} namespaces with a quota.',
+
+  // Upstream registries
+  'images.invalid-upstream-host': 'Invalid registry host "{host}": it {reason}.',
+  'images.too-many-upstreams': 'The mesh has reached the limit of {max} upstream registries. Delete one first.',
+  'images.incomplete-login': 'A login needs both a username and a password. Set both, or remove both.',
+  'images.upstream-not-found': 'Upstream registry "{host}" is not configured.',
+  'images.not-an-upstream-repository': '{repository} does not belong to an upstream registry.',
+  'images.upstream-manifest-invalid': 'Cannot use {image} from the upstream registry. {reason}',
+  'images.upstream-blob-corrupt':
+    'The data from the upstream registry does not match the digest {digest} and was discarded.',
+
+  // Replication and downloads
+  'images.not-replicated': 'Could not replicate the image to a second host. Push it again. Last error: {reason}',
+  'images.no-space-for-replica': 'No second host has enough space for the image. {reason}',
+  'images.replica-quota-exceeded':
+    'The host uses {used} of the {limit} it allows for replicas, so another {size} does not fit. Raise SHOAL_IMAGES_QUOTA on the host, or delete images.',
+  'images.replication-timeout': 'Timed out while replicating the blob.',
+  'images.trackers-not-responding':
+    'Could not locate the blobs because the hosts that track them are not responding. Push again in a moment.',
+  'images.host-not-responding': 'The host did not respond.',
+  'images.local-call-timeout': 'The request timed out on this host after {seconds} s.',
+  'images.blob-deleted': 'Blob {digest} was deleted during the transfer.',
+  'images.blob-evicted': 'Blob {digest} was removed from the host before it could be pinned.',
+  'images.no-space-for-blob': 'This host does not have enough disk space for {digest}.',
+  'images.peer-blob-corrupt':
+    'The data from other hosts does not match the digest {digest}. It is being downloaded again.',
+  'images.too-many-downloads': 'This host is already downloading {max} blobs. Try again later.',
+  'images.download-cancelled': 'The download was cancelled because no client needs it any more.',
+  'images.agent-stopping': 'The agent is stopping.',
+  'images.catalog-not-synced': 'This host has not synced the catalog yet. Try again later.',
+
+  // Image operations
+  'images.hosts-and-cluster': 'Specify either hosts or a cluster, not both.',
+  'images.host-not-found': 'Host "{name}" does not exist.',
+  'images.cluster-not-found': 'Cluster "{name}" does not exist.',
+  'images.hosts-down': 'Some hosts are down: {hosts}. Remove them from the request.',
+  'images.host-dead': '{name} (dead)',
+  'images.host-left': '{name} (left)',
+  'images.no-hosts-up': 'No host is up to run the operation.',
+  'images.no-cluster-hosts-up': 'No host in cluster "{cluster}" is up to run the operation.',
+  'images.too-many-operations':
+    '{count} image operations are already running, which is the limit. Wait for one to finish, or cancel one.',
+  'images.operation-not-found': 'Image operation {operationId} does not exist.',
+  'images.operation-already-finished': 'Cannot cancel operation {operationId} because it has already finished.',
+  'images.operation-ended': 'The operation has ended.',
+  'images.operation-without-image': 'The operation does not specify an image.',
+  'images.registry-disabled':
+    'Cannot pull the image because the registry is disabled on this host. Set SHOAL_REGISTRY_LISTEN to enable it.',
+  'images.cancelled-on-request': 'Cancelled on request.',
+  'images.hosts-failed': '{count} of {total} {total|host|hosts} failed.',
+  'images.more-hosts': 'and {count} more {count|host|hosts}',
+  'images.task-unfinished': 'did not finish',
+  'images.task-timeout': 'did not finish within {minutes} minutes',
+  'images.task-host-removed': 'is no longer a member of the mesh',
+  'images.task-host-left': 'has left the mesh',
+  'images.task-host-dead': 'is dead',
+  'images.blobs-removed': '{count} {count|blob|blobs} removed',
+  'images.blobs-intact': '{count} {count|blob is|blobs are} intact',
+  'images.blobs-corrupt': '{count} of {total} blobs {count|was|were} corrupt and will be downloaded again: {digests}',
+  'images.blobs-lost': 'Found corrupt blobs that no other host has. Push or pull their images again: {digests}',
+
+  // Field errors, which are shown after the name of the field
+  'images.field-required': 'is required',
+  'images.field-reference-format': 'must have the form [REGISTRY/]NAME[:TAG][@DIGEST]',
+  'images.field-image-not-found': 'image not found',
+  'images.field-manifest-not-found': 'manifest not found',
+  'images.field-tag-not-found': 'tag not found',
+  'images.field-repository-not-found': 'repository not found',
+  'images.field-upstream-not-found': 'upstream registry not found',
+  'images.field-host-not-found': 'host not found',
+  'images.field-cluster-not-found': 'cluster not found',
+  'images.field-not-in-registry': 'is not in any registry',
+  'images.field-not-a-member': '{hostId} is not a member of the mesh',
+  'images.field-conflicts-with-hosts': 'cannot be combined with hosts',
+  'images.field-hosts-down': 'includes hosts that are down: {hosts}',
+  'images.field-no-hosts-up': 'has no host that is up',
+  'images.field-tag-limit': 'exceeds the tag limit',
+  'images.field-upstream-namespace': 'is the name of an upstream registry',
+  'images.field-host-format': 'must contain a dot or a port to be recognised in image names',
+  'images.field-host-alias': 'must be written as "{host}"',
+  'images.field-actual-digest': 'does not match the actual digest {digest}',
+  'images.field-actual-size': 'has {sizeBytes} bytes',
+  'images.field-blob-missing': 'is not in the registry',
+  'images.field-not-json': 'must be valid JSON in UTF-8',
+  'images.field-not-object': 'must be a JSON object',
+  'images.field-not-string': 'must be a string',
+  'images.field-not-array': 'must be an array',
+  'images.field-not-descriptor': 'must be a descriptor',
+  'images.field-not-digest': 'must be a sha256 or sha512 digest',
+  'images.field-not-media-type': 'must be a media type',
+  'images.field-not-allowed': 'is not allowed in {mediaType}',
+  'images.field-size-range': 'must be an integer from 0 to {max}',
+  'images.field-too-many-items': 'has {count} items, but the limit is {max}',
+  'images.field-index-too-large': 'has more than {maxManifests} manifests or {maxBlobs} other entries',
+  'images.field-media-type-mismatch': 'is {mediaType}, but the Content-Type is {sent}',
+  'images.field-unsupported-media-type': 'is {mediaType}, which is not a supported manifest type',
+  'images.field-schema-version': 'must be 2',
+  'images.field-schema-1': 'is 1, which is obsolete. Push with a client from 2017 or later',
+} as const;

@@ -31,11 +31,11 @@ import type {
 import type { World } from './model-world.ts';
 import { hostA } from './model-world.ts';
 
-/** Images as the records of a world have them; what hosts and registries say is given. */
+/** A fake `ImagePlatform` that reads the records of a `World`. Tests set the data that would come from hosts and upstream registries. */
 export class FakeImages implements ImagePlatform {
   readonly allTransfers: Transfer[] = [];
   readonly allUsage: HostImageUsage[] = [];
-  /** What images stand for, or why that can't be said. Others only engines know. */
+  /** The result or error of resolving each image. Any other image counts as a local Docker image. */
   readonly known = new Map<string, ResolvedImage | ShoalError>();
   timesAskedForTransfers = 0;
   readonly #world: World;

@@ -1,32 +1,31 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { compareText } from '../../lib/core/order.ts';
 
-/** Writes that would bring a store above this part of its quota make it evict. */
+/** A write that would fill the store above this fraction of its quota triggers eviction. */
 const HIGH_WATER = 0.9;
-/** It evicts down to this part. */
+/** Eviction frees space down to this fraction of the quota. */
 const LOW_WATER = 0.7;
-/** A partial blob that was used within this time is still wanted. */
+/** A partial blob that was used within this time counts as still downloading. */
 const PARTIAL_WANTED_MS = 60_000;
 
-/** A blob that may have to go. */
+/** A candidate for eviction. */
 export interface Evictable {
   readonly digest: Digest;
-  /** What its going would free. */
+  /** The disk space that evicting the blob would free. */
   readonly bytes: number;
   readonly isComplete: boolean;
   readonly isPinned: boolean;
-  /** Somebody reads it right now. */
   readonly isBeingRead: boolean;
   readonly usedAtMs: number;
 }
 
-/** Bytes that have to be freed before a write, and bytes that should be. */
+/** The space that must be freed for a write to fit, and the space to free to reach the low watermark. */
 export interface Shortage {
   readonly mustFreeBytes: number;
   readonly shouldFreeBytes: number;
 }
 
-/** What a write of `neededBytes` lacks of the quota; nothing below the high water mark. */
+/** Returns how much space to free before writing `neededBytes`. Both amounts are 0 up to the high watermark. */
 export function quotaShortage(usedBytes: number, neededBytes: number, quotaBytes: number): Shortage {
   const afterBytes = usedBytes + neededBytes;
   if (afterBytes <= quotaBytes * HIGH_WATER) return { mustFreeBytes: 0, shouldFreeBytes: 0 };
@@ -37,8 +36,8 @@ export function quotaShortage(usedBytes: number, neededBytes: number, quotaBytes
 }
 
 /**
- * Blobs to evict: complete ones first, then partial ones that nobody wants any more, each longest unused first, until enough
- * is free; undefined when all of them together are too little, so that none goes in vain. Pinned ones and those being read stay.
+ * Chooses blobs to evict: complete blobs first, then abandoned partial ones, each in least-recently-used order. Blobs that are
+ * pinned or being read are never chosen. Returns undefined if the write would not fit even after evicting all candidates.
  */
 export function chooseEvictions(
   blobs: Iterable<Evictable>,
@@ -58,7 +57,7 @@ export function chooseEvictions(
   return freedBytes >= shortage.mustFreeBytes ? chosen : undefined;
 }
 
-/** Whether there will be enough once what is being read or on its way has been read. */
+/** Whether enough space can be freed once the current reads and downloads have finished. */
 export const willBeFree = (blobs: Iterable<Evictable>, shortage: Shortage, nowMs: number): boolean =>
   chooseEvictions(
     [...blobs].map((blob) => ({ ...blob, isBeingRead: false, isComplete: true })),
@@ -66,7 +65,7 @@ export const willBeFree = (blobs: Iterable<Evictable>, shortage: Shortage, nowMs
     nowMs,
   ) !== undefined;
 
-/** What was used within this time goes only when there is no other way: it may have been made a moment ago. */
+/** A blob that was used within this time is evicted only if the write would not fit otherwise. It may have just been created. */
 const RECENT_MS = 60_000;
 
 const mayGo = (blob: Evictable, nowMs: number): boolean =>

@@ -2,12 +2,12 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { rank } from '../../mesh/core/rendezvous.ts';
 
-/** What names a blob in the rendezvous of members, here and for its tracker. */
+/** Returns the rendezvous hashing key of a blob, which determines both its holders and its tracker. */
 export const rendezvousKey = (digest: Digest): string => `blobs/${digest}`;
 
 /**
- * The members that are to keep a blob: the best by rendezvous hash first, then the best of zones that have no copy yet as
- * long as there are such zones, then the best of the others. A member that comes or goes moves few blobs.
+ * Returns the members that should store the replicas of a blob. Members are taken in rendezvous hash order, preferring zones
+ * that have no replica yet. Few blobs move when a member joins or leaves.
  */
 export function holdersOf(
   digest: Digest,
@@ -29,8 +29,8 @@ export function holdersOf(
 }
 
 /**
- * Whether a copy can be given up since enough others stay. Of the hosts that keep the blob those that are to do so count first,
- * then the best by rendezvous hash: all agree on who may let go, so never too many do.
+ * Whether a host may release its replica because enough others remain. Replicas on the `wanted` hosts are kept first, and then
+ * others in rendezvous hash order. All hosts compute the same order, so they never release too many.
  */
 export function isSpare(
   digest: Digest,

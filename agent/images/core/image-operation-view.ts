@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { copyDetail } from '../../../protocol/messages/message.ts';
 import type { HostRecord, HostTask, Liveness } from '../../../protocol/schemas/host.ts';
 import type {
   HostResult,
@@ -7,22 +8,22 @@ import type {
   ImageOperationStep,
 } from '../../../protocol/schemas/operation.ts';
 
-/** A host as this member sees it. */
+/** A host in this member's view. */
 export interface SeenHost {
   readonly name: string;
   readonly status: Liveness;
   readonly record: Pick<HostRecord, 'tasks'> | undefined;
 }
 
-/** What a host reports of its part of an operation. */
+/** Returns the task that a host reports for an operation. */
 export const taskOf = (record: Pick<HostRecord, 'tasks'> | undefined, operationId: string): HostTask | undefined =>
   record?.tasks?.find((task) => task.operationId === operationId);
 
 /**
- * The operation as people watch it: its record plus one step per host, composed from what hosts report right now. Nobody
- * writes progress. One that has ended shows the results of its record.
+ * Builds the API's view of an operation: its record plus one step per host. Progress comes from the current host records and
+ * is never written to the catalog. A finished operation shows the results in its record.
  *
- * @param hostOf undefined for a host that is no member any more
+ * @param hostOf returns undefined for a host that is no longer a member
  */
 export function composeImageOperation(
   record: ImageOperationRecord,
@@ -46,19 +47,19 @@ type Progress = Omit<ImageOperationStep, 'hostId' | 'hostName'>;
 
 const nothing = (step: ImageOperationStep['step']): Progress => ({ step, bytes: 0, totalBytes: 0, peers: 0 });
 
-const ended = ({ ok, bytes, detail }: HostResult): Progress => ({
+const ended = ({ ok, bytes, ...result }: HostResult): Progress => ({
   step: ok ? 'done' : 'failed',
   bytes,
   totalBytes: ok ? bytes : 0,
   peers: 0,
-  ...(detail === '' ? {} : { detail }),
+  ...(result.detail === '' ? {} : copyDetail(result)),
 });
 
-/** What a host has finished counts, also when it is lost later. */
+/** A finished task keeps its state even if the host is lost afterwards. */
 function underWay(host: SeenHost | undefined, task: HostTask | undefined): Progress {
   const isHere = host?.status === 'alive' || host?.status === 'suspect';
   if (task === undefined) return nothing(isHere ? 'waiting' : 'lost');
   const { state, bytes, totalBytes, peers, detail } = task;
   const step = state === 'running' && !isHere ? 'lost' : state;
-  return { step, bytes, totalBytes, peers: step === 'running' ? peers : 0, ...(detail === '' ? {} : { detail }) };
+  return { step, bytes, totalBytes, peers: step === 'running' ? peers : 0, ...(detail === '' ? {} : copyDetail(task)) };
 }

@@ -1,5 +1,6 @@
 import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../../protocol/schemas/operation.ts';
 import { readOperation } from '../../apps/core/operations.ts';
@@ -9,35 +10,36 @@ import { activeMember } from '../../hosts/core/members.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { manifestRecords } from '../records.ts';
 
-/** Brings an image to hosts. */
+/** Starts an operation that pulls an image onto the given hosts. */
 export function preheat(command: CommandOf<'image.preheat'>, view: CatalogView, context: DecideContext): Verdict {
   const { repository, digest, image: reference, hosts } = command;
   if (view.get(manifestRecords.key(repository, digest)) === undefined) {
-    const fieldErrors = [{ pointer: '/image', detail: 'no such image' }];
-    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
+    const fieldErrors = [{ pointer: '/image', detail: msg('images.field-image-not-found') }];
+    return refuse('not-found', msg('images.manifest-not-found', { repository, digest }), fieldErrors);
   }
   return start({ kind: 'preheat', image: { reference, repository, digest }, hosts }, view, context);
 }
 
-/** Has hosts check the blobs they store. */
+/** Starts an operation in which hosts check their stored blobs against their digests. */
 export const verify = ({ hosts }: CommandOf<'image.verify'>, view: CatalogView, context: DecideContext): Verdict =>
   start({ kind: 'verify', hosts }, view, context);
 
-/** Has hosts drop the blobs that nothing needs. */
+/** Starts an operation in which hosts garbage-collect unreferenced blobs. */
 export const collect = (
   { hosts, graceMs }: CommandOf<'image.gc'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict => start({ kind: 'collect', hosts, ...(graceMs === undefined ? {} : { graceMs }) }, view, context);
 
-/** Asks for the end of a running operation on images. Asked again, nothing changes. */
+/** Requests cancellation of a running image operation. Repeating the request changes nothing. */
 export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readOperation(view, command.operationId);
   if (before === undefined || !isImageOperation(before)) {
-    return refuse('not-found', `There is no operation ${command.operationId} on images.`);
+    return refuse('not-found', msg('images.operation-not-found', { operationId: command.operationId }));
   }
-  if (before.state !== 'running') return refuse('conflict', `Operation ${before.id} has ${before.state} already.`);
+  if (before.state !== 'running')
+    return refuse('conflict', msg('images.operation-already-finished', { operationId: before.id }));
   const operation: ImageOperationRecord = { ...before, cancelRequested: true };
   const writes = before.cancelRequested === true ? [] : [{ key, value: operation }];
   return { ok: true, writes, body: operation, primaryKey: key, operation };
@@ -45,12 +47,13 @@ export function cancelImageOperation(command: CommandOf<'image-operation.cancel'
 
 type Asked = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
 
-/** A running operation that does the same is joined: the request is answered with it, and nothing is written. */
+/** Creates an operation. If an identical one is already running, returns that one and writes nothing. */
 function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict {
   const hosts = [...new Set(wish.hosts)].sort(compareText);
   for (const hostId of hosts) {
     const member = activeMember(view, hostId);
-    if (!member.ok) return { ...member, fieldErrors: [{ pointer: '/hosts', detail: `${hostId} is no member` }] };
+    if (!member.ok)
+      return { ...member, fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-not-a-member', { hostId }) }] };
   }
   const asked = { ...wish, hosts };
   const running = runningImageOperations(view);
@@ -59,8 +62,7 @@ function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict 
     return { ok: true, writes: [], body: same, primaryKey: operationRecords.key(same.id), operation: same };
   }
   if (running.length >= limits.imageOperations) {
-    const detail = `${running.length} operations on images are running, the most there may be. Wait for one, or cancel one.`;
-    return refuse('in-progress', detail);
+    return refuse('in-progress', msg('images.too-many-operations', { count: running.length }));
   }
   const operation: ImageOperationRecord = {
     ...asked,
@@ -75,7 +77,7 @@ function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict 
   return { ok: true, writes: [{ key, value: operation }], body: operation, primaryKey: key, operation };
 }
 
-/** Those that have not ended, oldest first. */
+/** Returns the running image operations, oldest first. */
 export const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonly ImageOperationRecord[] =>
   view
     .list(operationRecords.prefix())

@@ -3,7 +3,7 @@ import type { ImageSettings } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { imageSettingsRecord } from '../records.ts';
 
-/** Sets bounds for moving layers; what is left out stays, null lifts a bound. */
+/** Updates the bandwidth limits for image transfers. Omitted limits are unchanged, and null removes a limit. */
 export function setImages(command: CommandOf<'images.set'>, view: CatalogView, context: DecideContext): Verdict {
   const key = imageSettingsRecord.key();
   const { kind: _kind, ...changes } = command;

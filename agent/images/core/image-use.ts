@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../protocol/image-reference.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { isImageOperation } from '../../../protocol/schemas/operation.ts';
@@ -9,10 +10,10 @@ import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { digestsOf } from '../../runtime/core/image-digests.ts';
 
-/** What was brought to hosts ahead of its deploy is kept there for so long. */
+/** How long a preheated image stays on hosts without being deployed. */
 const PREHEATED_MS = 24 * 3_600_000;
 
-/** Images that hosts should have at hand: of versions that are deployed, of the one before each, and what was just preheated. */
+/** Returns the images that hosts should keep: those of deployed versions, of the version before each, and recently preheated ones. */
 export function neededOnHosts(view: Pick<CatalogView, 'list'>, nowMs: number): ReadonlySet<Digest> {
   const wanted = new Set(
     view
@@ -38,12 +39,13 @@ const versionsOf = ({ version, rollout, reached = [] }: Deployment): readonly nu
   ...reached.filter((number) => number !== version).slice(-1),
 ];
 
-/** App versions that run by a digest of a repository: `app "group/app", version 3` by digest. The last one of each. */
-export function usersOf(view: CatalogView, repository: string): ReadonlyMap<Digest, string> {
-  const users = new Map<Digest, string>();
+/** Maps each digest of a repository that an app version uses to a description of that version. If several use it, the last one wins. */
+export function usersOf(view: CatalogView, repository: string): ReadonlyMap<Digest, Message> {
+  const users = new Map<Digest, Message>();
   for (const { value } of view.list(versionRecords.prefix())) {
     const digest = digestUsed(value, repository);
-    if (digest !== undefined) users.set(digest, `app "${value.group}/${value.app}", version ${value.number}`);
+    if (digest === undefined) continue;
+    users.set(digest, msg('images.dependent-version', { group: value.group, app: value.app, number: value.number }));
   }
   return users;
 }
@@ -55,30 +57,30 @@ function digestUsed({ spec, resolvedImage }: Version, repository: string): Diges
   return written !== undefined && isNamed(written.name, repository) ? written.digest : undefined;
 }
 
-/** Whether an image name means this repository: by itself, as Docker completes it, or behind the address of a registry. */
+/** Whether an image name refers to this repository: exactly, after Docker's default prefixes are added, or after a registry address. */
 const isNamed = (name: string, repository: string): boolean =>
   name === repository || fullName(name) === repository || name.endsWith(`/${repository}`);
 
 /**
- * What still needs a manifest of a repository, for people: an app version that runs it, or an index that lists it and is
- * tagged or run itself. Its own tags don't count.
+ * Describes what prevents a manifest from being deleted: an app version that uses it, or an index that lists it and is itself
+ * tagged or in use. The manifest's own tags do not count. Returns undefined if nothing depends on it.
  */
 export function needOf(
   digest: Digest,
   manifests: readonly ManifestRecord[],
   tags: readonly TagRecord[],
-  users: ReadonlyMap<Digest, string>,
-): string | undefined {
+  users: ReadonlyMap<Digest, Message>,
+): Message | undefined {
   for (const index of indexesAbove(digest, manifests)) {
     const user = users.get(index);
     if (user !== undefined) return user;
     const tag = index === digest ? undefined : tags.find((record) => record.digest === index);
-    if (tag !== undefined) return `the index tagged "${tag.tag}"`;
+    if (tag !== undefined) return msg('images.dependent-index', { tag: tag.tag });
   }
   return undefined;
 }
 
-/** A manifest, the indexes that list it, those that list them, and so on. */
+/** Returns a manifest and all indexes that list it, directly or indirectly. */
 function indexesAbove(digest: Digest, manifests: readonly ManifestRecord[]): ReadonlySet<Digest> {
   const found = new Set([digest]);
   for (const below of found) {

@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/image.ts';
 import {
@@ -16,15 +17,12 @@ import { subjectOf } from './retention.ts';
 import { setTag } from './tags.ts';
 
 /**
- * A manifest that is pushed again after so long counts as new: what is to refer to it may be on its way, so garbage
- * collection begins to count anew. Milliseconds; well below any grace.
+ * Pushing an existing manifest again after this long resets its push time. A tag or version that references it may follow, so
+ * garbage collection must treat it as new. The value is well below the grace period.
  */
 const RENEWED_MS = 30 * 60_000;
 
-/**
- * Writes the record of a manifest whose bytes and blobs the mesh has, and sets a tag to it if one is named. Nothing is written
- * for what is there already.
- */
+/** Records a manifest whose content and blobs the mesh already has, and points the given tag at it. Unchanged records are not rewritten. */
 export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, context: DecideContext): Verdict {
   const { repository, tag, manifest: facts } = command;
   const key = manifestRecords.key(repository, facts.digest);
@@ -55,21 +53,21 @@ function renewed(before: ManifestRecord, context: DecideContext): ManifestRecord
   return unneededSince === undefined ? before : rest;
 }
 
-/** Deletes a manifest with all its tags, unless something needs it; by force also then. */
+/** Deletes a manifest and all its tags. Refuses if an app version or an index depends on it, unless `force` is set. */
 export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogView): Verdict {
   const { repository, digest } = command;
   const key = manifestRecords.key(repository, digest);
   if (view.get(key) === undefined) {
-    const fieldErrors = [{ pointer: '/digest', detail: 'no such manifest' }];
-    return refuse('not-found', `Repository "${repository}" has no manifest ${digest}.`, fieldErrors);
+    const fieldErrors = [{ pointer: '/digest', detail: msg('images.field-manifest-not-found') }];
+    return refuse('not-found', msg('images.manifest-not-found', { repository, digest }), fieldErrors);
   }
   const tags = tagsOf(view, repository);
-  const need =
+  const dependent =
     command.force === true ? undefined : needOf(digest, manifestsOf(view, repository), tags, usersOf(view, repository));
-  if (need !== undefined) {
-    return refuse('conflict', `Image "${repository}@${digest}" is needed by ${need}. Delete that first, or force it.`);
+  if (dependent !== undefined) {
+    return refuse('conflict', msg('images.image-in-use', { repository, digest, dependent }));
   }
-  // With it goes what tags say about it, such as its signature.
+  // Also delete the tags of artifacts that are attached to the image, such as its signature.
   const own = tags.filter(({ tag, digest: named }) => named === digest || subjectOf(tag) === digest);
   const writes = [key, ...own.map(({ tag }) => tagRecords.key(repository, tag))].map((each) => ({
     key: each,

@@ -1,15 +1,15 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { formatMessage } from '../../../protocol/messages/message.ts';
+import { type Message, msg, toMessage } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../protocol/schemas/image.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
 
-/** What the bytes are, by whoever has them. */
+/** The digest, size and content type of a manifest's raw bytes. */
 export interface ManifestBytes {
   readonly digest: Digest;
   readonly sizeBytes: number;
-  /** As the client sends it; undefined or empty when it says nothing. */
+  /** The Content-Type that the client sent. Undefined or empty if it sent none. */
   readonly mediaType: string | undefined;
 }
 
@@ -17,13 +17,13 @@ export type ReadFacts =
   | {
       readonly ok: true;
       readonly facts: ManifestFacts;
-      /** Layers that clients fetch from elsewhere unless somebody pushed them; not among the facts. */
+      /** Non-distributable layers, which clients download from other URLs unless they were pushed. They are not in `facts.layers`. */
       readonly optionalLayers: readonly Descriptor[];
     }
-  | { readonly ok: false; readonly detail: string; readonly fieldErrors: readonly FieldError[] };
+  | { readonly ok: false; readonly message: Message; readonly fieldErrors: readonly FieldError[] };
 
 const MEDIA_TYPE_LENGTH_MAX = 256;
-/** Annotations are kept for people and for referrers lists; more or longer ones stay in the manifest's bytes alone. */
+/** The record keeps annotations for display and for referrers lists. Those beyond these limits remain only in the manifest itself. */
 const ANNOTATIONS_MAX = 32;
 const ANNOTATION_KEY_LENGTH_MAX = 256;
 const ANNOTATION_LENGTH_MAX = 2_048;
@@ -36,28 +36,31 @@ const REVISION_KEY = 'org.opencontainers.image.revision';
 type Json = Readonly<Record<string, unknown>>;
 
 /**
- * Reads a manifest (OCI image-spec 1.1 image manifest or index, Docker schema 2 manifest or list) into the facts that its
- * record keeps.
+ * Validates a manifest and extracts the fields that its catalog record stores. It accepts OCI image-spec 1.1 manifests and
+ * indexes, and Docker schema 2 manifests and lists.
  *
- * @param value the parsed JSON; whatever a client sent
+ * @param value the parsed JSON, which is untrusted
  */
 export function readManifestFacts(value: unknown, { digest, sizeBytes, mediaType }: ManifestBytes): ReadFacts {
   const reader = new Reader();
   const facts = reader.manifest(value, mediaType);
-  if (reader.fieldErrors.length > 0 || facts === undefined) {
-    const named = reader.fieldErrors
-      .map(({ pointer, detail }) => `${pointer || 'It'} ${formatMessage(detail)}`)
-      .join('; ');
-    return { ok: false, detail: `The manifest can't be taken. ${named}.`, fieldErrors: reader.fieldErrors };
-  }
+  if (reader.fieldErrors.length > 0 || facts === undefined) return invalidManifest(reader.fieldErrors);
   return { ok: true, facts: { digest, sizeBytes, ...facts }, optionalLayers: reader.optionalLayers };
 }
 
-/** What kind of thing it is, as a referrers list shows it (OCI distribution-spec 1.1, "Listing Referrers"). */
+/** Returns the result for a manifest that failed validation, with a message that lists all errors. */
+export function invalidManifest(fieldErrors: readonly FieldError[]): ReadFacts {
+  const problems = fieldErrors.map(({ pointer, detail }) =>
+    pointer === '' ? toMessage(detail) : msg('images.manifest-field-error', { pointer, problem: detail }),
+  );
+  return { ok: false, message: msg('images.manifest-invalid', { problems }), fieldErrors };
+}
+
+/** Returns the artifact type to show in a referrers list (OCI distribution-spec 1.1, "Listing Referrers"). */
 export const artifactTypeOf = (facts: Pick<ManifestFacts, 'artifactType' | 'config'>): string | undefined =>
   facts.artifactType ?? facts.config?.mediaType;
 
-/** Git commit from an image's parsed config, for a manifest that does not say it. */
+/** Returns the git commit from the labels of a parsed image config. It is used when the manifest has no revision annotation. */
 export function revisionOfConfig(config: unknown): string | undefined {
   const { config: inner } = isObject(config) ? config : {};
   const { Labels: labels } = isObject(inner) ? inner : {};
@@ -70,19 +73,19 @@ const revisionOf = (text: unknown): string | undefined =>
 const isObject = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Reads field by field, and goes on after a fault so that all are named. */
+/** Reads a manifest field by field. It continues after a validation error, so that all errors are reported together. */
 class Reader {
   readonly fieldErrors: FieldError[] = [];
   readonly optionalLayers: Descriptor[] = [];
 
   manifest(value: unknown, sentType: string | undefined): Omit<ManifestFacts, 'digest' | 'sizeBytes'> | undefined {
-    if (!isObject(value)) return this.#fault('', 'is no JSON object');
+    if (!isObject(value)) return this.#fault('', msg('images.field-not-object'));
     const mediaType = this.#mediaType(value, sentType);
     if (mediaType === undefined) return undefined;
     const isIndex = kindOfManifest(mediaType) === 'index';
     if (isIndex ? isSet(value.layers) || isSet(value.config) : isSet(value.manifests)) {
-      // What one client takes for an image and another for an index has two meanings under one digest (CVE-2021-41190).
-      return this.#fault(isIndex ? '/layers' : '/manifests', `has no place in a ${mediaType}`);
+      // A document that clients could read as either an image or an index has two meanings under one digest (CVE-2021-41190).
+      return this.#fault(isIndex ? '/layers' : '/manifests', msg('images.field-not-allowed', { mediaType }));
     }
     const config = isIndex ? undefined : this.#descriptor(value.config, '/config');
     const layers = this.#list(value.layers, '/layers', limits.layersPerManifest, (item, at) => this.#layer(item, at));
@@ -103,34 +106,41 @@ class Reader {
     };
   }
 
-  /** What the client says, what the manifest says, or what its fields show; all that are there have to agree. */
+  /** Takes the media type from the manifest or the Content-Type, which must agree. If neither has one, infers it from the fields. */
   #mediaType(value: Json, sentType: string | undefined): string | undefined {
     const sent = bare(sentType);
     const own = isSet(value.mediaType) ? value.mediaType : undefined;
-    if (own !== undefined && typeof own !== 'string') return this.#fault('/mediaType', 'is no text');
+    if (own !== undefined && typeof own !== 'string') return this.#fault('/mediaType', msg('images.field-not-string'));
     if (own !== undefined && sent !== undefined && own !== sent) {
-      return this.#fault('/mediaType', `is ${own.slice(0, MEDIA_TYPE_LENGTH_MAX)}, but was sent as ${sent}`);
+      return this.#fault(
+        '/mediaType',
+        msg('images.field-media-type-mismatch', { mediaType: own.slice(0, MEDIA_TYPE_LENGTH_MAX), sent }),
+      );
     }
     const mediaType = own ?? sent ?? guessed(value);
     const kind = kindOfManifest(mediaType);
     if (kind === 'schema1' || value.schemaVersion === 1) {
-      return this.#fault('/schemaVersion', 'is 1; such manifests are obsolete. Push with a client of 2017 or later');
+      return this.#fault('/schemaVersion', msg('images.field-schema-1'));
     }
     if (kind === undefined) {
-      return this.#fault('/mediaType', `${mediaType.slice(0, MEDIA_TYPE_LENGTH_MAX)} is no manifest that can be kept`);
+      return this.#fault(
+        '/mediaType',
+        msg('images.field-unsupported-media-type', { mediaType: mediaType.slice(0, MEDIA_TYPE_LENGTH_MAX) }),
+      );
     }
-    return value.schemaVersion === 2 ? mediaType : this.#fault('/schemaVersion', 'must be 2');
+    return value.schemaVersion === 2 ? mediaType : this.#fault('/schemaVersion', msg('images.field-schema-version'));
   }
 
   #list<T>(value: unknown, pointer: string, max: number, read: (item: unknown, at: string) => T | undefined): T[] {
-    // Go writes an empty list as null.
+    // Go clients encode an empty list as null.
     if (!isSet(value)) return [];
-    if (!Array.isArray(value)) return this.#fault(pointer, 'is no list') ?? [];
-    if (value.length > max) return this.#fault(pointer, `has ${value.length} items, more than ${max}`) ?? [];
+    if (!Array.isArray(value)) return this.#fault(pointer, msg('images.field-not-array')) ?? [];
+    if (value.length > max)
+      return this.#fault(pointer, msg('images.field-too-many-items', { count: value.length, max })) ?? [];
     return value.flatMap((item: unknown, index) => read(item, `${pointer}/${index}`) ?? []);
   }
 
-  /** What an index lists. BuildKit's caches list blobs there: their layers, and a config of a type of its own. */
+  /** Reads the entries of an index. BuildKit caches list blobs there instead of manifests: their layers and a cache config. */
   #listed(value: unknown, pointer: string): { manifests: PlatformDescriptor[]; blobs: Descriptor[] } {
     const { manifestsPerIndex, layersPerManifest } = limits;
     const all = this.#list(value, pointer, manifestsPerIndex + layersPerManifest, (item, at) =>
@@ -139,7 +149,10 @@ class Reader {
     const manifests = all.filter(({ mediaType }) => kindOfManifest(mediaType) !== undefined);
     const blobs = all.filter(({ mediaType }) => kindOfManifest(mediaType) === undefined);
     if (manifests.length > manifestsPerIndex || blobs.length > layersPerManifest) {
-      this.#fault(pointer, `has more than ${manifestsPerIndex} manifests or ${layersPerManifest} other items`);
+      this.#fault(
+        pointer,
+        msg('images.field-index-too-large', { maxManifests: manifestsPerIndex, maxBlobs: layersPerManifest }),
+      );
     }
     return { manifests, blobs };
   }
@@ -160,38 +173,39 @@ class Reader {
   }
 
   #descriptor(value: unknown, pointer: string): Descriptor | undefined {
-    if (!isObject(value)) return this.#fault(pointer, isSet(value) ? 'is no descriptor' : 'is missing');
+    if (!isSet(value)) return this.#fault(pointer, msg('images.field-required'));
+    if (!isObject(value)) return this.#fault(pointer, msg('images.field-not-descriptor'));
     const { digest, size, mediaType } = value;
     if (typeof digest !== 'string' || !isDigest(digest)) {
-      return this.#fault(`${pointer}/digest`, 'is no digest of sha256 or sha512');
+      return this.#fault(`${pointer}/digest`, msg('images.field-not-digest'));
     }
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0 || size > limits.blobBytes) {
-      return this.#fault(`${pointer}/size`, `is no number from 0 to ${limits.blobBytes}`);
+      return this.#fault(`${pointer}/size`, msg('images.field-size-range', { max: limits.blobBytes }));
     }
-    if (!isMediaType(mediaType)) return this.#fault(`${pointer}/mediaType`, 'is no media type');
+    if (!isMediaType(mediaType)) return this.#fault(`${pointer}/mediaType`, msg('images.field-not-media-type'));
     return { digest, sizeBytes: size, mediaType };
   }
 
-  /** An artifact of before 1.1 says by its config what it is. */
+  /** Before OCI 1.1, artifacts declared their type in the media type of their config. */
   #artifactType(value: unknown, config: Descriptor | undefined): string | undefined {
     if (!isSet(value) || value === '') {
       return config === undefined || isImageConfig(config.mediaType) ? undefined : config.mediaType;
     }
-    return isMediaType(value) ? value : this.#fault('/artifactType', 'is no media type');
+    return isMediaType(value) ? value : this.#fault('/artifactType', msg('images.field-not-media-type'));
   }
 
-  #fault(pointer: string, detail: string): undefined {
+  #fault(pointer: string, detail: Message): undefined {
     if (this.fieldErrors.length < FAULTS_MAX) this.fieldErrors.push({ pointer, detail });
   }
 }
 
-/** Visible ASCII is enough: what is in between belongs to whoever registers types (RFC 6838, 4.2). */
+/** Accepts any visible ASCII. The exact syntax is left to the registration of media types (RFC 6838, section 4.2). */
 const isMediaType = (value: unknown): value is string =>
   typeof value === 'string' && value.length <= MEDIA_TYPE_LENGTH_MAX && /^[\x21-\x7e]+$/.test(value);
 
 const isSet = (value: unknown): boolean => value !== undefined && value !== null;
 
-/** Without parameters; undefined for what says nothing. */
+/** Strips the parameters from a Content-Type. Returns undefined for an empty or generic type. */
 function bare(sentType: string | undefined): string | undefined {
   const type = (sentType ?? '').split(';')[0]?.trim() ?? '';
   return type === '' || type === 'application/json' || type === 'application/octet-stream' ? undefined : type;
@@ -200,7 +214,7 @@ function bare(sentType: string | undefined): string | undefined {
 const guessed = (value: Json): string =>
   isSet(value.manifests) ? 'application/vnd.oci.image.index.v1+json' : 'application/vnd.oci.image.manifest.v1+json';
 
-/** `linux/arm/v7`; undefined for `unknown/unknown`, which builders give to attestations. */
+/** Formats a platform, such as `linux/arm/v7`. Returns undefined for `unknown/unknown`, which builders use for attestations. */
 function platformText(value: unknown): string | undefined {
   if (!isObject(value)) return undefined;
   const { os, architecture, variant } = value;
@@ -210,7 +224,7 @@ function platformText(value: unknown): string | undefined {
   return text.length <= PLATFORM_LENGTH_MAX ? text : undefined;
 }
 
-/** The first ones that fit. */
+/** Returns the first annotations that fit within the limits. */
 function boundedAnnotations(value: unknown): Record<string, string> | undefined {
   if (!isObject(value)) return undefined;
   const kept: [string, string][] = [];

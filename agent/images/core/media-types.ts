@@ -1,4 +1,4 @@
-/** What a manifest of a media type is; undefined for what is no manifest, or none that this mesh keeps. */
+/** Returns the kind of manifest that a media type denotes, or undefined if it is not a known manifest type. */
 export function kindOfManifest(mediaType: string): 'image' | 'index' | 'schema1' | undefined {
   switch (mediaType) {
     case 'application/vnd.oci.image.manifest.v1+json':
@@ -15,12 +15,12 @@ export function kindOfManifest(mediaType: string): 'image' | 'index' | 'schema1'
   }
 }
 
-/** Of an image that runs; every other config is that of an artifact. */
+/** Whether a config belongs to a runnable image. Any other config belongs to an artifact. */
 export const isImageConfig = (mediaType: string): boolean =>
   mediaType === 'application/vnd.oci.image.config.v1+json' ||
   mediaType === 'application/vnd.docker.container.image.v1+json';
 
-/** Whether clients fetch a layer from elsewhere, so that no registry has to have it. */
+/** Whether a layer is non-distributable: clients download it from its own URLs, so the registry does not need to have it. */
 export const isOptionalLayer = (mediaType: string, hasUrls: boolean): boolean =>
   hasUrls &&
   (mediaType === 'application/vnd.docker.image.rootfs.foreign.diff.tar.gzip' ||

@@ -2,15 +2,15 @@ const KiB = 1024;
 const MiB = 1024 * KiB;
 const PIECE_BYTES_MIN = 256 * KiB;
 const PIECE_BYTES_MAX = 4 * MiB;
-/** Pieces that a blob of middling size is cut into. */
+/** The target number of pieces per blob. */
 const PIECES_WANTED = 256;
-/** A huge blob gets larger pieces rather than more than this. */
+/** The maximum number of pieces. Very large blobs get larger pieces instead. */
 const PIECES_MAX = 16_384;
 
 /**
- * Size of a blob's pieces: the power of two next to `sizeBytes / 256`, within 256 KiB and 4 MiB, larger only for blobs of more
- * than 64 GiB. N hosts need (1 + log2(N) / pieces) times as long as one (Mundinger, Weber, Weiss 2008), so few pieces are
- * slow; each costs messages, so many are dear. A function of the size alone: all members cut alike.
+ * Returns the piece size of a blob: the power of two nearest to `sizeBytes / 256`, clamped to between 256 KiB and 4 MiB. Only
+ * blobs over 64 GiB get larger pieces. N hosts take (1 + log2(N) / pieces) times as long as one (Mundinger, Weber and Weiss,
+ * 2008), so too few pieces are slow, while too many cost extra messages. It depends only on the size, so all members agree.
  */
 export function pieceBytesOf(sizeBytes: number): number {
   const wanted = 2 ** Math.round(Math.log2(Math.max(1, sizeBytes / PIECES_WANTED)));
@@ -19,17 +19,17 @@ export function pieceBytesOf(sizeBytes: number): number {
   return bytes;
 }
 
-/** At least one: an empty blob has one empty piece. */
+/** Returns the number of pieces in a blob. An empty blob has one empty piece. */
 export const pieceCountOf = (sizeBytes: number): number => Math.max(1, Math.ceil(sizeBytes / pieceBytesOf(sizeBytes)));
 
-/** Where a piece lies in its blob: `[start, end)`. */
+/** Returns the byte range `[start, end)` of a piece. */
 export function pieceRange(sizeBytes: number, piece: number): { readonly start: number; readonly end: number } {
   const pieceBytes = pieceBytesOf(sizeBytes);
   const start = piece * pieceBytes;
   return { start, end: Math.min(sizeBytes, start + pieceBytes) };
 }
 
-/** A set of pieces, one bit each, the lowest piece in the lowest bit of the first byte. */
+/** A bitfield of pieces. Piece 0 is the least significant bit of the first byte. */
 export class PieceSet {
   readonly count: number;
   readonly bits: Uint8Array;
@@ -59,12 +59,12 @@ export class PieceSet {
   }
 
   has(piece: number): boolean {
-    // Shifts see 32 bits of a number only.
+    // Check the range first, because bit shifts truncate numbers to 32 bits.
     if (!(piece >= 0 && piece < this.count)) return false;
     return (((this.bits[piece >> 3] ?? 0) >> (piece & 7)) & 1) === 1;
   }
 
-  /** Whether it was not there before. Pieces out of bounds are ignored. */
+  /** Adds a piece and returns whether it is new. Indexes that are out of range are ignored. */
   add(piece: number): boolean {
     if (!Number.isInteger(piece) || piece < 0 || piece >= this.count || this.has(piece)) return false;
     this.bits[piece >> 3] = (this.bits[piece >> 3] ?? 0) | (1 << (piece & 7));

@@ -1,4 +1,5 @@
 import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../../protocol/schemas/image.ts';
 import {
@@ -15,15 +16,15 @@ import { blobsOf, sizeOfDifferent } from './sizes.ts';
 
 const NAMESPACES_MAX = 1_000;
 
-/** Sets or lifts the quota of a namespace. */
+/** Sets or removes the quota of a namespace. */
 export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = namespaceRecords.key(command.namespace);
   if (upstreamOf(`${command.namespace}/any`) !== undefined) {
-    const fault = { pointer: '/namespace', detail: 'names another registry' };
-    return refuse('invalid-request', 'What is fetched from other registries is a cache and has no quota.', [fault]);
+    const fieldErrors = [{ pointer: '/namespace', detail: msg('images.field-upstream-namespace') }];
+    return refuse('invalid-request', msg('images.quota-on-upstream'), fieldErrors);
   }
   if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= NAMESPACES_MAX) {
-    return refuse('conflict', `The mesh has ${NAMESPACES_MAX} namespaces with a quota, the most it may have.`);
+    return refuse('conflict', msg('images.too-many-namespaces', { max: NAMESPACES_MAX }));
   }
   const namespace: NamespaceRecord = {
     name: command.namespace,
@@ -34,8 +35,8 @@ export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogV
 }
 
 /**
- * The manifests that count for the quota of a namespace: not those that nothing needs any more, which go within hours, and no copies
- * of other registries.
+ * Returns the manifests that count towards a namespace's quota. Unreferenced manifests do not count, because they are
+ * garbage-collected within hours. Images cached from upstream registries do not count either.
  */
 export const countedIn = (namespace: string, manifests: readonly ManifestRecord[]): readonly ManifestRecord[] =>
   manifests.filter(
@@ -44,9 +45,9 @@ export const countedIn = (namespace: string, manifests: readonly ManifestRecord[
   );
 
 /**
- * Why a manifest is too much for its namespace, by all different blobs of its repositories. What adds nothing is never too
- * much. Stewards of two repositories judge at the same time, so a quota may be passed by what is pushed at that moment.
- * Images of other registries have none: they are copies that can go.
+ * Refuses a manifest that would exceed its namespace's quota. Each blob counts once, and a manifest that adds no new blobs is
+ * always accepted. Repositories have separate stewards, so concurrent pushes can exceed the quota. Upstream images have no
+ * quota, because they are only a cache.
  */
 export function quotaFault(repository: string, manifest: ManifestFacts, view: CatalogView): Refused | undefined {
   if (upstreamOf(repository) !== undefined) return undefined;
@@ -58,6 +59,6 @@ export function quotaFault(repository: string, manifest: ManifestFacts, view: Ca
   const beforeBytes = sizeOfDifferent(blobs);
   const afterBytes = sizeOfDifferent([...blobs, ...blobsOf(manifest)]);
   if (afterBytes <= quotaBytes || afterBytes <= beforeBytes) return undefined;
-  const detail = `Namespace "${namespace}" has a quota of ${humanBytes(quotaBytes)} and uses ${humanBytes(beforeBytes)}; this image would bring it to ${humanBytes(afterBytes)}. Delete images, or raise the quota.`;
-  return refuse('quota-exceeded', detail);
+  const sizes = { quota: humanBytes(quotaBytes), used: humanBytes(beforeBytes), after: humanBytes(afterBytes) };
+  return refuse('quota-exceeded', msg('images.quota-image-too-large', { namespace, ...sizes }));
 }

@@ -5,39 +5,39 @@ import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 import { blobsOf } from './sizes.ts';
 
 const DAY_MS = 86_400_000;
-/** Images of other registries are kept this long after nothing needs them, in case they are wanted again. */
+/** How long an unreferenced upstream image stays cached, in case it is pulled again. */
 const UPSTREAM_KEPT_MS = 7 * DAY_MS;
-/** And what their tags stood for this long after they were asked for, for when their registry is gone. */
+/** How long an upstream tag is kept after it was last resolved, as a fallback for when the upstream is down. */
 const UPSTREAM_TAG_KEPT_MS = 30 * DAY_MS;
-/** Their tags are written down anew when they are asked for this long after: a write a day tells which are in use. */
+/** Resolving an upstream tag rewrites its record at most this often, to mark it as still in use. */
 const UPSTREAM_TAG_RENEWED_MS = DAY_MS;
 
 type Dated = Pick<TagRecord, 'repository' | 'pushedAt'>;
 
 export interface ReachableInput {
   readonly manifests: readonly ManifestRecord[];
-  /** And what lost against them when a partition healed. */
+  /** Includes the tag values that lost a conflict when a partition healed. */
   readonly tags: readonly (Dated & Pick<TagRecord, 'digest'>)[];
-  /** Of every version that is still in the catalog, for it may be rolled back to, and of every container. */
+  /** The images of all containers, and of all versions in the catalog, because any version can be a rollback target. */
   readonly uses: Iterable<ImageUse>;
   readonly nowMs: number;
-  /** Manifests of the mesh's own stay for so long after nothing needs them: what refers to them may be on its way, or come back. */
+  /** How long a pushed manifest is kept after it becomes unreferenced. A new reference may still be replicating, or be added later. */
   readonly graceMs: number;
 }
 
 export interface Reachable {
-  /** Every blob that has to stay, and the repositories through which it is reached; none when only a container names it. */
+  /** The blobs to keep, each with the repositories that reference it. The set is empty if the blob is only used by digest. */
   readonly blobs: ReadonlyMap<Digest, ReadonlySet<string>>;
-  /** Records that can go. */
+  /** Manifests that can be deleted. */
   readonly unreachable: readonly ManifestRecord[];
-  /** Records that stay and don't say rightly whether they are needed, as they should be. */
+  /** Manifests to keep whose `unneededSince` is out of date, with the field corrected. */
   readonly outdated: readonly ManifestRecord[];
 }
 
 /**
- * What images still need, and what nothing does. Roots are tagged manifests, digests that versions and containers run by
- * (in whichever repository), and what was needed until a while ago. From a manifest one reaches its blobs, the images it
- * lists, and those that name it as their subject.
+ * The mark phase of garbage collection. The roots are tagged manifests, digests that versions and containers use (in any
+ * repository), and manifests still within their grace period. A manifest keeps its blobs, the manifests that it lists, and
+ * the manifests that have it as their subject.
  */
 export function reachable({ manifests, tags, uses, nowMs, graceMs }: ReachableInput): Reachable {
   const graph = new Graph(manifests);
@@ -57,31 +57,31 @@ export function reachable({ manifests, tags, uses, nowMs, graceMs }: ReachableIn
   return { blobs, unreachable: manifests.filter((manifest) => !graph.isReached(manifest)), outdated };
 }
 
-/** A record that says since when nothing needs it, or that something does; none when it says so already. */
+/** Returns the record with `unneededSince` set or cleared, or nothing if the field is already correct. */
 function corrected(manifest: ManifestRecord, isNeeded: boolean, nowMs: number): readonly ManifestRecord[] {
   const { unneededSince, ...rest } = manifest;
   if (isNeeded === (unneededSince === undefined)) return [];
   return [isNeeded ? rest : { ...rest, unneededSince: new Date(nowMs).toISOString() }];
 }
 
-/** Time runs from when it was written down, so that all members count from the same moment. */
+/** The grace period starts at the time in the record, so that all members count from the same moment. */
 const unneededMs = ({ unneededSince }: ManifestRecord, nowMs: number): number =>
   unneededSince === undefined ? 0 : nowMs - Date.parse(unneededSince);
 
 const ageMs = ({ repository, pushedAt }: Dated, nowMs: number): number =>
   upstreamOf(repository) === undefined ? 0 : nowMs - Date.parse(pushedAt);
 
-/** Whether a tag of another registry was not asked for in so long that it can go. Those of the mesh's own stay. */
+/** Whether an upstream tag has been unused for long enough to be deleted. Pushed tags never expire. */
 export const isExpired = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_KEPT_MS;
 
-/** Whether it is time to write down that a tag of another registry is still asked for. */
+/** Whether the record of an upstream tag should be rewritten to mark it as still in use. */
 export const isToRenew = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_RENEWED_MS;
 
-/** The manifests of all repositories, and which of them are reached. */
+/** The reference graph of the manifests in all repositories. */
 class Graph {
   readonly #byName = new Map<string, ManifestRecord>();
   readonly #referrers = new Map<string, ManifestRecord[]>();
-  /** Names of manifests, also of those without a record. */
+  /** The `repository/digest` of each reached manifest, including those that have no record. */
   readonly #reached = new Set<string>();
 
   constructor(manifests: readonly ManifestRecord[]) {

@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
@@ -6,10 +7,10 @@ import { usersOf } from './image-use.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 
 const REPOSITORIES_MAX = 10_000;
-/** Keys of records that one command may delete: what is remembered of it names them all. Characters. */
+/** The maximum total length of the keys that one command deletes. The command's idempotency record lists them all. */
 const DELETED_CHARS_MAX = 192 * 1_024;
 
-/** Says what people want of a repository; what is left out stays, null takes the retention rules away. */
+/** Updates the settings of a repository. Omitted fields are unchanged, and a null `retention` removes the retention rules. */
 export function putRepository(
   command: CommandOf<'repository.put'>,
   view: CatalogView,
@@ -18,7 +19,7 @@ export function putRepository(
   const key = repositoryRecords.key(command.repository);
   const before = view.get(key);
   if (before === undefined && view.list(repositoryRecords.prefix()).length >= REPOSITORIES_MAX) {
-    return refuse('conflict', `${REPOSITORIES_MAX} repositories have rules or a description, the most that may.`);
+    return refuse('conflict', msg('images.too-many-repositories', { max: REPOSITORIES_MAX }));
   }
   const retention = command.retention === undefined ? before?.retention : command.retention;
   const description = command.description ?? before?.description;
@@ -31,7 +32,7 @@ export function putRepository(
   return { ok: true, writes: [{ key, value: repository }], body: repository, primaryKey: key };
 }
 
-/** Deletes a repository with all its tags and manifests, unless an app version runs one of them; by force also then. */
+/** Deletes a repository with all its tags and manifests. Refuses if an app version uses one of them, unless `force` is set. */
 export function deleteRepository(command: CommandOf<'repository.delete'>, view: CatalogView): Verdict {
   const { repository: name } = command;
   const key = repositoryRecords.key(name);
@@ -43,19 +44,16 @@ export function deleteRepository(command: CommandOf<'repository.delete'>, view: 
     ...manifests.map(({ digest }) => manifestRecords.key(name, digest)),
   ];
   if (found.length === 0) {
-    return refuse('not-found', `There is no repository "${name}".`, [
-      { pointer: '/repository', detail: `no repository "${name}"` },
+    return refuse('not-found', msg('images.repository-not-found', { repository: name }), [
+      { pointer: '/repository', detail: msg('images.field-repository-not-found') },
     ]);
   }
   if (found.reduce((chars, deleted) => chars + deleted.length, 0) > DELETED_CHARS_MAX) {
-    const detail = `Repository "${name}" has ${found.length} tags and manifests, more than can go at once. Delete images first, or let a retention rule do it.`;
-    return refuse('too-large', detail);
+    return refuse('too-large', msg('images.repository-too-large', { repository: name, count: found.length }));
   }
-  const users = command.force === true ? new Map() : usersOf(view, name);
-  const used = manifests.find(({ digest }) => users.has(digest));
-  if (used !== undefined) {
-    const detail = `Repository "${name}" is needed by ${users.get(used.digest)}. Delete that first, or force it.`;
-    return refuse('conflict', detail);
-  }
+  const users = command.force === true ? undefined : usersOf(view, name);
+  const [dependent] = manifests.flatMap(({ digest }) => users?.get(digest) ?? []);
+  if (dependent !== undefined)
+    return refuse('conflict', msg('images.repository-in-use', { repository: name, dependent }));
   return { ok: true, writes: found.map((each) => ({ key: each, value: undefined })), body: { name }, primaryKey: key };
 }

@@ -3,11 +3,11 @@ import type { Retention, TagRecord } from '../../../protocol/schemas/image.ts';
 import { compareText } from '../../lib/core/order.ts';
 
 /**
- * The tags that no rule keeps: neither one of the newest `keepLast`, nor like one of `keepTags`. No rule at all keeps every
- * tag. Of tags pushed at the same moment the one whose name comes later counts as the newer. Signatures and the like are not
- * counted: they stay as long as their image.
+ * Returns the tags that are neither among the newest `keepLast` nor match a pattern in `keepTags`. Without any rule, all tags
+ * are kept. If two tags were pushed at the same time, the later name counts as newer. Tags of attached artifacts, such as
+ * signatures, are not counted and are kept as long as their image.
  *
- * @param gone images that are deleted now
+ * @param gone the images that are being deleted
  */
 export function tagsToDelete(
   tags: readonly Pick<TagRecord, 'tag' | 'pushedAt'>[],
@@ -29,15 +29,15 @@ export function tagsToDelete(
 }
 
 /**
- * The image that a tag says something about, by its name: `sha256-<hex>` is a list of referrers (OCI distribution-spec 1.1,
- * "Referrers Tag Schema"), `sha256-<hex>.sig` a signature of cosign.
+ * Returns the digest of the image that a tag is attached to, based on the tag's name. `sha256-<hex>` is a referrers list
+ * (OCI distribution-spec 1.1, "Referrers Tag Schema"), and `sha256-<hex>.sig` is a cosign signature.
  */
 export function subjectOf(tag: string): Digest | undefined {
   const [, hex] = /^sha256-([0-9a-f]{64})(?:\..+)?$/.exec(tag) ?? [];
   return hex === undefined ? undefined : (`sha256:${hex}` as Digest);
 }
 
-/** Whether a text is like a glob in which `*` stands for any characters. Takes time in proportion to text and glob. */
+/** Whether a text matches a glob in which `*` matches any characters. It never backtracks, unlike a regular expression. */
 export function matchesGlob(text: string, glob: string): boolean {
   const [first = '', ...parts] = glob.split('*');
   const last = parts.pop();

@@ -1,15 +1,15 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { Descriptor, ManifestRecord } from '../../../protocol/schemas/image.ts';
 
-/** A blob and how large it is. */
+/** The digest and size of a blob. */
 export type SizedBlob = Pick<Descriptor, 'digest' | 'sizeBytes'>;
 
-/** The blobs that one manifest names, itself included; of an index, not those of its images. */
+/** Returns a manifest and the blobs that it references directly. For an index, the blobs of its child images are not included. */
 export const blobsOf = (
   manifest: Pick<ManifestRecord, 'digest' | 'sizeBytes' | 'config' | 'layers'>,
 ): readonly SizedBlob[] => [manifest, ...(manifest.config === undefined ? [] : [manifest.config]), ...manifest.layers];
 
-/** Bytes of all different blobs; each counts once, however often it is named. */
+/** Returns the total size of the blobs, counting each digest once. */
 export function sizeOfDifferent(blobs: Iterable<SizedBlob>): number {
   const sizes = new Map<Digest, number>();
   for (const { digest, sizeBytes } of blobs) sizes.set(digest, sizeBytes);
@@ -19,9 +19,9 @@ export function sizeOfDifferent(blobs: Iterable<SizedBlob>): number {
 }
 
 /**
- * A manifest and those that it reaches through indexes, each once, itself first.
+ * Returns a manifest followed by all manifests that it lists, directly or through nested indexes. Each appears once.
  *
- * @param find undefined for a manifest that the mesh does not know
+ * @param find returns undefined for a manifest that the mesh does not have
  */
 export function reachedFrom<M extends Pick<ManifestRecord, 'digest' | 'manifests'>>(
   root: M,

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import {
@@ -18,8 +19,8 @@ import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { reachedFrom } from './sizes.ts';
 
 /**
- * Sets a tag to a digest: what it was before goes to the front of its history. Who pushes again what it was makes it new, for
- * the newest are kept; a tag of another registry is only written anew when it is time to tell that it is still in use.
+ * Points a tag at a digest and adds the previous digest to the tag's history. Pushing the same digest again updates the push
+ * time, because retention keeps the newest tags. An unchanged upstream tag is rewritten only when its renewal is due.
  */
 export function setTag(
   names: { readonly repository: string; readonly tag: string },
@@ -37,8 +38,8 @@ export function setTag(
     return { ok: true, writes: isNews ? [{ key, value: { ...before, ...push } }] : [] };
   }
   if (before === undefined && tagsOf(view, repository).length >= limits.tagsPerRepository) {
-    const detail = `Repository "${repository}" has ${limits.tagsPerRepository} tags, the most it may have. Delete some, or set a retention rule.`;
-    return refuse('conflict', detail, [{ pointer: '/tag', detail: 'one tag too many' }]);
+    const message = msg('images.too-many-tags', { repository, max: limits.tagsPerRepository });
+    return refuse('conflict', message, [{ pointer: '/tag', detail: msg('images.field-tag-limit') }]);
   }
   const record: TagRecord = {
     repository,
@@ -55,23 +56,27 @@ export function setTag(
 const historyAfter = ({ digest, pushedAt, pushedBy, history }: TagRecord): TagRecord['history'] =>
   [{ digest, pushedAt, pushedBy }, ...history].slice(0, limits.tagHistory);
 
-/** Takes a tag away; the manifest stays until nothing needs it. */
+/** Deletes a tag. The manifest stays until it is garbage-collected. */
 export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView, context: DecideContext): Verdict {
   const key = tagRecords.key(command.repository, command.tag);
   const digest = view.get(key)?.digest;
   if (digest === undefined) {
-    const fieldErrors = [{ pointer: '/tag', detail: `no tag "${command.tag}"` }];
-    return refuse('not-found', `Repository "${command.repository}" has no tag "${command.tag}".`, fieldErrors);
+    const fieldErrors = [{ pointer: '/tag', detail: msg('images.field-tag-not-found') }];
+    return refuse(
+      'not-found',
+      msg('images.tag-not-found', { repository: command.repository, tag: command.tag }),
+      fieldErrors,
+    );
   }
   const writes = [{ key, value: undefined }, ...abandon(command, digest, [], view, context)];
   return { ok: true, writes, body: {}, primaryKey: key };
 }
 
 /**
- * Writes down since when nothing needs what a tag stood for, with the images that it lists: they count for no quota any more. Only the
- * repository is looked at; a version or container that runs one is found by the next sweep.
+ * Sets `unneededSince` on the manifest that a tag pointed to and on its children, so that they stop counting towards the quota.
+ * It checks only the repository's other tags. If a version or container uses the image, the next sweep clears the field again.
  *
- * @param others that are needed from now on
+ * @param others the manifests that the tag references from now on
  */
 function abandon(
   { repository, tag }: { readonly repository: string; readonly tag: string },

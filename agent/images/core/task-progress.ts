@@ -1,40 +1,50 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import {
+  copyDetail,
+  type Detail,
+  fromDetail,
+  type Message,
+  msg,
+  toDetail,
+} from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { HostTask } from '../../../protocol/schemas/host.ts';
 import type { HostResult, ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { type SeenHost, taskOf } from './image-operation-view.ts';
 
-/** A host that is away for so long has failed its part. */
+/** A host's task fails when the host has been down for this long. */
 const HOST_AWAY_MS = 60_000;
-/** What is not done by then has failed. */
+/** Tasks that have not finished after this long fail. */
 const IMAGE_OPERATION_MS = 60 * 60_000;
 const HOSTS_NAMED_MAX = 20;
 const DETAIL_LENGTH_MAX = 1_024;
-/** Details of all results together, as JSON: a record may have 256 KiB in all. */
+/** The length limit for each host's error in the summary of a failed operation. */
+const SUMMARY_LENGTH_MAX = 200;
+/** The limit for the JSON size of all result details together. A catalog record may be at most 256 KiB. */
 const DETAILS_BYTES_MAX = 64 * 1024;
 
 export interface WatchedHost extends SeenHost {
-  /** When its status changed, milliseconds since the epoch. */
+  /** When the host's status last changed, in milliseconds since the epoch. */
   readonly sinceMs: number;
 }
 
 export interface Watch {
-  /** Undefined for a host that is no member any more. */
+  /** Returns undefined for a host that is no longer a member. */
   readonly hostOf: (hostId: HostId) => WatchedHost | undefined;
   readonly nowMs: number;
 }
 
 export type Judgement =
-  /** Nothing to write; without news, to be looked at again after so long. */
+  /** The operation is still running. Evaluate it again after `againInMs`, or sooner if a host reports a change. */
   | { readonly state: 'running'; readonly againInMs: number }
-  /** The record as it is to be written. */
+  /** The operation has finished. `record` is its final state, to be written to the catalog. */
   | { readonly state: 'ended'; readonly record: ImageOperationRecord };
 
 type Outcome = HostResult & { readonly why?: 'away' | 'late' | 'failed' };
 
 /**
- * Whether a running image operation has ended, by what its hosts report. It succeeds when every host did its part; a host that
- * is away for a minute, or not done after an hour, has failed its own. Asked to cancel, it ends at once.
+ * Decides from the hosts' reports whether a running image operation has finished. It succeeds when every task succeeds. A task
+ * fails if its host is down for a minute or it is not done after an hour. A cancelled operation finishes immediately.
  */
 export function judgeImageOperation(record: ImageOperationRecord, watch: Watch): Judgement {
   const ageMs = watch.nowMs - Date.parse(record.createdAt);
@@ -48,14 +58,14 @@ export function judgeImageOperation(record: ImageOperationRecord, watch: Watch):
     if ('waitMs' in outcome) {
       open += 1;
       againInMs = Math.min(againInMs, outcome.waitMs);
-      outcomes.push({ hostId, ok: false, detail: 'was not done', bytes: task?.bytes ?? 0 });
+      outcomes.push({ hostId, ok: false, ...toDetail(msg('images.task-unfinished')), bytes: task?.bytes ?? 0 });
     } else outcomes.push(outcome);
   }
   if (open > 0 && record.cancelRequested !== true) return { state: 'running', againInMs };
   return { state: 'ended', record: concluded(record, outcomes, watch) };
 }
 
-/** What a host has finished counts, also when it is lost later. */
+/** A finished task keeps its result even if the host is lost afterwards. */
 function outcomeOf(
   hostId: HostId,
   host: WatchedHost | undefined,
@@ -64,24 +74,29 @@ function outcomeOf(
   ageMs: number,
 ): Outcome | { readonly waitMs: number } {
   const bytes = task?.bytes ?? 0;
-  if (task?.state === 'done') return { hostId, ok: true, detail: task.detail, bytes };
-  if (task?.state === 'failed') return { hostId, ok: false, detail: task.detail, bytes, why: 'failed' };
-  if (host === undefined) return { hostId, ok: false, detail: 'is no member of the mesh any more', bytes, why: 'away' };
-  if (ageMs >= IMAGE_OPERATION_MS) {
-    return { hostId, ok: false, detail: `not done after ${IMAGE_OPERATION_MS / 60_000} minutes`, bytes, why: 'late' };
-  }
+  if (task?.state === 'done') return { hostId, ok: true, ...copyDetail(task), bytes };
+  if (task?.state === 'failed') return { hostId, ok: false, ...copyDetail(task), bytes, why: 'failed' };
+  const failure = (why: 'away' | 'late', message: Message): Outcome => ({
+    hostId,
+    ok: false,
+    ...toDetail(message),
+    bytes,
+    why,
+  });
+  if (host === undefined) return failure('away', msg('images.task-host-removed'));
+  if (ageMs >= IMAGE_OPERATION_MS)
+    return failure('late', msg('images.task-timeout', { minutes: IMAGE_OPERATION_MS / 60_000 }));
   if (host.status === 'alive' || host.status === 'suspect') return { waitMs: Number.POSITIVE_INFINITY };
   const waitMs = HOST_AWAY_MS - (nowMs - host.sinceMs);
-  return waitMs > 0
-    ? { waitMs }
-    : { hostId, ok: false, detail: host.status === 'left' ? 'has left' : 'is dead', bytes, why: 'away' };
+  if (waitMs > 0) return { waitMs };
+  return failure('away', host.status === 'left' ? msg('images.task-host-left') : msg('images.task-host-dead'));
 }
 
 function concluded(record: ImageOperationRecord, outcomes: readonly Outcome[], watch: Watch): ImageOperationRecord {
   const failed = outcomes.filter(({ ok }) => !ok);
   const isCancelled = record.cancelRequested === true && failed.length > 0;
   const state = isCancelled ? 'cancelled' : failed.length > 0 ? 'failed' : 'succeeded';
-  const detail = isCancelled ? 'Cancelled on request.' : sentence(failed, outcomes.length, watch);
+  const detail = isCancelled ? msg('images.cancelled-on-request') : summarize(failed, outcomes.length, watch);
   const code = isCancelled ? 'cancelled' : codeOf(record, failed);
   return {
     ...record,
@@ -92,13 +107,18 @@ function concluded(record: ImageOperationRecord, outcomes: readonly Outcome[], w
   };
 }
 
-function sentence(failed: readonly Outcome[], total: number, { hostOf }: Watch): string {
-  const named = failed
-    .slice(0, HOSTS_NAMED_MAX)
-    .map(({ hostId, detail }) => `${hostOf(hostId)?.name ?? hostId}: ${detail.slice(0, 200)}`);
-  const more = failed.length - named.length;
-  const rest = more > 0 ? [`and ${more} more hosts`] : [];
-  return [`${failed.length} of ${total} hosts failed.`, ...named, ...rest].join('\n');
+function summarize(failed: readonly Outcome[], total: number, { hostOf }: Watch): Message {
+  const lines = failed.slice(0, HOSTS_NAMED_MAX).map((outcome) =>
+    msg('common.labelled', {
+      label: hostOf(outcome.hostId)?.name ?? outcome.hostId,
+      text: fromDetail(toDetail(fromDetail(outcome), SUMMARY_LENGTH_MAX)),
+    }),
+  );
+  const more = failed.length - lines.length;
+  const rest = more > 0 ? [msg('images.more-hosts', { count: more })] : [];
+  return msg('common.lines', {
+    lines: [msg('images.hosts-failed', { count: failed.length, total }), ...lines, ...rest],
+  });
 }
 
 function codeOf({ kind }: ImageOperationRecord, failed: readonly Outcome[]): string {
@@ -110,16 +130,25 @@ function codeOf({ kind }: ImageOperationRecord, failed: readonly Outcome[]): str
 
 const utf8 = new TextEncoder();
 
-/** Results with the details that there is room for, those of failures first. */
+/** Returns the results with as many details as fit. Failures come before successes, and English texts before their coded forms. */
 function bounded(outcomes: readonly Outcome[]): HostResult[] {
-  const details = new Map<HostId, string>();
-  let roomBytes = DETAILS_BYTES_MAX;
-  for (const { hostId, detail } of [...outcomes].sort((a, b) => Number(a.ok) - Number(b.ok))) {
+  let freeBytes = DETAILS_BYTES_MAX;
+  const reserve = (value: unknown): boolean => {
+    const sizeBytes = utf8.encode(JSON.stringify(value)).length;
+    if (sizeBytes > freeBytes) return false;
+    freeBytes -= sizeBytes;
+    return true;
+  };
+  const details = new Map<HostId, Detail>();
+  const failuresFirst = outcomes.toSorted((a, b) => Number(a.ok) - Number(b.ok));
+  for (const { hostId, detail } of failuresFirst) {
     const shortened = detail.slice(0, DETAIL_LENGTH_MAX).toWellFormed();
-    const sizeBytes = utf8.encode(JSON.stringify(shortened)).length;
-    if (sizeBytes > roomBytes) continue;
-    roomBytes -= sizeBytes;
-    details.set(hostId, shortened);
+    if (reserve(shortened)) details.set(hostId, { detail: shortened });
   }
-  return outcomes.map(({ hostId, ok, bytes }) => ({ hostId, ok, detail: details.get(hostId) ?? '', bytes }));
+  for (const { hostId, codedDetail } of failuresFirst) {
+    const kept = details.get(hostId);
+    if (kept !== undefined && codedDetail !== undefined && reserve({ codedDetail }))
+      details.set(hostId, { ...kept, codedDetail });
+  }
+  return outcomes.map(({ hostId, ok, bytes }) => ({ hostId, ok, ...(details.get(hostId) ?? { detail: '' }), bytes }));
 }

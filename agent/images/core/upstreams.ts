@@ -1,42 +1,40 @@
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Upstream, UpstreamRecord } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { upstreamRecords } from '../records.ts';
 
-/** An upstream as people see it: the password, sealed as it is, stays inside. */
+/** Returns an upstream as the API shows it, without the encrypted password. */
 export const upstreamView = ({ sealedPassword, ...shown }: UpstreamRecord): Upstream => ({
   ...shown,
   hasLogin: sealedPassword !== undefined,
 });
 
-/** Says how to reach another registry; what is left out stays, null takes it away. */
+/** Sets the URL and login of an upstream registry. Omitted fields are unchanged, and null removes a field. */
 export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogView, context: DecideContext): Verdict {
   const { host } = command;
   const known = upstreamOf(`${host}/image`)?.host;
   if (known !== host) {
-    const why =
-      known === undefined ? 'has neither a dot nor a port, so image names would not take it for one' : `is "${known}"`;
-    return refuse('invalid-request', `"${host}" can't be set as a registry: it ${why}.`, [
-      { pointer: '/host', detail: why },
+    const reason =
+      known === undefined ? msg('images.field-host-format') : msg('images.field-host-alias', { host: known });
+    return refuse('invalid-request', msg('images.invalid-upstream-host', { host, reason }), [
+      { pointer: '/host', detail: reason },
     ]);
   }
   const key = upstreamRecords.key(host);
   const before = view.get(key);
   if (before === undefined && view.list(upstreamRecords.prefix()).length >= limits.upstreams) {
-    return refuse(
-      'conflict',
-      `The mesh has ${limits.upstreams} other registries, the most it may have. Delete one first.`,
-    );
+    return refuse('conflict', msg('images.too-many-upstreams', { max: limits.upstreams }));
   }
   const url = next(command.url, before?.url);
   const username = next(command.username, before?.username);
   const sealedPassword = next(command.sealedPassword, before?.sealedPassword);
   if ((username === undefined) !== (sealedPassword === undefined)) {
     const pointer = username === undefined ? '/username' : '/password';
-    return refuse('invalid-request', 'A login has a user name and a password: give both, or take both away.', [
-      { pointer, detail: 'is missing' },
+    return refuse('invalid-request', msg('images.incomplete-login'), [
+      { pointer, detail: msg('images.field-required') },
     ]);
   }
   const upstream: UpstreamRecord = {
@@ -53,13 +51,13 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogVie
 const next = <T>(change: T | null | undefined, before: T | undefined): T | undefined =>
   change === undefined ? before : (change ?? undefined);
 
-/** Forgets the address and the login of a registry. Its images can still be pulled if it asks for neither. */
+/** Deletes the URL and login of an upstream registry. Its images can still be pulled if it needs neither. */
 export function deleteUpstream(command: CommandOf<'upstream.delete'>, view: CatalogView): Verdict {
   const key = upstreamRecords.key(command.host);
   const upstream = view.get(key);
   if (upstream === undefined) {
-    return refuse('not-found', `Nothing is set for the registry "${command.host}".`, [
-      { pointer: '/host', detail: `no registry "${command.host}"` },
+    return refuse('not-found', msg('images.upstream-not-found', { host: command.host }), [
+      { pointer: '/host', detail: msg('images.field-upstream-not-found') },
     ]);
   }
   return { ok: true, writes: [{ key, value: undefined }], body: upstreamView(upstream), primaryKey: key };

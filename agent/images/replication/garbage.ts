@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { versionRecords } from '../../apps/records.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
@@ -22,16 +23,16 @@ import type { Holdings } from './holdings.ts';
 import type { Replication } from './replication.ts';
 import { UNNAMED_KEPT_MS } from './unnamed-blobs.ts';
 
-/** Images that nothing needs stay this long: what refers to them may be on its way, or they are missed. */
+/** How long unreferenced images are kept. A new reference may still be replicating, or a user may want the image back. */
 const GRACE_MS = 2 * 3_600_000;
 const SWEEP_EVERY_MS = 10 * 60_000;
-/** Partial blobs of images, after somebody asked for them last. */
+/** How long a partial blob of a referenced image is kept after its last use. */
 const STALE_PARTIAL_MS = 24 * 3_600_000;
-/** Until what one steward wrote is known to the others. */
+/** How long to wait for one steward's writes to reach the other members. */
 const SPREAD_MS = 2_000;
 const REMOVED_AT_ONCE = 32;
 const DROP_CALL_MS = 5_000;
-/** Records of one repository changed in one sweep. */
+/** The maximum number of records of one repository that one sweep changes. */
 const WRITES_MAX = 1_000;
 
 export interface GarbageParts {
@@ -46,11 +47,11 @@ export interface GarbageParts {
   readonly view: Pick<MeshView, 'containers'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** A blob is not on this host any more. */
+  /** Called when a blob is removed from this host. */
   readonly onRemoved: (digest: Digest) => void;
-  /** Whether this member knows enough of the catalog to drop copies. */
+  /** Whether this member has synced enough of the catalog to delete its local blobs. */
   readonly isReady: () => boolean;
-  /** Whether it is sure to be with the others, so that it may delete records for all. */
+  /** Whether this member is certain to be in the majority, so that it may delete records for the whole mesh. */
   readonly isInMajority: () => boolean;
 }
 
@@ -60,8 +61,8 @@ export interface Collected {
 }
 
 /**
- * Drops what nothing needs, while pushes and pulls go on: each host sweeps its own store by its own copy of the catalog, and the
- * steward of a repository applies its retention. A host that knows too little drops copies only: others have theirs.
+ * Deletes unreferenced images without blocking pushes or pulls. Each host sweeps its own store using its own copy of the
+ * catalog, and each repository's steward applies the retention rules. A host with a stale catalog deletes only its own replicas.
  */
 export class Garbage {
   readonly #parts: GarbageParts;
@@ -75,9 +76,9 @@ export class Garbage {
       const named = parts.images.namedBlobs();
       parts.replication.deleted(digests);
       const unneeded = digests.filter((digest) => !named.has(digest));
-      // What a push was promised a moment ago stays for now: a later sweep drops it, unless something names it by then.
+      // Leased blobs are not removed now. A later sweep removes them, unless a manifest references them by then.
       const dropped = unneeded.filter((digest) => parts.holdings.sizeOf(digest) !== undefined);
-      // Those that are only on their way here too.
+      // This also removes blobs that are still downloading.
       await this.#remove(unneeded);
       return { dropped };
     });
@@ -88,7 +89,7 @@ export class Garbage {
     this.#cancelSweeps = clock.every(SWEEP_EVERY_MS, () => {
       this.collect().catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
-        log.debug({ error }, 'a sweep ended early; the next one goes on');
+        log.debug({ error }, 'garbage collection stopped early; the next sweep will continue');
       });
     });
   }
@@ -98,7 +99,7 @@ export class Garbage {
     this.#cancelSweeps();
   }
 
-  /** One sweep after the other. */
+  /** Runs a sweep after any sweeps that are already running or queued. */
   collect(graceMs: number = GRACE_MS): Promise<Collected> {
     const sweep = () => this.#sweep(graceMs);
     const mine = this.#sweeping.then(sweep, sweep);
@@ -106,14 +107,14 @@ export class Garbage {
     return mine;
   }
 
-  /** Removes a blob that no manifest names from all hosts. False when nobody has it. @throws ShoalError conflict */
+  /** Removes an unreferenced blob from all hosts. Returns false if no host has it. @throws ShoalError conflict */
   async dropEverywhere(digest: Digest): Promise<boolean> {
     if (this.#parts.images.namedBlobs().has(digest)) {
-      throw new ShoalError('conflict', 'A manifest names this blob; it goes by itself when none does any more.');
+      throw new ShoalError('conflict', msg('images.blob-in-use'));
     }
     const { replication, calls, peers, log } = this.#parts;
     const located = (await replication.locate([digest])).get(digest)?.holders ?? [];
-    // A copy made a moment ago, or being made, is on one of those who are to keep it.
+    // Also ask the assigned holders, because the tracker does not know about replicas that are new or still downloading.
     const holders = new Set([...located.map(({ hostId }) => hostId), ...peers.holdersOf(digest)]);
     const dropped = await Promise.all(
       [...holders]
@@ -124,7 +125,7 @@ export class Garbage {
             return (await calls.call(hostId, 'images.drop', request, { timeoutMs: DROP_CALL_MS })).dropped;
           } catch (error) {
             if (!(error instanceof ShoalError)) throw error;
-            log.debug({ hostId, digest, error }, 'a host did not drop a blob; it sweeps it later');
+            log.debug({ hostId, digest, error }, 'could not delete a blob on a host; its next sweep will remove it');
             return [];
           }
         }),
@@ -133,9 +134,9 @@ export class Garbage {
   }
 
   async #sweep(graceMs: number): Promise<Collected> {
-    if (!this.#parts.isReady()) throw new ShoalError('not-ready', 'This member does not know the catalog yet.');
+    if (!this.#parts.isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
     const written = this.#parts.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
-    // Other stewards may be applying their retention just now, and the layers that it frees are here too.
+    // Other stewards may be applying retention rules right now. Wait for their writes, so that this sweep frees those layers too.
     if (written > 0 || this.#hasRetention()) await this.#pause(SPREAD_MS);
     return this.#dropBlobs(graceMs);
   }
@@ -145,7 +146,7 @@ export class Garbage {
     return images.repositories().some((repository) => images.settingsOf(repository)?.retention !== undefined);
   }
 
-  /** Of repositories that this member is the steward of. Answers how many records changed. */
+  /** Sweeps the repositories that this member is the steward of. Returns the number of changed records. */
   async #sweepRecords(graceMs: number): Promise<number> {
     const { images, clock } = this.#parts;
     const { unreachable, outdated } = this.#reachable(graceMs);
@@ -161,7 +162,7 @@ export class Garbage {
     return written;
   }
 
-  /** In step with pushes to the repository, so what was tagged a moment ago stays. */
+  /** Computes the writes in the repository's command queue, so that an image that was just tagged is not deleted. */
   async #change(repository: string, draw: () => readonly Write[]): Promise<number> {
     let count = 0;
     await this.#parts.steward.change(repositoryRecords.key(repository), () => {
@@ -181,7 +182,7 @@ export class Garbage {
       const judged = this.#reachable(graceMs, manifests, kept);
       return { ...judged, gone: new Set(judged.unreachable.map(({ digest }) => digest)) };
     };
-    // Once without the tags that no rule keeps, so that their images go in the same sweep.
+    // Evaluate again without the tags that retention deletes, so that their images are handled in the same sweep.
     const untagged = new Set(retention === undefined ? [] : tagsToDelete(tags, retention, judge(tags).gone));
     const { gone, outdated } = judge(tags.filter(({ tag }) => !untagged.has(tag)));
     const deletions = [...gone].map((digest) => ({ key: manifestRecords.key(repository, digest), value: undefined }));
@@ -199,7 +200,7 @@ export class Garbage {
   async #dropBlobs(graceMs: number): Promise<Collected> {
     const { blobs, clock } = this.#parts;
     const stored = await blobs.list();
-    // After the list: what came into need meanwhile is needed.
+    // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
     const { blobs: needed } = this.#reachable(graceMs);
     const nowMs = clock.nowMs();
     const unneeded = stored.filter((blob) => {
@@ -212,8 +213,8 @@ export class Garbage {
   }
 
   /**
-   * A few at a time. In the moment in which a blob is judged it stops counting as held here, so nobody is promised what is
-   * just going. Answers those that went.
+   * Removes blobs in batches and returns those that were removed. A blob leaves the local index in the same tick as its lease is
+   * checked, so no lease can be granted on a blob that is being removed.
    */
   async #remove(digests: readonly Digest[]): Promise<readonly Digest[]> {
     const { blobs, replication, onRemoved } = this.#parts;
@@ -227,7 +228,7 @@ export class Garbage {
     return removed;
   }
 
-  /** Of everything, or of one repository: nothing in another one keeps its manifests, but what uses them by digest does. */
+  /** Marks all repositories, or a single one. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
   #reachable(
     graceMs: number,
     manifests: readonly ManifestRecord[] = this.#parts.images.allManifests(),
@@ -254,7 +255,7 @@ export class Garbage {
   }
 }
 
-/** How long a blob stays after its last use. */
+/** Returns how long a blob is kept after its last use. */
 function keptMs({ isComplete }: StoredBlob, isNeeded: boolean, graceMs: number): number {
   if (isNeeded) return isComplete ? Number.POSITIVE_INFINITY : STALE_PARTIAL_MS;
   return isComplete ? Math.min(graceMs, UNNAMED_KEPT_MS) : UNNAMED_KEPT_MS;

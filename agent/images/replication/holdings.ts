@@ -8,7 +8,7 @@ import { ANNOUNCED_MAX, type ImageCalls, type RequestOf } from '../calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
 
 const ANNOUNCE_CALL_MS = 3_000;
-/** Changes of one moment go out together. */
+/** Changes within this time are sent in one announcement. */
 const GATHER_MS = 20;
 const RETRY_MS = 1_000;
 const REVIEWED_AT_ONCE = 100;
@@ -16,11 +16,11 @@ const REVIEWED_AT_ONCE = 100;
 interface Held {
   readonly sizeBytes: number;
   isPinned: boolean;
-  /** Members that were told, or are being told. */
+  /** The trackers that this blob was announced to, including announcements still in flight. */
   told: readonly HostId[];
 }
 
-/** News for one tracker. */
+/** Changes that have not been announced to a tracker yet. */
 interface News {
   readonly held: Set<Digest>;
   readonly dropped: Set<Digest>;
@@ -35,8 +35,8 @@ export interface HoldingsParts {
 }
 
 /**
- * What this host holds whole, and who was told. Each blob's tracker and its heir are; what they know is rebuilt from these
- * words whenever the members change, so nothing about holders is written down anywhere.
+ * Indexes the complete blobs on this host and announces each one to its tracker and the tracker's successor. Trackers rebuild
+ * their state from these announcements whenever membership changes, so blob locations are never persisted.
  */
 export class Holdings {
   readonly #parts: HoldingsParts;
@@ -44,11 +44,11 @@ export class Holdings {
   readonly #news = new Map<HostId, News>();
   readonly #busy = new Set<HostId>();
   readonly #timers = new Map<HostId, () => void>();
-  /** Trackers to be told all that concerns them, and that there is nothing else. */
+  /** Trackers that are due a full list, which replaces the earlier announcements. */
   readonly #whole = new Set<HostId>();
-  /** Members that were told that this host has nothing for them, and nothing since: there are no words that could have got lost. */
+  /** Trackers whose last announcement from this host was an empty full list. Nothing can have been lost, so they need no repeat. */
   readonly #unconcerned = new Set<HostId>();
-  /** Blobs whose trackers are still to be looked up after the last change of members. */
+  /** Blobs whose trackers have not been recomputed since the last membership change. */
   #review: Digest[] = [];
   #cancelReview: (() => void) | undefined;
   #isStopped = false;
@@ -82,12 +82,12 @@ export class Holdings {
     return [...this.#held.keys()];
   }
 
-  /** The store has it whole now. Only the store says so: whoever waited for a blob may hear of it when it is gone again. */
+  /** Adds a complete blob. Call it only for the store's event: a download may resolve after the blob has already been removed again. */
   stored(digest: Digest, sizeBytes: number): void {
     if (!this.#held.has(digest)) this.#hold(digest, sizeBytes, false);
   }
 
-  /** Kept for the mesh from now on, or no more; nothing when it is not here any more. */
+  /** Records that a blob was pinned or unpinned. Does nothing if the blob has been removed. */
   pinned(digest: Digest, isPinned: boolean): void {
     const held = this.#held.get(digest);
     if (held !== undefined && held.isPinned !== isPinned) this.#hold(digest, held.sizeBytes, isPinned);
@@ -100,7 +100,7 @@ export class Holdings {
     for (const tracker of held.told) this.#tell(tracker, digest, false);
   }
 
-  /** Blobs have other trackers now: those who have not been told yet are. */
+  /** Announces blobs to their new trackers after a membership change. */
   membersChanged(): void {
     const { peers } = this.#parts;
     for (const tracker of this.#news.keys()) if (!peers.isAlive(tracker)) this.#news.delete(tracker);
@@ -109,13 +109,13 @@ export class Holdings {
     this.#reviewSome();
   }
 
-  /** A member's agent started anew and knows nothing. */
+  /** Announces blobs again to a tracker that restarted and lost its state. */
   forgotten(by: HostId): void {
     for (const held of this.#held.values()) held.told = held.told.filter((tracker) => tracker !== by);
     this.membersChanged();
   }
 
-  /** Everything to everybody whom it concerns, as the whole truth: repairs whatever words got lost. */
+  /** Sends each tracker its full list, which repairs any lost announcements. */
   tellAll(): void {
     for (const held of this.#held.values()) held.told = [];
     for (const tracker of this.#parts.peers.alive()) if (!this.#unconcerned.has(tracker)) this.#whole.add(tracker);
@@ -128,7 +128,7 @@ export class Holdings {
     for (const tracker of this.#parts.peers.trackersOf(digest)) this.#tell(tracker, digest, true);
   }
 
-  /** A few at a time: hashing thousands of blobs for hundreds of members would hold up everything else. */
+  /** Works in batches, because hashing thousands of blobs against hundreds of members would block the event loop. */
   #reviewSome(): void {
     const { peers, clock } = this.#parts;
     this.#cancelReview = undefined;
@@ -166,7 +166,7 @@ export class Holdings {
     if (news === undefined) return;
     const held = [...news.held].slice(0, ANNOUNCED_MAX);
     const dropped = [...news.dropped].slice(0, ANNOUNCED_MAX);
-    // What changes from now on is news again.
+    // Remove them before sending, so that changes during the call are queued again.
     for (const digest of held) news.held.delete(digest);
     for (const digest of dropped) news.dropped.delete(digest);
     const isTold = await this.#send(tracker, held, { dropped, isAll: false });
@@ -181,7 +181,7 @@ export class Holdings {
     this.#whole.delete(tracker);
     const { peers } = this.#parts;
     const held = [...this.#held.keys()].filter((digest) => peers.trackersOf(digest).includes(tracker));
-    // More than one call holds is told as news, without the claim that it is all.
+    // A list that does not fit in one call is sent as incremental changes, without `isAll`.
     if (held.length > ANNOUNCED_MAX) return this.#soon(tracker, 0);
     this.#news.delete(tracker);
     const isTold = await this.#send(tracker, held, { dropped: [], isAll: true });
@@ -190,7 +190,7 @@ export class Holdings {
     if (this.#news.has(tracker) || this.#whole.has(tracker)) this.#soon(tracker, isTold ? 0 : RETRY_MS);
   }
 
-  /** Whether it surely heard. It may also if not, and then has to hear when one of these is dropped. */
+  /** Returns whether the tracker confirmed. A failed call may still have arrived, so the blobs are marked as announced either way. */
   async #send(
     tracker: HostId,
     digests: readonly Digest[],
@@ -206,7 +206,7 @@ export class Holdings {
       return true;
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ tracker, error }, 'a tracker was not told of blobs; it is told again');
+      log.debug({ tracker, error }, 'could not announce blobs to a tracker; retrying');
       return false;
     } finally {
       this.#busy.delete(tracker);

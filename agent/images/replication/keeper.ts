@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
@@ -12,15 +13,15 @@ import type { Holdings } from './holdings.ts';
 import { longestCopyMs, type Replication, type SizedBlob } from './replication.ts';
 
 const ROUND_MS = 10_000;
-/** After a change, so that many changes make one round. */
+/** The delay after a change, so that a burst of changes causes only one round. */
 const SOON_MS = 1_000;
-/** Copies made at once: moving copies must not crowd out pulls. */
+/** How many replicas are downloaded in parallel. It is low so that rebalancing does not slow down pulls. */
 const COPIES_AT_ONCE = 2;
-/** Blobs looked at in one turn of the event loop. */
+/** How many blobs are checked before yielding to the event loop. */
 const TURN = 100;
-/** Copies that this host gives up in one round. */
+/** The maximum number of replicas that this host releases in one round. */
 const RELEASED_MAX = 256;
-/** Copies handed to others in one round, since the quota was lowered: a round holds up the next one. */
+/** The maximum number of replicas handed off in one round after the quota was lowered. A long round delays the next one. */
 const RELIEVED_MAX = 16;
 
 export interface KeeperParts {
@@ -31,15 +32,15 @@ export interface KeeperParts {
   readonly replication: Pick<Replication, 'keep' | 'handOn' | 'locate' | 'isPromised'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether this member knows enough of the catalog to judge. */
+  /** Whether this member has synced enough of the catalog to act on it. */
   readonly isReady: () => boolean;
-  /** What the host's record tells of images may have changed. */
+  /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
 
 /**
- * Sees to this host's own share of copies: whatever the mesh keeps and ranks this host for is brought here and pinned; what
- * it is no longer ranked for is released once those who are have it. Every host does so, so nobody has to lead.
+ * Reconciles this host's replicas. It downloads and pins the pushed blobs that are assigned to this host, and unpins those that
+ * are no longer assigned once their new holders have them. Every host does this independently, so no leader is needed.
  */
 export class Keeper {
   readonly #parts: KeeperParts;
@@ -50,7 +51,7 @@ export class Keeper {
   constructor(parts: KeeperParts) {
     this.#parts = parts;
     this.#rounds = new ReconcileLoop({
-      ...{ clock: parts.clock, log: parts.log, what: 'a round of keeping copies' },
+      ...{ clock: parts.clock, log: parts.log, what: 'reconciling blob replicas' },
       ...{ soonMs: SOON_MS, everyMs: ROUND_MS, retryMs: ROUND_MS },
       round: async () => {
         if (parts.isReady()) await this.#reconcile();
@@ -63,19 +64,19 @@ export class Keeper {
   }
 
   stop(): void {
-    this.#stopped.abort(new ShoalError('not-ready', 'This agent is stopping.'));
+    this.#stopped.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
     this.#rounds.stop();
   }
 
   /**
-   * While this host is drained: bytes of pinned blobs that those who are to keep them do not keep yet. Undefined before it has
-   * looked, and while nobody drains it.
+   * The size of the pinned blobs that still have to move to other hosts during a drain. Undefined before the first round and
+   * when this host is not being drained.
    */
   get leftBytes(): number | undefined {
     return this.#leftBytes;
   }
 
-  /** Members or images changed. */
+  /** Schedules a round. Call it when members or images change. */
   wake(): void {
     this.#rounds.wake();
   }
@@ -124,7 +125,7 @@ export class Keeper {
         } catch (error) {
           if (!(error instanceof ShoalError)) throw error;
           if (error.code === 'not-stored') refused.push(blob);
-          log.debug({ digest: blob.digest, error }, 'a copy could not be made now; the next round tries again');
+          log.debug({ digest: blob.digest, error }, 'could not store a replica; retrying in the next round');
         }
       }
     };
@@ -132,7 +133,7 @@ export class Keeper {
     if (refused.length > 0) await replication.handOn(refused);
   }
 
-  /** What is more than this host may keep, since its quota was lowered, goes to others; once two have it, it is a cached copy here. */
+  /** Hands off replicas that exceed a lowered quota. Each is unpinned here once two other hosts have pinned it. */
   async #relieve(own: ReadonlyMap<Digest, number>): Promise<void> {
     const { blobs, holdings, replication, peers } = this.#parts;
     const kept = [...own]
@@ -158,11 +159,11 @@ export class Keeper {
     await this.#unpin(digests.filter((digest) => keepersOf(digest).length >= WRITE_COPIES));
   }
 
-  /** With a deadline: a blob whose holders can't be reached must not hold up all others for ever. */
+  /** Uses a timeout, so that a blob whose holders are unreachable does not block the others forever. */
   async #keep(blob: SizedBlob): Promise<void> {
     const { replication, clock } = this.#parts;
     const late = new AbortController();
-    const isLate = () => late.abort(new ShoalError('timeout', 'The copy takes too long.'));
+    const isLate = () => late.abort(new ShoalError('timeout', msg('images.replication-timeout')));
     const cancel = clock.after(longestCopyMs(blob.sizeBytes), isLate);
     try {
       await replication.keep(blob, AbortSignal.any([late.signal, this.#stopped.signal]));
@@ -171,11 +172,11 @@ export class Keeper {
     }
   }
 
-  /** The copy stays as a cached one, so nothing is lost if somebody is mistaken. */
+  /** Unpins surplus replicas. They stay in the cache, so a wrong decision does not lose data. */
   async #release(all: readonly Digest[]): Promise<void> {
     if (all.length === 0) return;
     const { peers, replication, clock } = this.#parts;
-    // From anywhere on: those that have to stay must not keep others from going.
+    // Start at a random position, so that replicas that cannot be released yet do not block the rest.
     const first = Math.floor(clock.random() * all.length);
     const digests = [...all.slice(first), ...all.slice(0, first)].slice(0, RELEASED_MAX);
     const located = await replication.locate(digests);
@@ -190,8 +191,8 @@ export class Keeper {
   }
 
   /**
-   * Pinned for an image of the mesh's own that is deleted, while one of another registry still has them: as copies of that they may
-   * make room. What no image has is garbage soon, or its manifest is on its way.
+   * Returns the pinned blobs that only upstream images still reference, because the pushed image was deleted. They can become
+   * evictable cache entries. Unreferenced blobs are left alone: they are either garbage-collected soon or part of an unfinished push.
    */
   #leftToOthers(): readonly Digest[] {
     const { images, holdings, replication } = this.#parts;

@@ -1,15 +1,15 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { Clock } from '../../lib/clock.ts';
 
-/** Longer than a command takes, and the gossip after it. */
+/** Longer than a command takes to commit and reach all members by gossip. */
 const PROMISE_MS = 60_000;
 
-/** Blobs of this host that must not go now, whatever the catalog says: somebody was told that they may be referred to. */
+/** Short leases that protect local blobs from garbage collection while a manifest that references them may be about to arrive. */
 export class Promises {
   readonly #clock: Clock;
-  /** Until the record that names them is sure to be known. Monotonic time. */
+  /** When each lease expires, in monotonic time. By then, this host has received the manifest record. */
   readonly #promisedUntilMs = new Map<Digest, number>();
-  /** So are copies made for others, unless somebody deletes the blob on purpose. */
+  /** The same for new replicas. Unlike other leases, these end early if a user deletes the blob. */
   readonly #copiedUntilMs = new Map<Digest, number>();
   #sweptAtMs = Number.NEGATIVE_INFINITY;
 

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { humanBytes } from '../../lib/core/format.ts';
@@ -13,17 +14,17 @@ import type { Holdings } from './holdings.ts';
 import { Promises } from './promises.ts';
 
 const LOCATE_CALL_MS = 2_000;
-/** So long a copy may take, over a cable of 1 Mbit/s that has nothing else to do. Milliseconds. */
+/** Returns the timeout for copying a blob: 30 s plus the transfer time on an idle 1 Mbit/s link. */
 export const longestCopyMs = (sizeBytes: number): number => 30_000 + Math.ceil(sizeBytes / 125);
-/** Hosts that are passed over for one copy. */
+/** How many hosts may be skipped when placing one replica. */
 const PASSED_MAX = 8;
-/** Of a host, which another one need not have. */
+/** Errors that are specific to one host, so another host may succeed. */
 const ownTroubles: readonly ErrorCode[] = ['not-stored', 'host-unreachable', 'not-ready'];
-/** Less than a promise lasts. */
+/** Shorter than the duration of a lease. */
 const PROMISE_AGAIN_MS = 30_000;
-/** A sweep that is under way judges by what was used when it began. */
+/** Long enough to outlast a running sweep, which uses the last-use times from when it started. */
 const HELD_MS = 10_000;
-/** Blobs copied at once before anybody waits for that. */
+/** The maximum number of blobs that are replicated in the background, before a manifest needs them. */
 const AHEAD_MAX = 16;
 
 export interface SizedBlob {
@@ -41,11 +42,11 @@ export interface ReplicationParts {
   readonly log: Log;
 }
 
-/** Copies of what was pushed: enough of them before anybody is told that it is safe. */
+/** Replicates pushed blobs to enough hosts before the push is acknowledged. */
 export class Replication {
   readonly #parts: ReplicationParts;
   readonly #promises: Promises;
-  /** Blobs that are copied although nobody waits for it yet. */
+  /** Blobs that are being replicated in the background. */
   readonly #ahead = new Set<Digest>();
 
   constructor(parts: ReplicationParts) {
@@ -64,17 +65,18 @@ export class Replication {
     });
   }
 
-  /** Brings a blob here and keeps it for the mesh. @throws ShoalError when nobody can give it, or the disk is full */
+  /** Downloads a blob and pins it as a replica. @throws ShoalError if no host can provide it or the disk is full */
   async keep(blob: SizedBlob & { readonly holder?: HostId | undefined }, signal: AbortSignal): Promise<void> {
     const { swarm, blobs, holdings } = this.#parts;
     const { digest } = blob;
     this.#promises.copied(digest);
     await this.#checkRoom(blob);
-    if (!this.isPromised(digest)) throw new ShoalError('not-found', `${digest} was deleted meanwhile.`);
+    if (!this.isPromised(digest)) throw new ShoalError('not-found', msg('images.blob-deleted', { digest }));
     if (holdings.sizeOf(digest) === undefined) await swarm.want(blob, signal).done;
     await blobs.pin([digest], true);
     await blobs.touch([digest]);
-    if (holdings.sizeOf(digest) === undefined) throw new ShoalError('not-stored', `${digest} was dropped meanwhile.`);
+    if (holdings.sizeOf(digest) === undefined)
+      throw new ShoalError('not-stored', msg('images.blob-evicted', { digest }));
     holdings.pinned(digest, true);
   }
 
@@ -84,15 +86,17 @@ export class Replication {
     const { pinnedBytes, quotaBytes } = await blobs.usage();
     if (pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
     this.#promises.forgetCopy(digest);
-    throw new ShoalError(
-      'not-stored',
-      `Raise SHOAL_IMAGES_QUOTA there, or delete images: the host may keep ${humanBytes(quotaBytes * PINNED_SHARE_MAX)} for the mesh, keeps ${humanBytes(pinnedBytes)}, and ${humanBytes(sizeBytes)} more do not fit.`,
-    );
+    const sizes = {
+      limit: humanBytes(quotaBytes * PINNED_SHARE_MAX),
+      used: humanBytes(pinnedBytes),
+      size: humanBytes(sizeBytes),
+    };
+    throw new ShoalError('not-stored', msg('images.replica-quota-exceeded', sizes));
   }
 
   /**
-   * Has others keep what this host has no room for, unless enough others do. Begins anywhere, and ends at the first one that nobody has
-   * room for.
+   * Asks other hosts to store replicas that do not fit on this host, unless the blob has enough replicas already. It starts at a
+   * random blob and stops at the first one that no host has space for.
    */
   async handOn(blobs: readonly SizedBlob[]): Promise<void> {
     const { peers, clock, log } = this.#parts;
@@ -111,23 +115,23 @@ export class Replication {
         await this.#keepNear(next, blob, [...passedOver, next]);
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
-        log.debug({ digest: blob.digest, error }, 'no other host keeps a copy now; the next round tries again');
+        log.debug({ digest: blob.digest, error }, 'could not hand off a replica; retrying in the next round');
         if (error.code === 'not-stored') return;
       }
     }
   }
 
-  /** Whether somebody was told a moment ago that it may be referred to: it must not go now, whatever the catalog says. */
+  /** Whether a blob is leased. A leased blob must not be removed, even if the catalog has no reference to it. */
   isPromised(digest: Digest): boolean {
     return this.#promises.has(digest);
   }
 
-  /** Somebody deletes these: copies of them protect them no more. */
+  /** Ends the leases on new replicas of these blobs, because a user is deleting them. */
   deleted(digests: readonly Digest[]): void {
     for (const digest of digests) this.#promises.forgetCopy(digest);
   }
 
-  /** Who holds these whole, as their trackers know. A tracker that does not answer knows nothing. */
+  /** Asks the trackers which hosts hold these blobs. Blobs whose trackers do not respond are left out, unless this host has them. */
   async locate(digests: readonly Digest[]): Promise<ReadonlyMap<Digest, BlobLocations[number]>> {
     return (await this.#locate(digests)).found;
   }
@@ -136,14 +140,15 @@ export class Replication {
     const { log } = this.#parts;
     const found = new Map<Digest, BlobLocations[number]>();
     const unanswered = await this.#ask(digests, 0, found);
-    // A tracker that is just dying: its heir was told the same.
+    // If a tracker has just failed, its successor has received the same announcements.
     const silent = await this.#ask(unanswered, 1, found);
-    if (silent.length > 0) log.debug({ count: silent.length }, 'trackers did not say who holds blobs');
+    if (silent.length > 0)
+      log.debug({ count: silent.length }, 'could not locate blobs because their trackers did not respond');
     for (const digest of digests) this.#addOwn(found, digest);
     return { found, silent: new Set(silent) };
   }
 
-  /** Asks the trackers of this rank; answers the blobs of those that did not answer. */
+  /** Queries the trackers (rank 0) or their successors (rank 1). Returns the blobs for which there was no response. */
   async #ask(digests: readonly Digest[], rank: 0 | 1, found: Map<Digest, BlobLocations[number]>): Promise<Digest[]> {
     const { peers, calls } = this.#parts;
     const byTracker = Map.groupBy(digests, (digest) => peers.trackersOf(digest)[rank]);
@@ -165,25 +170,25 @@ export class Replication {
   }
 
   /**
-   * Sizes of those that somebody says to have at this moment; trackers hear of what was dropped a little later.
+   * Returns the sizes of the blobs that a holder confirms it has. Trackers learn about removals with a delay, so they are not enough.
    *
-   * @param isPromise whoever has them keeps them for now
+   * @param shouldLease whether the holders also lease the blobs
    */
-  async find(digests: readonly Digest[], isPromise = false): Promise<ReadonlyMap<Digest, number>> {
+  async find(digests: readonly Digest[], shouldLease = false): Promise<ReadonlyMap<Digest, number>> {
     const located = await this.locate(digests);
-    const confirmed = await this.#touchAll(located, isPromise);
+    const confirmed = await this.#touchAll(located, shouldLease);
     const found = [...located.values()].filter(({ digest }) => confirmed.has(digest));
     return new Map(found.map(({ digest, sizeBytes }) => [digest, sizeBytes]));
   }
 
-  /** This host has it, as somebody is told who may refer to it: no sweep that has begun drops it. */
+  /** Protects a local blob from a sweep that is already running, because a client was just informed that the blob exists. */
   hold(digest: Digest): void {
     this.#promises.promise(digest, HELD_MS);
   }
 
   /**
-   * The size of a blob for somebody who is about to refer to it instead of sending it: its holders keep it for now. Missing copies
-   * are begun; `secure` waits for them.
+   * Leases a blob on its holders and returns its size, for a client that will reference the blob instead of uploading it. Missing
+   * replicas are started in the background, and `ensureReplicated` waits for them later.
    */
   async promise(digest: Digest): Promise<number | undefined> {
     const located = await this.locate([digest]);
@@ -199,15 +204,18 @@ export class Replication {
     this.#ahead.add(digest);
     this.spread(blob)
       .catch((error: unknown) =>
-        this.#parts.log.debug({ digest, error }, 'a blob was not copied ahead; whoever refers to it has it copied'),
+        this.#parts.log.debug(
+          { digest, error },
+          'background replication failed; it is retried when a manifest references the blob',
+        ),
       )
       .finally(() => this.#ahead.delete(digest));
   }
 
   /**
-   * Makes sure that enough hosts hold each of these and will not drop them meanwhile. Answers those that nobody has.
+   * Leases the blobs and ensures that each has enough replicas. Returns the blobs that no host has.
    *
-   * @throws ShoalError not-replicated when a blob is there, but not on enough hosts
+   * @throws ShoalError not-replicated if a blob exists but could not be copied to enough hosts
    */
   async secure(blobs: readonly SizedBlob[]): Promise<readonly Digest[]> {
     const { found: located, silent } = await this.#locate(blobs.map(({ digest }) => digest));
@@ -215,30 +223,30 @@ export class Replication {
     const enough = this.#enough();
     const missing = blobs.filter(({ digest }) => !confirmed.has(digest));
     if (missing.some(({ digest }) => silent.has(digest))) {
-      throw new ShoalError(
-        'not-ready',
-        'The members that know who holds these blobs do not answer; push again in a moment.',
-      );
+      throw new ShoalError('not-ready', msg('images.trackers-not-responding'));
     }
     if (missing.length > 0) return missing.map(({ digest }) => digest);
     for (const { digest, sizeBytes } of blobs) {
       const actual = located.get(digest)?.sizeBytes;
       if (actual === undefined || actual === sizeBytes) continue;
-      const detail = `The manifest says that ${digest} has ${sizeBytes} bytes; it has ${actual}.`;
-      throw new ShoalError('invalid-request', detail, {
-        fieldErrors: [{ pointer: digest, detail: `has ${actual} bytes` }],
-      });
+      throw new ShoalError(
+        'invalid-request',
+        msg('images.manifest-size-mismatch', { digest, sizeBytes, actualBytes: actual }),
+        {
+          fieldErrors: [{ pointer: digest, detail: msg('images.field-actual-size', { sizeBytes: actual }) }],
+        },
+      );
     }
     const thin = blobs.filter(({ digest }) => (confirmed.get(digest)?.kept ?? 0) < enough);
     return thin.length === 0 ? [] : this.#spreadAll(thin, blobs);
   }
 
-  /** However long the copies take, nobody drops any of `all` meanwhile: no manifest names them yet. Answers those that are lost all the same. */
+  /** Replicates blobs while renewing the leases on `all`, which no manifest references yet. Returns the blobs that were lost anyway. */
   async #spreadAll(thin: readonly SizedBlob[], all: readonly SizedBlob[]): Promise<readonly Digest[]> {
     const { clock, log } = this.#parts;
     const digests = all.map(({ digest }) => digest);
     const stop = clock.every(PROMISE_AGAIN_MS, () => {
-      this.find(digests, true).catch((error: unknown) => log.warn({ error }, 'holders were not told to keep blobs'));
+      this.find(digests, true).catch((error: unknown) => log.warn({ error }, 'could not renew blob leases'));
     });
     try {
       await Promise.all(thin.map((blob) => this.spread(blob)));
@@ -250,7 +258,7 @@ export class Replication {
   }
 
   /**
-   * Copies a blob to the hosts that are to keep it. Resolves when enough hosts keep it; the other copies are made meanwhile.
+   * Copies a blob to its assigned holders. Resolves once enough hosts have pinned it. The remaining replicas finish in the background.
    *
    * @throws ShoalError not-replicated, not-stored
    */
@@ -260,11 +268,11 @@ export class Replication {
     const holders = peers.holdersOf(digest);
     const isHere = holdings.sizeOf(digest) !== undefined;
     const whyNot = isHere ? await this.#keepOwn(blob) : undefined;
-    // This host is asked like any other when it lacks the blob.
+    // If this host does not have the blob, it is a candidate like any other.
     const passedOver = isHere ? [...holders, peers.hostId] : [...holders];
     const missing = this.#enough() - (isHere && whyNot === undefined ? 1 : 0);
     const up = holders.filter((hostId) => peers.isAlive(hostId) && !(isHere && hostId === peers.hostId));
-    // Some of those who are to keep it may be away, and count for a while as if they were not.
+    // An assigned holder that has just gone down stays assigned for a while, so add substitutes if too few are up.
     const others = [...up, ...peers.nextFor(digest, passedOver, Math.max(0, missing - up.length))];
     if (whyNot !== undefined && others.length < missing) throw whyNot;
     const needed = Math.min(missing, others.length);
@@ -272,14 +280,16 @@ export class Replication {
     passedOver.push(...others);
     const copies = others.map((hostId) => this.#keepNear(hostId, blob, passedOver));
     for (const copy of copies) {
-      copy.catch((error: unknown) => log.debug({ digest, error }, 'a copy was not made; it is made later'));
+      copy.catch((error: unknown) =>
+        log.debug({ digest, error }, 'could not create a replica; it will be retried later'),
+      );
     }
     await someOf(copies, needed);
   }
 
   /**
-   * Keeps what is here, also when others are to: a copy that is only cached goes as soon as something needs its room. Who is to keep
-   * it takes over later. Answers why not when there is no room.
+   * Pins the local copy even if the blob is assigned to other hosts, because an unpinned copy can be evicted at any time. It is
+   * released once the assigned holders have theirs. Returns the error if there is not enough space.
    */
   async #keepOwn(blob: SizedBlob): Promise<ShoalError | undefined> {
     const { blobs, holdings } = this.#parts;
@@ -297,9 +307,9 @@ export class Replication {
   }
 
   /**
-   * Has a host keep a copy, or the next one that can.
+   * Asks a host to store a replica, and falls back to the next hosts in rank if it cannot.
    *
-   * @param passedOver hosts that are not asked; those that are asked are added
+   * @param passedOver hosts to skip. Each fallback host that is tried is appended.
    */
   async #keepNear(hostId: HostId, blob: SizedBlob, passedOver: HostId[]): Promise<void> {
     const { peers, calls } = this.#parts;
@@ -320,10 +330,10 @@ export class Replication {
     }
   }
 
-  /** Those that holders answered to have, and how many of these keep it for the mesh. None drops it for now if that is to be a promise. */
+  /** Touches the blobs on their holders, and optionally leases them. Returns the confirmed blobs, each with its number of pinned replicas. */
   async #touchAll(
     located: ReadonlyMap<Digest, BlobLocations[number]>,
-    isPromise: boolean,
+    shouldLease: boolean,
   ): Promise<ReadonlyMap<Digest, { readonly kept: number }>> {
     const { calls, log } = this.#parts;
     const byHost = new Map<HostId, Digest[]>();
@@ -339,7 +349,7 @@ export class Replication {
       [...byHost].flatMap(([hostId, all]) =>
         chunks(all, LOCATED_MAX).map(async (digests) => {
           try {
-            const request = { digests, isPromise };
+            const request = { digests, isPromise: shouldLease };
             const { held } = await calls.call(hostId, 'images.touch', request, { timeoutMs: LOCATE_CALL_MS });
             for (const digest of held) {
               const kept = (confirmed.get(digest)?.kept ?? 0) + Number(keepers.has(`${hostId} ${digest}`));
@@ -347,7 +357,7 @@ export class Replication {
             }
           } catch (error) {
             if (!(error instanceof ShoalError)) throw error;
-            log.debug({ hostId, error }, 'a holder of blobs did not answer');
+            log.debug({ hostId, error }, 'a blob holder did not respond');
           }
         }),
       ),
@@ -371,7 +381,7 @@ export class Replication {
 
 const isFull = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-stored';
 
-/** Resolves when `needed` have; rejects when too few are left to. */
+/** Resolves when `needed` tasks have succeeded. Rejects as soon as that is no longer possible. */
 function someOf(tasks: readonly Promise<void>[], needed: number): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   let done = 0;
@@ -383,13 +393,11 @@ function someOf(tasks: readonly Promise<void>[], needed: number): Promise<void> 
       (cause: unknown) => {
         failures.push(cause);
         if (tasks.length - failures.length >= needed) return;
-        const why = cause instanceof ShoalError ? cause.message : 'It did not answer.';
-        // Where all are full, another try would change nothing.
+        const reason = cause instanceof ShoalError ? cause.codedMessage : msg('images.host-not-responding');
+        // If all hosts are full, pushing again would not help.
         const error = failures.every(isFull)
-          ? new ShoalError('not-stored', `No second host has room for the image. ${why}`, { cause })
-          : new ShoalError('not-replicated', `No second host stored it; push it again. The last one said: ${why}`, {
-              cause,
-            });
+          ? new ShoalError('not-stored', msg('images.no-space-for-replica', { reason }), { cause })
+          : new ShoalError('not-replicated', msg('images.not-replicated', { reason }), { cause });
         reject(error);
       },
     );
@@ -398,7 +406,7 @@ function someOf(tasks: readonly Promise<void>[], needed: number): Promise<void> 
 }
 
 function chunks<T>(items: readonly T[], size: number): T[][] {
-  const parts: T[][] = [];
-  for (let at = 0; at < items.length; at += size) parts.push(items.slice(at, at + size));
-  return parts;
+  const result: T[][] = [];
+  for (let at = 0; at < items.length; at += size) result.push(items.slice(at, at + size));
+  return result;
 }

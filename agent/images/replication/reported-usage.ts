@@ -5,20 +5,20 @@ import type { Log } from '../../lib/log.ts';
 import type { Blobs } from '../blobs.ts';
 
 const STEP_BYTES = 16 * 1024 ** 2;
-/** What still changes is told again after so many looks, or up to twice as many: hosts that get a layer together don't all tell at once. */
+/** While usage keeps changing, it is published every 12 to 24 samples. The jitter spreads out hosts that pull the same layer. */
 const RESTLESS_LOOKS = 12;
 
 interface ReportedUsageParts {
   readonly blobs: Pick<Blobs, 'usage' | 'piecePort'>;
-  /** There is something new to tell. */
+  /** Called when there is a new value to publish. */
   readonly changed: () => void;
   readonly clock: Pick<Clock, 'random'>;
   readonly log: Log;
 }
 
 /**
- * How full this host's blob store is, as the whole mesh is told. Each change is a host record that every member checks, so while layers
- * arrive most of them are left out.
+ * Provides the blob store's disk usage for the host record. Every member has to verify each new host record, so most
+ * intermediate values are skipped while layers download.
  */
 export class ReportedUsage {
   readonly #parts: ReportedUsageParts;
@@ -30,12 +30,12 @@ export class ReportedUsage {
     this.#parts = parts;
   }
 
-  /** Undefined before the first look. */
+  /** The last published usage. Undefined before the first sample. */
   get told(): HostBlobs | undefined {
     return this.#told;
   }
 
-  /** Called every few seconds. `isAwaited`: a change is told however recent the last one is. */
+  /** Samples the usage. Call it every few seconds. With `force`, a change is published even if the previous one was recent. */
   async look({ isAwaited = false } = {}): Promise<void> {
     try {
       const usage = await this.#read();
@@ -50,7 +50,7 @@ export class ReportedUsage {
       this.#parts.changed();
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      this.#parts.log.warn({ error }, 'the size of the blob store is not known');
+      this.#parts.log.warn({ error }, 'could not read the disk usage of the blob store');
     }
   }
 
@@ -67,7 +67,7 @@ export class ReportedUsage {
   }
 }
 
-/** To a sixteenth of what it is, or finer. */
+/** Rounds to a step of at most 1/16 of the value, so that small changes are not published. */
 function roughly(bytes: number): number {
   const grain = Math.min(STEP_BYTES, 2 ** Math.max(0, Math.floor(Math.log2(bytes)) - 4));
   return Math.round(bytes / grain) * grain;

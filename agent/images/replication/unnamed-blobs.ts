@@ -3,29 +3,29 @@ import { namespaceOf } from '../../../protocol/image-reference.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { SizedBlob } from './replication.ts';
 
-/** Blobs that no manifest names stay this long after their last use: their push may have been interrupted. */
+/** How long an unreferenced blob is kept after its last use, so that an interrupted push can resume. */
 export const UNNAMED_KEPT_MS = 10 * 60_000;
-/** Often enough that one that is missed costs nothing. */
+/** Short enough that one missed renewal does no harm. */
 const RENEWED_AFTER_MS = 2 * 60_000;
-/** No push takes longer. In a busy repository one would keep what another left. */
+/** The longest that a push may take. Without a limit, other pushes to a busy repository would renew abandoned blobs forever. */
 const PUSH_MS = 6 * 3_600_000;
 const REMEMBERED_MAX = 4_096;
 
 interface Unnamed {
-  /** Undefined for what was here when the agent started: of which push it is, is forgotten. */
+  /** Undefined for blobs that were in the store when the agent started, because their repository is unknown. */
   readonly repository: string | undefined;
   readonly digest: Digest;
-  /** What it adds to its namespace: 0 when it was there before. */
+  /** The size that counts towards the namespace's quota. It is 0 if the mesh already had the blob. */
   readonly sizeBytes: number;
-  /** When a client sent it or asked for it last. */
+  /** When a client last uploaded the blob or checked that it exists. */
   readonly sinceMs: number;
   readonly renewedMs: number;
 }
 
-/** What clients that push through this host have sent, or need not send, and no manifest names yet. */
+/** Tracks the blobs of unfinished pushes through this host: those that clients uploaded or skipped, and that no manifest references yet. */
 export class UnnamedBlobs {
   readonly #clock: Clock;
-  /** By repository and digest; the one renewed first comes first. */
+  /** Keyed by repository and digest, least recently renewed first. */
   readonly #blobs = new Map<string, Unnamed>();
 
   constructor(clock: Clock) {
@@ -36,17 +36,17 @@ export class UnnamedBlobs {
     this.#add(repository, blob);
   }
 
-  /** A client heard that the mesh has it. */
+  /** Records that a client found the blob in the mesh and will skip uploading it. */
   found(repository: string | undefined, digest: Digest): void {
     this.#add(repository, { digest, sizeBytes: this.#blobs.get(keyOf(repository, digest))?.sizeBytes ?? 0 });
   }
 
-  /** A manifest of the repository names them. */
+  /** Stops tracking blobs, because a manifest in the repository now references them. */
   named(repository: string, digests: readonly Digest[]): void {
     for (const digest of digests) this.#blobs.delete(keyOf(repository, digest));
   }
 
-  /** A push to the repository goes on, however long it takes. Answers the blobs whose holders have to hear of that now. */
+  /** Records that a push to the repository is still active. Returns the blobs that are due to be touched on their holders. */
   renew(repository: string): readonly Digest[] {
     const nowMs = this.#clock.monotonicMs();
     const due = this.#kept().filter(
@@ -59,7 +59,7 @@ export class UnnamedBlobs {
     return due.map(({ digest }) => digest);
   }
 
-  /** They take room, so they count for the quota of their namespace. */
+  /** Returns the pending blobs that count towards a namespace's quota. */
   of(namespace: string): readonly SizedBlob[] {
     return this.#kept().filter(
       ({ repository, sizeBytes }) => sizeBytes > 0 && repository !== undefined && namespaceOf(repository) === namespace,

@@ -1,27 +1,28 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { ImagesPlatform } from '../api.ts';
 
-/** Which hosts a request means. Neither: all. */
+/** The hosts that a request targets. If neither field is set, it targets all hosts. */
 export interface HostChoice {
-  /** Names or ids. */
+  /** Host names or ids. */
   readonly hosts?: readonly string[];
   readonly cluster?: string;
 }
 
 /**
- * The hosts that are to do a request's work, each once, sorted. A host that is named must be there; of a cluster, and of the
- * whole mesh, those that are.
+ * Returns the sorted, unique ids of the hosts that a request targets. Hosts that are named explicitly must be up. For a cluster or
+ * the whole mesh, hosts that are down are skipped.
  *
- * @throws ShoalError invalid-request, not-found, or conflict, with the field
+ * @throws ShoalError invalid-request, not-found or conflict, with a field error
  */
 export function chosenHosts(platform: ImagesPlatform, { hosts, cluster }: HostChoice): HostId[] {
   if (hosts !== undefined && cluster !== undefined) {
-    throw new ShoalError('invalid-request', 'Name hosts or a cluster, not both.', {
-      fieldErrors: [{ pointer: '/cluster', detail: 'not together with hosts' }],
+    throw new ShoalError('invalid-request', msg('images.hosts-and-cluster'), {
+      fieldErrors: [{ pointer: '/cluster', detail: msg('images.field-conflicts-with-hosts') }],
     });
   }
   const found = hosts === undefined ? hostsHere(platform, cluster) : namedHosts(platform, hosts);
@@ -32,14 +33,16 @@ function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] 
   const found = names.map((name, index) => {
     const host = platform.host(name);
     if (host !== undefined) return host;
-    const fieldErrors = [{ pointer: `/hosts/${index}`, detail: 'no such host' }];
-    throw new ShoalError('not-found', `There is no host "${name}".`, { fieldErrors });
+    const fieldErrors = [{ pointer: `/hosts/${index}`, detail: msg('images.field-host-not-found') }];
+    throw new ShoalError('not-found', msg('images.host-not-found', { name }), { fieldErrors });
   });
   const away = found.filter((host) => !isHere(host));
   if (away.length === 0) return found;
-  const named = [...new Set(away.map(({ name, status }) => `${name} (${status})`))].join(', ');
-  throw new ShoalError('conflict', `Not all of these hosts are there: ${named}. Leave them out.`, {
-    fieldErrors: [{ pointer: '/hosts', detail: `not there: ${named}` }],
+  const hosts = [...new Map(away.map((host) => [host.id, host])).values()].map(({ name, status }) =>
+    status === 'left' ? msg('images.host-left', { name }) : msg('images.host-dead', { name }),
+  );
+  throw new ShoalError('conflict', msg('images.hosts-down', { hosts }), {
+    fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-hosts-down', { hosts }) }],
   });
 }
 
@@ -47,20 +50,20 @@ function hostsHere(platform: ImagesPlatform, cluster: string | undefined): Host[
   const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, cluster);
   const found = platform.hosts().filter((host) => isHere(host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
-  const where = cluster === undefined ? 'No host' : `No host of cluster "${cluster}"`;
+  const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';
-  throw new ShoalError('conflict', `${where} is there to do it.`, {
-    fieldErrors: [{ pointer, detail: 'no host is there' }],
+  throw new ShoalError('conflict', message, {
+    fieldErrors: [{ pointer, detail: msg('images.field-no-hosts-up') }],
   });
 }
 
 function selectorOf(platform: ImagesPlatform, name: string) {
   const cluster = platform.clusters().find(({ item }) => item.name === name);
   if (cluster !== undefined) return cluster.item.selector;
-  throw new ShoalError('not-found', `There is no cluster "${name}".`, {
-    fieldErrors: [{ pointer: '/cluster', detail: 'no such cluster' }],
+  throw new ShoalError('not-found', msg('images.cluster-not-found', { name }), {
+    fieldErrors: [{ pointer: '/cluster', detail: msg('images.field-cluster-not-found') }],
   });
 }
 
-/** One that is suspected is probably slow only. */
+/** A suspect host counts as up, because it is probably just slow. */
 const isHere = ({ status }: Host): boolean => status === 'alive' || status === 'suspect';

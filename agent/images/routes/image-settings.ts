@@ -25,7 +25,8 @@ export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) =
       config: requires('images.set', 'mesh'),
       schema: {
         operationId: 'changeImageSettings',
-        description: 'How fast each host may move layers. Holds at once, also for what is under way.',
+        description:
+          'Sets the per-host bandwidth limits for image transfers. They apply immediately, also to running transfers.',
         tags,
         body: ref(ImageSettingsChange),
         response: responses({ 200: ref(ImageSettings) }),
@@ -43,7 +44,7 @@ export const imageSettingsRoutes: Routes<ImagesPlatform> = (app, { platform }) =
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'listImageUsage',
-        description: 'What the blob stores of the hosts take, as each last said.',
+        description: "Lists the disk usage of each host's blob store, as last reported by the host.",
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(HostImageUsage) }),

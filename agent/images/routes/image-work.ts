@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../protocol/schemas/image-requests.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { resolveImage } from '../../apps/routes/resolve-image.ts';
@@ -11,7 +12,7 @@ import { chosenHosts } from './chosen-hosts.ts';
 
 const tags = ['images'];
 
-/** Work on images that hosts do, each its part. */
+/** Routes that start image operations, in which each selected host runs a task. */
 export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.post(
     '/v1/images/preheat',
@@ -19,7 +20,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       config: requires('image.preheat', 'namespace'),
       schema: {
         operationId: 'preheatImage',
-        description: 'Brings what an image stands for now to hosts, before something runs it there.',
+        description: 'Resolves an image to its current digest and pulls it onto hosts ahead of a deploy.',
         tags,
         body: ref(PreheatRequest),
         response: responses({ 202: ref(Operation) }),
@@ -30,9 +31,8 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       const hosts = chosenHosts(platform, request.body);
       const found = await resolveImage(platform, image, '/image', request.signal);
       if (found === undefined) {
-        const detail = `Only engines of hosts have ${image}; push it to the mesh to bring it elsewhere.`;
-        throw new ShoalError('image-not-found', detail, {
-          fieldErrors: [{ pointer: '/image', detail: 'in no registry' }],
+        throw new ShoalError('image-not-found', msg('images.local-only', { image }), {
+          fieldErrors: [{ pointer: '/image', detail: msg('images.field-not-in-registry') }],
         });
       }
       const { repository, digest } = found;
@@ -46,8 +46,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       config: requires('image.verify', 'mesh'),
       schema: {
         operationId: 'verifyImages',
-        description:
-          'Hosts read all blobs they store and compare them with their digests; broken ones are fetched anew.',
+        description: 'Checks every stored blob on the hosts against its digest. Corrupt blobs are downloaded again.',
         tags,
         body: ref(VerifyRequest),
         response: responses({ 202: ref(Operation) }),

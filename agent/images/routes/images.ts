@@ -1,8 +1,10 @@
 import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, isDigest } from '../../../protocol/digest.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { TAG_PATTERN } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { BlobLocation, Image, ImageDetail, RepositoryName } from '../../../protocol/schemas/image.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
@@ -16,7 +18,7 @@ const params = Type.Object({
   reference: Type.String({
     pattern: `${TAG_PATTERN}|${DIGEST_PATTERN}`,
     maxLength: DIGEST_LENGTH_MAX,
-    description: 'tag or digest',
+    description: 'A tag or a digest.',
   }),
 });
 const tags = ['images'];
@@ -31,7 +33,8 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('read', 'namespace'),
       schema: {
         operationId: 'listImages',
-        description: 'Newest first: what is tagged, and what nothing else of the repository lists.',
+        description:
+          'Lists the images of a repository, newest first. Untagged manifests that belong to an index are left out.',
         tags,
         params: inRepository,
         querystring: query(pageQuery),
@@ -61,7 +64,7 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
       schema: {
         operationId: 'listImageLocations',
         description:
-          'Which hosts hold its blobs: manifest, configuration and layers, of an index those of its images too.',
+          "Lists the hosts that hold an image's manifest, config and layers. For an index, its child images are included.",
         tags,
         params,
         querystring: query(pageQuery),
@@ -83,8 +86,8 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
       schema: {
         operationId: 'deleteImage',
         description:
-          'A tag is taken away; what it stood for stays until nothing needs it. A digest is deleted with all its tags, ' +
-          'unless an app version or another image needs it and it is not forced.',
+          'Given a tag, deletes only the tag. The image is garbage-collected once it is unreferenced. Given a digest, deletes the ' +
+          'image and all its tags. This is refused if an app version or an index depends on it, unless `force` is set.',
         tags,
         params,
         querystring: query(force),
@@ -111,5 +114,8 @@ interface Named {
 function find({ platform }: RouteContext<ImagesPlatform>, { repository, reference }: Named): ImageDetail {
   const image = platform.images.image(repository, reference);
   if (image !== undefined) return image;
-  throw noSuch(`image "${repository}${isDigest(reference) ? '@' : ':'}${reference}"`);
+  throw new ShoalError(
+    'not-found',
+    msg('images.image-not-found', { image: `${repository}${isDigest(reference) ? '@' : ':'}${reference}` }),
+  );
 }

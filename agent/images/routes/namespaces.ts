@@ -20,7 +20,7 @@ export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('read', 'namespace'),
       schema: {
         operationId: 'listNamespaces',
-        description: "First components of the names of the mesh's own repositories.",
+        description: 'Lists namespaces. A namespace is the first path component of the name of a pushed repository.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Namespace) }),

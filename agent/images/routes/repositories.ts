@@ -1,8 +1,10 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { REPOSITORY_LENGTH_MAX } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Repository, RepositoryName } from '../../../protocol/schemas/image.ts';
 import { RepositoryChange } from '../../../protocol/schemas/image-requests.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
@@ -12,7 +14,7 @@ import type { ImagesPlatform } from '../api.ts';
 const params = Type.Object({ repository: RepositoryName });
 const tags = ['images'];
 
-/** A name is one segment of the path: its slashes are written `%2F`. */
+/** A repository name is a single path segment, so its slashes are encoded as `%2F`. */
 export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
   const { platform } = context;
 
@@ -29,7 +31,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
             Type.String({
               pattern: '^[a-zA-Z0-9._/:-]*$',
               maxLength: REPOSITORY_LENGTH_MAX,
-              description: 'how their names begin',
+              description: 'Lists only repositories whose names start with this prefix.',
             }),
           ),
         }),
@@ -49,7 +51,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('read', 'namespace'),
       schema: {
         operationId: 'getRepository',
-        description: "Slashes of a repository's name are written %2F.",
+        description: 'Returns a repository. Encode slashes in its name as %2F.',
         tags,
         params,
         response: responses({ 200: ref(Repository) }),
@@ -64,7 +66,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('repository.put', 'namespace'),
       schema: {
         operationId: 'changeRepository',
-        description: 'Rules replace the earlier ones as a whole; null keeps all tags.',
+        description: 'Updates a repository. `retention` replaces all earlier rules, and null keeps all tags.',
         tags,
         params,
         body: ref(RepositoryChange),
@@ -85,7 +87,8 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('repository.delete', 'namespace'),
       schema: {
         operationId: 'deleteRepository',
-        description: 'With all its images. Refused while an app version runs one of them, unless forced.',
+        description:
+          'Deletes a repository and all its images. This is refused if an app version uses one of them, unless `force` is set.',
         tags,
         params,
         querystring: query(force),
@@ -103,6 +106,7 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
 
 export function findRepository({ platform }: RouteContext<ImagesPlatform>, name: string): Repository {
   const repository = platform.images.repository(name);
-  if (repository === undefined) throw noSuch(`repository "${name}"`);
+  if (repository === undefined)
+    throw new ShoalError('not-found', msg('images.repository-not-found', { repository: name }));
   return repository;
 }

@@ -1,7 +1,7 @@
 import type { Transfer } from '../../../protocol/schemas/image.ts';
 import type { ImagesPlatform } from '../api.ts';
 
-/** Nobody tells when bytes arrive, so hosts are asked so often while somebody watches. Milliseconds. */
+/** Hosts do not push transfer progress, so they are polled at this interval while a client is watching. */
 const ASK_MS = 1_000;
 
 interface Watcher {
@@ -9,7 +9,7 @@ interface Watcher {
   readonly end: () => void;
 }
 
-/** The transfers of the mesh again and again, asked for once for all who watch. Asks nobody when nobody watches. */
+/** Polls the transfers of all hosts and shares each result among the watchers. It does not poll when there are no watchers. */
 export class TransferFeed {
   readonly #platform: ImagesPlatform;
   readonly #watchers = new Set<Watcher>();
@@ -20,7 +20,7 @@ export class TransferFeed {
     this.#platform = platform;
   }
 
-  /** Calls `next` at once and about once a second, `end` when it can't go on; returns what ends it. */
+  /** Calls `next` immediately and then about once a second, and `end` if polling fails. Returns a function that unsubscribes. */
   watch(watcher: Watcher): () => void {
     this.#watchers.add(watcher);
     void this.#ask();
@@ -30,7 +30,7 @@ export class TransferFeed {
     };
   }
 
-  /** One question at a time: the next one waits for the answer to this one. */
+  /** Runs one poll at a time. The next one is scheduled after this one has finished. */
   async #ask(): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;
@@ -39,7 +39,7 @@ export class TransferFeed {
       const transfers = await this.#platform.images.transfers();
       for (const watcher of this.#watchers) watcher.next(transfers);
     } catch {
-      // Whoever watches asks again, and is told why if it is for good.
+      // Clients reconnect, and get the error then if it persists.
       for (const watcher of [...this.#watchers]) watcher.end();
       this.#watchers.clear();
     }

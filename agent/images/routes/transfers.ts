@@ -8,7 +8,7 @@ import { eventStream, pageOf, pageQuery, query, ref, responses } from '../../htt
 import type { ImagesPlatform } from '../api.ts';
 import { TransferFeed } from './transfer-feed.ts';
 
-/** Transfers in one event, so that one fits well into what a stream may have unsent. */
+/** The maximum number of transfers in one event, so that it fits easily in the stream's send buffer. */
 const SHOWN_MAX = 200;
 const tags = ['images'];
 const keyOf = ({ hostName, hostId, digest }: Transfer): string => `${hostName}/${hostId}/${digest}`;
@@ -22,7 +22,7 @@ export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams 
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'listTransfers',
-        description: 'Blobs that are on their way to a host now. Hosts that do not answer are left out.',
+        description: 'Lists the blob downloads in progress on all hosts. Hosts that do not respond are left out.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Transfer) }),
@@ -38,8 +38,8 @@ export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams 
       schema: {
         operationId: 'watchTransfers',
         description:
-          'Server-sent events: `transfers` with the transfers of that moment (the first 200 of `total`) now, and when ' +
-          'they have changed, at most once a second. Hosts are asked once a second for all who watch, and not when nobody does.',
+          'Streams server-sent events. A `transfers` event has the first 200 of `total` current transfers. It is sent on connect and ' +
+          'after each change, at most once a second. Hosts are polled once a second, and only while a client is connected.',
         tags,
         response: responses({
           200: eventStream({ transfers: Type.Object({ items: Type.Array(ref(Transfer)), total: Type.Integer() }) }),
@@ -50,7 +50,7 @@ export const transferRoutes: Routes<ImagesPlatform> = (app, { platform, streams 
   );
 };
 
-/** Sends what differs from what was sent last. A client that lags misses moments, not the present one. */
+/** Sends the transfers whenever they change. A slow client skips intermediate states but still gets the latest one. */
 function follow(feed: TransferFeed, stream: EventStream): () => void {
   let sent = '';
   return feed.watch({

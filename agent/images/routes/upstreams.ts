@@ -11,7 +11,7 @@ import type { ImagesPlatform } from '../api.ts';
 const params = Type.Object({ host: RegistryHost });
 const tags = ['images'];
 
-/** Other registries. A password goes in and never out. */
+/** Routes for upstream registries. Passwords can be set but are never returned. */
 export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.get(
     '/v1/upstreams',
@@ -19,7 +19,8 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'listUpstreams',
-        description: 'Registries with an address or a login of their own; any other is asked at its name without one.',
+        description:
+          'Lists the upstream registries that have a URL or login configured. Others are accessed anonymously at their host name.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Upstream) }),
@@ -34,7 +35,8 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       config: requires('upstream.put', 'mesh'),
       schema: {
         operationId: 'putUpstream',
-        description: 'The password is sealed before it is stored, and never shown again.',
+        description:
+          'Sets the URL and login of an upstream registry. The password is stored encrypted and is never returned.',
         tags,
         params,
         body: ref(UpstreamChange),
@@ -56,7 +58,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       config: requires('upstream.delete', 'mesh'),
       schema: {
         operationId: 'deleteUpstream',
-        description: 'Forgets the address and the login; what was pulled stays.',
+        description: 'Deletes the URL and login of an upstream registry. Images that were already pulled are kept.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

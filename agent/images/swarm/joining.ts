@@ -8,11 +8,11 @@ import { REJOIN_MS } from '../core/swarm/limits.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { Want } from './want.ts';
 
-/** The tracker may be the one that sends the first copies of all pieces, so on slow cables its answers take seconds. */
+/** The tracker may also be seeding the first copy of every piece, so its responses can take seconds on slow links. */
 const JOIN_CALL_MS = 15_000;
-/** Joins of one blob that wait for an answer of one tracker. */
+/** The maximum number of join calls in flight for one blob and tracker. */
 const JOINS_MAX = 4;
-/** Readers of the blob wait this long for a tracker that may say that nobody can give it. */
+/** How long readers wait for the tracker's first response, which may say that the blob is unavailable. */
 const OPEN_MS = 2_000;
 const LEAVE_CALL_MS = 2_000;
 
@@ -21,15 +21,15 @@ export interface JoiningParts {
   readonly calls: Pick<ImageCalls, 'call'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether this is still what is wanted. */
+  /** Whether the download is still active. */
   readonly isWanted: (want: Want) => boolean;
-  /** Members to exchange it with. */
+  /** Called with the peers that a tracker returned. */
   readonly onPeers: (want: Want, peers: readonly HostId[]) => void;
-  /** Nobody can give it. */
+  /** Called when the tracker reports that the blob is unavailable. */
   readonly onRefused: (want: Want, error: ShoalError) => void;
 }
 
-/** Keeps the trackers of wanted blobs informed, and learns from them whom to exchange with. */
+/** Reports this host's downloads to their trackers and gets peers from them. */
 export class Joining {
   readonly #parts: JoiningParts;
   #isStopped = false;
@@ -42,11 +42,11 @@ export class Joining {
     this.#isStopped = true;
   }
 
-  /** From now on its tracker knows that it is wanted here, until it is whole or given up. */
+  /** Starts joining the blob's tracker periodically, until the download completes or is cancelled. */
   begin(want: Want): void {
     if (!want.isOpen || want.stopJoining !== undefined) return;
     const stopOpening = this.#parts.clock.after(OPEN_MS, () => want.opened.resolve());
-    // First: joining at this host's own tracker may come back to here at once.
+    // Set this first, because joining this host's own tracker can call `begin` again synchronously.
     want.stopJoining = () => {
       want.cancelNextJoin?.();
       stopOpening();
@@ -54,12 +54,12 @@ export class Joining {
     void this.join(want);
   }
 
-  /** Joins at once when another member is in charge now. */
+  /** Joins immediately if the blob has a different tracker now. */
   follow(want: Want): void {
     if (this.#trackerOf(want) !== want.tracker) void this.join(want);
   }
 
-  /** Says to the blob's tracker that it is wanted here, now and as often as it asks for, and takes the members it names as peers. */
+  /** Joins the blob's tracker, passes on the peers that it returns, and schedules the next join. */
   async join(want: Want): Promise<void> {
     this.#joinAgain(want, want.rejoinMs);
     const { calls, log, isWanted, onPeers } = this.#parts;
@@ -70,14 +70,14 @@ export class Joining {
     if (waiting >= JOINS_MAX) return;
     want.joins.set(tracker, waiting + 1);
     const have = Buffer.from(want.have.bits).toString('base64');
-    // A host that only fetches for others does not count as one that wants it.
+    // `origin` is left out if this host only fetches for others, so that the tracker does not count it as needing the blob.
     const passedOver = [...want.fullTrackers];
     const request = { digest, sizeBytes, have, passedOver, ...(origin === undefined || !want.isOwn ? {} : { origin }) };
     try {
       const reply = await calls.call(tracker, 'images.join', request, { timeoutMs: JOIN_CALL_MS });
       if (this.#isStopped || !isWanted(want)) return;
       if (reply.failure !== undefined) {
-        // Once another one is in charge, or this one is passed over, what it says counts no more.
+        // Ignore a failure from a tracker that has been replaced or skipped since the call.
         if (tracker === this.#trackerOf(want)) this.#refused(want, tracker, reply.failure);
         return;
       }
@@ -86,8 +86,8 @@ export class Joining {
       onPeers(want, reply.peers);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ tracker, digest, error }, 'the tracker of a blob did not answer');
-      // It may have started anew, and not know who takes part.
+      log.debug({ tracker, digest, error }, 'the tracker of the blob did not respond');
+      // Retry soon, because the tracker may have restarted and lost its list of peers.
       this.#joinAgain(want, REJOIN_MS);
       if (error.code === 'host-unreachable') await this.#joinHeir(want, tracker, request);
     } finally {
@@ -97,8 +97,8 @@ export class Joining {
   }
 
   /**
-   * A tracker may be alive for all and out of this host's reach. Its heir knows the holders too; it sees that it is not in charge, and
-   * fetches only when this host gets nowhere. It forgets this host by itself.
+   * Asks the tracker's successor for peers, because a live tracker may be unreachable from this host only. The successor knows the
+   * holders too. It fetches from the upstream only if this host makes no progress, and it expires this host without a leave call.
    */
   async #joinHeir(want: Want, tracker: HostId, request: RequestOf<'images.join'>): Promise<void> {
     const { peers, calls, log, isWanted, onPeers } = this.#parts;
@@ -110,7 +110,7 @@ export class Joining {
       if (!this.#isStopped && isWanted(want)) onPeers(want, reply.peers);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      log.debug({ heir, digest, error }, 'the heir of a tracker did not answer');
+      log.debug({ successor, digest, error }, "the tracker's successor did not respond");
     }
   }
 
@@ -121,15 +121,15 @@ export class Joining {
     want.cancelNextJoin = this.#parts.clock.after(rejoinMs, () => void this.join(want));
   }
 
-  /** Given up: the tracker need not count on this host. That it has the whole is told by `Holdings`. */
+  /** Notifies the tracker that a download was cancelled. Completed downloads are announced by `LocalBlobIndex` instead. */
   leave(want: Want): void {
     if (!this.#isStopped && !this.#parts.isWanted(want))
       this.#leaveTracker(want, want.tracker ?? this.#trackerOf(want));
   }
 
-  /** A tracker that was in charge while another was away would go on fetching for those who are with that one again. */
+  /** Records the current tracker and leaves the previous one. A temporary tracker would otherwise keep fetching after the original is back. */
   #settle(want: Want, tracker: HostId): void {
-    // Its answer came late: another is in charge by now.
+    // The response arrived after the tracker changed.
     if (tracker !== this.#trackerOf(want)) {
       this.#leaveTracker(want, tracker);
       return;
@@ -143,10 +143,10 @@ export class Joining {
     const { calls, log } = this.#parts;
     calls
       .call(tracker, 'images.leave', { digest }, { timeoutMs: LEAVE_CALL_MS })
-      .catch((error: unknown) => log.debug({ digest, error }, 'the tracker was not told; it forgets by itself'));
+      .catch((error: unknown) => log.debug({ digest, error }, 'could not leave the tracker; the entry will expire'));
   }
 
-  /** A tracker that can't store a blob can't fetch it for others either: the next in line does. */
+  /** Handles a failure from the tracker. If its disk is full, it cannot fetch the blob, so the next member in rank is tried. */
   #refused(want: Want, tracker: HostId, { code, ...detail }: { readonly code: string } & Detail): void {
     want.fullTrackers = [...want.fullTrackers, tracker];
     const isTrackersOwn = code === 'not-stored' && tracker !== this.#parts.peers.hostId;

@@ -5,21 +5,21 @@ import type { BlobPieces } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
 import type { Want } from './want.ts';
 
-/** One waits so long for room that others take, less than the registry waits for its first byte. */
+/** How long to wait for disk space that other blobs are using. It is shorter than the registry's timeout for the first byte. */
 const ROOM_MS = 45_000;
 const ROOM_LOOK_MS = 500;
 
 interface OpeningParts {
   readonly blobs: Pick<Blobs, 'open' | 'remove'>;
   readonly clock: Clock;
-  /** Size of a blob that this host holds whole. */
+  /** Returns the size of a blob if this host has all of it. */
   readonly heldBytes: (digest: Digest) => number | undefined;
 }
 
 /**
- * Makes a blob's place in the store. Layers that an engine asks for at once may not fit together: one waits until others have been read.
+ * Opens a blob in the store for downloading. Layers that Docker requests together may not all fit, so this waits until others have been read.
  *
- * @throws ShoalError not-stored; not-ready when others took the room all the time; what the want ends with meanwhile
+ * @throws ShoalError not-stored; not-ready if no space became free in time; or the error that ended the download in the meantime
  */
 export async function openInTurn(want: Want, parts: OpeningParts): Promise<BlobPieces> {
   const { clock } = parts;
@@ -37,7 +37,7 @@ export async function openInTurn(want: Want, parts: OpeningParts): Promise<BlobP
   }
 }
 
-/** An image may lie about the size of a layer: what is left of its pull must not stand in the way of others. */
+/** Replaces a partial blob of a different size. A manifest may declare a wrong size, and its failed pull must not block correct ones. */
 async function open({ blob: { digest, sizeBytes } }: Want, { blobs, heldBytes }: OpeningParts): Promise<BlobPieces> {
   try {
     return await blobs.open(digest, sizeBytes);

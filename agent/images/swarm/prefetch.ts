@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestRecord } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
@@ -9,19 +10,19 @@ import type { Swarm } from './swarm.ts';
 
 const MiB = 1024 * 1024;
 /**
- * Layers brought ahead of those that an engine asks for: it asks for three at a time (moby's default), and each begins with
- * some round trips.
+ * How many layers are prefetched beyond the one that is being read. Docker requests only three at a time (moby's default), and
+ * each download starts with several round trips.
  */
 const AHEAD = 16;
 /**
- * No further layer begins while so much is still to come. Layers share the cable: with many large ones at once, the bottom one would be
- * as late as the others, and the engine could unpack nothing meanwhile. Less than `mostBytes` leaves the cable idle between two layers.
- * It opens as pieces come, like the window of TCP: layers that all begin together get their first pieces late, and end together.
+ * No further layer starts while this many bytes are outstanding. Layers share the link, so many large ones at once would delay
+ * the base layer, which Docker must unpack first. A limit below `maxBytes` leaves the link idle between layers. The window
+ * grows as pieces arrive, like TCP slow start, because layers that start together get their first pieces late and finish together.
  */
 const WINDOW = { firstBytes: 4 * MiB, bytesPerPiece: MiB / 2, mostBytes: 16 * MiB };
-/** A client that asks for nothing more in this time has given up, or has all it wants. */
+/** Prefetching stops when the client has made no request for this long. */
 const IDLE_MS = 5_000;
-/** Images that were asked for here lately. */
+/** How many recently requested images are remembered. */
 const IMAGES_MAX = 64;
 
 type Part = Pick<Descriptor, 'digest' | 'sizeBytes'>;
@@ -29,13 +30,13 @@ type Part = Pick<Descriptor, 'digest' | 'sizeBytes'>;
 interface Served {
   readonly repository: string;
   readonly config: Digest;
-  /** Layers from the bottom. */
-  readonly parts: readonly Part[];
+  /** The layers, base layer first. */
+  readonly layers: readonly Part[];
   readonly coming: Map<Digest, AbortController>;
-  /** Parts that are to be brought ahead and have not begun, from the bottom. */
+  /** Layers that are queued for prefetching, lowest first. */
   ahead: Part[];
   windowBytes: number;
-  /** Requests for parts of it under way, each by what ends it. */
+  /** One release function for each active request for this image. */
   readonly readers: Set<() => void>;
   cancelIdle: (() => void) | undefined;
 }
@@ -47,10 +48,10 @@ export interface PrefetchParts {
   readonly log: Log;
 }
 
-/** Begins to bring the next layers of an image while a client reads the ones before them. */
+/** Downloads the next layers of an image while a client is still reading the earlier ones. */
 export class Prefetch {
   readonly #parts: PrefetchParts;
-  /** By manifest digest, the one asked for last at the end. */
+  /** Keyed by manifest digest, least recently requested first. */
   readonly #served = new Map<Digest, Served>();
 
   constructor(parts: PrefetchParts) {
@@ -62,16 +63,16 @@ export class Prefetch {
     this.#served.clear();
   }
 
-  /** A client was told what an image consists of. */
+  /** Remembers the layers of a manifest that was served to a client. */
   told({ digest, repository, config, layers }: ManifestRecord): void {
-    // Who reads a build cache, which is an index, takes few of its layers.
+    // A build cache is an index, and clients read only a few of its layers.
     if (config === undefined || layers.length === 0) return;
     const known = this.#served.get(digest);
     this.#served.delete(digest);
     const fresh: Served = {
       repository,
       config: config.digest,
-      parts: layers,
+      layers,
       coming: new Map(),
       ahead: [],
       windowBytes: WINDOW.firstBytes,
@@ -86,27 +87,28 @@ export class Prefetch {
   }
 
   /**
-   * An engine reads the manifest, until the signal aborts or the returned function is called: it is about to pull. When the bottom layers
-   * are here, this is the next version of what it has, and the others begin now. Of any other image it may have any layers, from elsewhere.
+   * Called when Docker reads a manifest before a pull. If the base layers are already here, the image is probably a new version, so
+   * its other layers are prefetched now. Otherwise nothing starts, because Docker may have any of the layers from another source.
+   * The request ends when the signal aborts or the returned function is called.
    */
   pulling(manifest: Digest, signal: AbortSignal): () => void {
     const image = this.#served.get(manifest);
     if (image === undefined || signal.aborted) return () => {};
-    const firstNew = image.parts.findIndex(({ digest }) => this.#parts.holdings.sizeOf(digest) === undefined);
+    const firstNew = image.layers.findIndex(({ digest }) => this.#parts.holdings.sizeOf(digest) === undefined);
     return firstNew > 0 ? this.#beginAt(image, firstNew, signal) : () => {};
   }
 
-  /** A client reads a part of an image, until the signal aborts or the returned function is called. */
+  /** Called when a client reads a blob. Prefetches the layers above it until the signal aborts or the returned function is called. */
   reading(repository: string, digest: Digest, signal: AbortSignal): () => void {
     const image = [...this.#served.values()].findLast(
-      ({ repository: of, parts }) => of === repository && parts.some((part) => part.digest === digest),
+      ({ repository: of, layers }) => of === repository && layers.some((part) => part.digest === digest),
     );
-    // The config comes first, also for an engine that has all layers.
+    // Docker reads the config first even if it has all layers, so that request starts nothing.
     if (image === undefined || signal.aborted || image.config === digest) return () => {};
-    return this.#beginAt(image, image.parts.findIndex((part) => part.digest === digest) + 1, signal);
+    return this.#beginAt(image, image.layers.findIndex((part) => part.digest === digest) + 1, signal);
   }
 
-  /** A piece of any blob has come. */
+  /** Called when a piece of any blob arrives. Grows the window and starts more layers. */
   progressed(): void {
     for (const image of this.#served.values()) {
       if (image.readers.size > 0)
@@ -115,7 +117,7 @@ export class Prefetch {
     }
   }
 
-  /** Brings the layers from this one on, for a request. Returns what ends that. */
+  /** Prefetches the layers from index `next` on behalf of a request. Returns the function that releases the request. */
   #beginAt(image: Served, next: number, signal: AbortSignal): () => void {
     image.cancelIdle?.();
     const left = () => {
@@ -124,7 +126,7 @@ export class Prefetch {
     };
     image.readers.add(left);
     signal.addEventListener('abort', left);
-    image.ahead = image.parts.slice(next, next + AHEAD);
+    image.ahead = image.layers.slice(next, next + AHEAD);
     this.#advance(image);
     return left;
   }
@@ -141,8 +143,8 @@ export class Prefetch {
     }
   }
 
-  #comingBytes({ parts }: Served): number {
-    return parts
+  #comingBytes({ layers }: Served): number {
+    return layers
       .flatMap(({ digest }) => this.#parts.swarm.progressOf(digest) ?? [])
       .reduce((sum, { sizeBytes, doneBytes }) => sum + sizeBytes - doneBytes, 0);
   }
@@ -155,8 +157,8 @@ export class Prefetch {
     image.coming.set(digest, cancel);
     try {
       const { done } = swarm.want({ digest, sizeBytes, origin }, cancel.signal);
-      // Whoever asks for it is told why it does not come.
-      done.catch((error: unknown) => log.debug({ digest, error }, 'a layer could not be brought ahead'));
+      // The client gets the error when it requests the layer itself.
+      done.catch((error: unknown) => log.debug({ digest, error }, 'could not prefetch a layer'));
       done.finally(() => image.coming.delete(digest)).catch(() => undefined);
     } catch (error) {
       image.coming.delete(digest);
@@ -167,7 +169,7 @@ export class Prefetch {
   #end(image: Served): void {
     image.cancelIdle?.();
     for (const cancel of image.coming.values())
-      cancel.abort(new ShoalError('cancelled', 'The client asks for no more.'));
+      cancel.abort(new ShoalError('cancelled', msg('images.download-cancelled')));
     image.coming.clear();
     image.ahead = [];
     image.windowBytes = WINDOW.firstBytes;

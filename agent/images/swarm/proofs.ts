@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { type PieceProof, pieceStatement } from '../../mesh/core/swarm-messages.ts';
 import type { Identity } from '../../mesh/identity.ts';
 
-/** Blobs whose signatures are remembered; the one made first goes first. */
+/** The number of blobs whose signatures are cached. The oldest is dropped first. */
 const BLOBS_MAX = 64;
 
 interface Signed {
@@ -10,7 +10,7 @@ interface Signed {
   readonly proof: Promise<PieceProof>;
 }
 
-/** Signs for pieces that this host vouches for. A piece is offered to several peers and signed once. */
+/** Signs piece hashes with this host's key. Signatures are cached, because each piece is offered to several peers. */
 export class Proofs {
   readonly #identity: Identity;
   readonly #signed = new Map<Digest, Map<number, Signed>>();
@@ -22,7 +22,7 @@ export class Proofs {
   make(digest: Digest, sizeBytes: number, piece: number, sha256Hex: string): Promise<PieceProof> {
     const ofBlob = this.#signed.get(digest) ?? this.#begin(digest);
     const known = ofBlob.get(piece);
-    // What an upstream gave first may have been something else.
+    // Compare the hash, because the upstream may have sent different data for this piece earlier.
     if (known?.sha256Hex === sha256Hex) return known.proof;
     const proof = this.#sign(digest, sizeBytes, piece, sha256Hex);
     ofBlob.set(piece, { sha256Hex, proof });
@@ -48,7 +48,7 @@ export class Proofs {
   async #sign(digest: Digest, sizeBytes: number, piece: number, sha256Hex: string): Promise<PieceProof> {
     const statement = Buffer.from(pieceStatement(digest, sizeBytes, piece, sha256Hex));
     const signature = await this.#identity.sign(statement);
-    // A copy, since a small buffer that is kept keeps the slab that it was cut out of.
+    // Copy the bytes, because a small Buffer keeps its whole pool slab in memory.
     const sha256 = Uint8Array.from(Buffer.from(sha256Hex, 'hex'));
     return { sha256, maker: this.#identity.hostId, signature };
   }

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { pieceStatement, type SwarmMessage } from '../../mesh/core/swarm-messages.ts';
@@ -18,7 +19,7 @@ import { Proofs } from './proofs.ts';
 import { Ticks } from './ticks.ts';
 import { type Fetching, type TransferProgress, Want, type WantedBlob } from './want.ts';
 
-/** Blobs that this host brings here at once; an engine asks for a few at a time. */
+/** The maximum number of concurrent blob downloads on this host. Docker requests only a few at a time. */
 const WANTED_MAX = 240;
 
 export interface SwarmParts {
@@ -29,13 +30,13 @@ export interface SwarmParts {
   readonly send: (to: HostId, message: SwarmMessage) => void;
   readonly clock: Clock;
   readonly log: Log;
-  /** Size of a blob that this host holds whole. */
+  /** Returns the size of a blob if this host has all of it. */
   readonly heldBytes: (digest: Digest) => number | undefined;
-  /** A piece of any blob has come. */
+  /** Called when a piece of any blob arrives. */
   readonly onPiece: () => void;
 }
 
-/** Carries out the exchange of pieces: the core decides who gets which piece from whom, the blobs port moves the bytes. */
+/** Runs peer-to-peer downloads. The peer state machine in `core/swarm` decides which pieces to transfer, and `Blobs` transfers them. */
 export class Swarm {
   readonly #parts: SwarmParts;
   readonly #peerState;
@@ -73,7 +74,7 @@ export class Swarm {
     this.#proofs.clear();
   }
 
-  /** Whether any of these blobs is being fetched, for progress. */
+  /** Returns the progress of a blob, or undefined if it is not downloading. */
   progressOf(digest: Digest): TransferProgress | undefined {
     const want = this.#wants.get(digest);
     return want?.progress(this.#parts.clock.monotonicMs());
@@ -85,9 +86,9 @@ export class Swarm {
   }
 
   /**
-   * Brings a blob here. It is fetched once however many want it, and given up when the last of them aborts.
+   * Downloads a blob to this host. Concurrent callers share one download, which is cancelled when the last of them aborts.
    *
-   * @throws ShoalError rate-limited when too many are under way
+   * @throws ShoalError rate-limited if too many downloads are in progress
    */
   want(blob: WantedBlob, signal: AbortSignal): Fetching {
     signal.throwIfAborted();
@@ -101,7 +102,7 @@ export class Swarm {
     const leave = () => {
       aborted.reject(signal.reason);
       want.users -= 1;
-      // An engine has read its last byte before the store says that it is whole; neighbours may still need pieces from here.
+      // Docker can read the last byte before the store marks the blob complete. Keep it open, because peers may still need pieces.
       if (want.users === 0 && !want.have.isFull) this.#giveUp(blob.digest, want);
     };
     const settle = () => signal.removeEventListener('abort', leave);
@@ -113,41 +114,42 @@ export class Swarm {
     return { opened, done };
   }
 
-  /** A piece of an open blob came from its upstream. */
+  /** Called when a piece of an open blob arrives from the upstream. */
   originPiece(digest: Digest, piece: number, sha256: string): void {
     this.#wants.get(digest)?.gain(piece, 'origin');
     this.#step({ type: 'origin-piece', digest, piece, sha256 });
     this.#parts.onPiece();
   }
 
-  /** Of the offers that would be taken, those without a valid proof are dropped before the core sees them. */
+  /** Handles a message from a peer. An offer that would be accepted is dropped if its signature is invalid. */
   async receive(from: HostId, message: SwarmMessage): Promise<void> {
     const isToCheck = message.type === 'swarm-offer' && wouldAccept(this.#peerState, from, message);
     if (isToCheck && !(await this.#isProven(from, message))) return;
     if (!this.#isStopped) this.#step({ type: 'message', from, message });
   }
 
-  /** Blobs may have other trackers now. */
+  /** Moves downloads to their new trackers after a membership change. */
   membersChanged(): void {
     for (const want of this.#wants.values()) if (want.isOpen) this.#joining.follow(want);
   }
 
-  /** A member is dead or evicted. */
+  /** Called when a member dies, leaves or is evicted. */
   gone(peer: HostId): void {
     this.#step({ type: 'gone', peer });
   }
 
-  /** A blob left this host's store; if it was still on its way, so did what there was of it. */
+  /** Called when a blob is removed from this host's store. Fails its download, if there is one. */
   removed(digest: Digest): void {
     const want = this.#wants.get(digest);
-    if (want?.isOpen === true) this.#end(digest, want, new ShoalError('not-found', 'It was deleted meanwhile.'));
+    if (want?.isOpen === true)
+      this.#end(digest, want, new ShoalError('not-found', msg('images.blob-deleted', { digest })));
     this.#step({ type: 'closed', digest });
     this.#proofs.forget(digest);
   }
 
   #begin(blob: WantedBlob): Want {
     if (this.#wants.size >= WANTED_MAX) {
-      throw new ShoalError('rate-limited', `${WANTED_MAX} blobs are on their way to this host already; try again.`);
+      throw new ShoalError('rate-limited', msg('images.too-many-downloads', { max: WANTED_MAX }));
     }
     const want = new Want(blob, this.#parts.clock.monotonicMs());
     this.#wants.set(blob.digest, want);
@@ -212,7 +214,7 @@ export class Swarm {
       case 'banned':
         log.warn(
           { peer: effect.peer, digest: effect.digest, why: effect.why },
-          'a member does not send the pieces that it should and is avoided',
+          'banned a peer temporarily for sending corrupt pieces or not sending them',
         );
         break;
     }
@@ -234,10 +236,10 @@ export class Swarm {
     const hex = Buffer.from(proof.sha256).toString('hex');
     const statement = Buffer.from(pieceStatement(digest, want.blob.sizeBytes, piece, hex));
     const isSigned = await identity.verify(proof.maker, statement, proof.signature);
-    // A stranger's word is worth nothing: whoever lies could make up a new one each time. The pieces that came from a host which
-    // was evicted meanwhile still go round by its word, or they would wait until somebody has the whole.
+    // Only a member's signature counts, because an attacker could create a new key for every piece. Evicted members still count:
+    // otherwise the pieces that they signed could not be shared until some host has the complete blob.
     if (isSigned && peers.wasAdmitted(proof.maker)) return true;
-    log.debug({ from, digest, piece, maker: proof.maker }, 'an offer with a false proof was dropped');
+    log.debug({ from, digest, piece, maker: proof.maker }, 'dropped an offer with an invalid signature');
     return false;
   }
 
@@ -253,13 +255,13 @@ export class Swarm {
     const want = this.#wants.get(digest);
     if (outcome.ok) want?.gain(piece, from);
     if (!outcome.ok && outcome.reason === 'not-stored' && want !== undefined) {
-      this.#end(digest, want, new ShoalError('not-stored', `The disk of this host has no room for ${digest}.`));
+      this.#end(digest, want, new ShoalError('not-stored', msg('images.no-space-for-blob', { digest })));
     }
     this.#step({ type: 'fetched', digest, piece, from, end: outcome.ok ? 'ok' : outcome.reason });
     if (outcome.ok) this.#parts.onPiece();
   }
 
-  /** The core waits for an end of every fetch, so there is one whatever happens. */
+  /** Never throws, because the state machine waits for a result of every fetch. */
   async #take(
     piece: Omit<FetchPiece, 'from'>,
     from: PieceSource | undefined,
@@ -269,7 +271,7 @@ export class Swarm {
     try {
       return await this.#parts.blobs.fetchPiece({ ...piece, from }, signal);
     } catch (error) {
-      this.#parts.log.warn({ error, digest: piece.digest }, 'a piece could not be fetched');
+      this.#parts.log.warn({ error, digest: piece.digest }, 'could not fetch a piece');
       return { ok: false, reason: 'cancelled' };
     }
   }
@@ -284,7 +286,7 @@ export class Swarm {
       if (!ok && isAllFromOrigin) throw mismatchError;
       if (ok && want !== undefined && this.#wants.get(digest) === want) this.#settle(digest, want);
       if (!ok) {
-        log.warn({ digest }, 'a blob did not have its digest once whole; it is fetched again');
+        log.warn({ digest }, 'the downloaded blob does not match its digest; downloading it again');
         if (want !== undefined) await this.#reopen(digest, want);
       }
       this.#step({ type: 'completed', digest, isValid: ok });
@@ -299,18 +301,18 @@ export class Swarm {
     await this.#parts.blobs.open(digest, want.blob.sizeBytes);
   }
 
-  /** A peer asks for a blob that the exchange does not know: it is served when the store has it whole. */
+  /** Handles a peer's request for a blob that is not open in the swarm. The blob is served if the store has all of it. */
   async #lookup({ digest, from, message }: Extract<PeerEffect, { type: 'lookup' }>): Promise<void> {
     if (message.type !== 'swarm-hello') return;
     const { blobs, heldBytes, send, log } = this.#parts;
     const coming = this.#wants.get(digest);
     if (coming !== undefined) {
-      // It is being opened here at this moment: asked a little later, the exchange knows it.
+      // The blob is being opened right now. Wait for that, and then handle the message again.
       await coming.opened.promise.catch(() => undefined);
       if (this.#wants.get(digest) === coming) return this.#step({ type: 'message', from, message });
     }
     try {
-      // Never opened for a size that only the peer speaks of.
+      // Do not trust the peer's size: opening a blob that this host lacks would reserve that much disk space.
       if (heldBytes(digest) !== message.sizeBytes) return send(from, { type: 'swarm-bye', digest });
       const pieces = await blobs.open(digest, message.sizeBytes);
       if (!pieces.isComplete) return;
@@ -318,7 +320,7 @@ export class Swarm {
       this.#step(openedEvent(digest, pieces));
       this.#step({ type: 'message', from, message });
     } catch (error) {
-      log.debug({ digest, error }, 'a blob that a peer asks for cannot be opened');
+      log.debug({ digest, error }, 'could not open a blob that a peer requested');
     }
   }
 
@@ -334,12 +336,12 @@ export class Swarm {
     this.#leave(want);
     const { blobs } = this.#parts;
     void blobs.fail(digest, error).catch(() => undefined);
-    // Nothing of it may be taken for a part of the real one later.
+    // Remove the corrupt pieces, so that a later download does not resume from them.
     if (error.code === FALSE_ORIGIN) void blobs.remove([digest]).catch(() => undefined);
   }
 
   #giveUp(digest: Digest, want: Want): void {
-    this.#end(digest, want, new ShoalError('cancelled', 'Nobody waits for it any more.'));
+    this.#end(digest, want, new ShoalError('cancelled', msg('images.download-cancelled')));
   }
 
   #leave(want: Want): void {
@@ -370,14 +372,14 @@ const asShoalError = (error: unknown): ShoalError => {
   throw error;
 };
 
-/** No member is to blame, and another try would bring the same. */
+/** The error code for corrupt data from the upstream. No member is at fault, and a retry would get the same data. */
 export const FALSE_ORIGIN = 'image-not-found';
 
 const falseOrigin = (digest: Digest): ShoalError =>
-  new ShoalError(FALSE_ORIGIN, `The other registry sends something else than ${digest}; nothing of it was kept.`);
+  new ShoalError(FALSE_ORIGIN, msg('images.upstream-blob-corrupt', { digest }));
 
-/** Waiting readers may come again. */
+/** The code is retryable, so waiting clients try again. */
 const falsePieces = (digest: Digest): ShoalError =>
-  new ShoalError('not-ready', `What members gave is not ${digest}; it is fetched again.`);
+  new ShoalError('not-ready', msg('images.peer-blob-corrupt', { digest }));
 
-const stopping = (): ShoalError => new ShoalError('not-ready', 'This agent is stopping.');
+const stopping = (): ShoalError => new ShoalError('not-ready', msg('images.agent-stopping'));

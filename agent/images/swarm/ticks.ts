@@ -1,6 +1,6 @@
 import type { Clock } from '../../lib/clock.ts';
 
-/** Calls a step at a steady pace while it has something to do, and rests otherwise: an agent at rest wakes for nothing. */
+/** Calls `onTick` at a fixed interval while there is work. The timer stops otherwise, so that an idle agent does not wake up. */
 export class Ticks {
   readonly #clock: Clock;
   readonly #periodMs: number;
@@ -15,7 +15,7 @@ export class Ticks {
     this.#onTick = options.onTick;
   }
 
-  /** There may be something to do now. */
+  /** Starts the timer if there is work and it is not running yet. */
   wake(): void {
     if (this.#cancel !== undefined || !this.#isActive()) return;
     this.#cancel = this.#clock.every(this.#periodMs, () => {

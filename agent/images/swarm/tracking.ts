@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { toDetail } from '../../../protocol/messages/message.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { Limiter } from '../../runtime/limiter.ts';
@@ -15,9 +15,9 @@ import type { Origins } from './origins.ts';
 import { FALSE_ORIGIN, type Swarm } from './swarm.ts';
 import { Ticks } from './ticks.ts';
 
-/** Blobs fetched from other registries at once by this host; others wait for their turn. */
+/** The maximum number of concurrent upstream downloads on this host. Further ones are queued. */
 const FETCHES_MAX = 16;
-/** Blobs of one piece have turns of their own: an engine needs an image's config before anything else. */
+/** Single-piece downloads have their own queue, because Docker needs an image's config before anything else. */
 const SMALL_FETCHES_MAX = 8;
 
 export interface TrackingParts {
@@ -30,7 +30,7 @@ export interface TrackingParts {
   readonly log: Log;
 }
 
-/** Serves as tracker of the blobs that this member is the steward of, and fetches them from their upstream for all. */
+/** Acts as the tracker for the blobs that this member is the steward of, and downloads them from the upstream for the whole mesh. */
 export class Tracking {
   readonly #parts: TrackingParts;
   readonly #tracker;
@@ -63,7 +63,7 @@ export class Tracking {
 
   stop(): void {
     this.#ticks.stop();
-    for (const lease of this.#leases.values()) lease.abort(new ShoalError('not-ready', 'This agent is stopping.'));
+    for (const lease of this.#leases.values()) lease.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
     this.#leases.clear();
   }
 
@@ -122,10 +122,10 @@ export class Tracking {
     try {
       const { whole } = await this.#bringFromOrigin(effect, lease.signal);
       this.#step({ type: 'origin-ended', digest, failure: undefined });
-      // Open here until it is whole: others take from this host what nobody else has yet.
+      // Keep the blob open until it is complete, because peers need the pieces that only this host has.
       await whole;
     } catch (error) {
-      // Called off: its end is nobody's news, and there may be another fetch by now.
+      // The tracker cancelled this fetch and expects no result. It may have started another one since.
       if (lease.signal.aborted) return;
       const failure = this.#failureOf(digest, error);
       this.#step({ type: failure.code === FALSE_ORIGIN ? 'origin-mismatch' : 'origin-ended', digest, failure });
@@ -135,7 +135,7 @@ export class Tracking {
     }
   }
 
-  /** Resolves when the upstream has given all pieces; then `whole` waits for the rest. */
+  /** Resolves when the upstream has sent the requested pieces. `completed` resolves when the whole blob is on this host. */
   async #bringFromOrigin(
     { digest, sizeBytes, origin, pieces }: Extract<TrackerEffect, { type: 'fetch-origin' }>,
     signal: AbortSignal,
@@ -150,7 +150,7 @@ export class Tracking {
     };
     const request = { digest, sizeBytes, access, repository: name.repository, pieces: [...pieces] };
     await (pieces.length === 1 ? this.#fetchingSmall : this.#fetching).run(async () => {
-      // Its turn may come when nobody waits for it any more.
+      // The fetch may have been cancelled while it was queued.
       signal.throwIfAborted();
       await blobs.fetchOrigin(request, onPiece, signal);
     });
@@ -159,9 +159,9 @@ export class Tracking {
 
   #failureOf(digest: Digest, error: unknown): OriginFailure {
     if (!(error instanceof ShoalError)) throw error;
-    this.#parts.log.debug({ digest, error }, 'a blob could not be fetched from its registry');
+    this.#parts.log.debug({ digest, error }, 'could not fetch a blob from the upstream registry');
     return { code: error.code, ...toDetail(error.codedMessage, 2_048) };
   }
 }
 
-const unwanted = (): ShoalError => new ShoalError('cancelled', 'Nobody waits for it any more.');
+const unwanted = (): ShoalError => new ShoalError('cancelled', msg('images.download-cancelled'));

@@ -4,30 +4,30 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { REJOIN_MS } from '../core/swarm/limits.ts';
 
-/** Members that are named as sources of one transfer. */
+/** The maximum number of peers listed in the progress of one transfer. */
 const PEERS_SHOWN = 64;
 
-/** A blob to bring here. */
+/** A request to download a blob to this host. */
 export interface WantedBlob {
   readonly digest: Digest;
   readonly sizeBytes: number;
-  /** Repository of an upstream from which the mesh may fetch it. */
+  /** The upstream repository that the mesh may fetch the blob from. */
   readonly origin?: string | undefined;
-  /** Known to have it whole. */
+  /** A member that is known to have the complete blob. */
   readonly holder?: HostId | undefined;
-  /** Held open for others only, by its tracker. */
+  /** Set when this host downloads the blob only as its tracker, on behalf of other hosts. */
   readonly isLease?: boolean;
 }
 
-/** A blob on its way here. */
+/** A caller's handle on a running download. */
 export interface Fetching {
-  /** Its place in the store is made, and its tracker did not say at once that nobody can give it: what arrives can be read. */
+  /** Resolves when the blob can be streamed: it is open in the store, and the tracker did not immediately report it as unavailable. */
   readonly opened: Promise<void>;
-  /** It is whole. Rejects with a ShoalError when nobody can give it. */
+  /** Resolves when the blob is complete. Rejects with a ShoalError if it is unavailable. */
   readonly done: Promise<void>;
 }
 
-/** How far a transfer is, for people. */
+/** The progress of a download, as shown to users. */
 export interface TransferProgress {
   readonly digest: Digest;
   readonly sizeBytes: number;
@@ -37,51 +37,51 @@ export interface TransferProgress {
   readonly peers: readonly { readonly hostId: HostId; readonly doneBytes: number }[];
 }
 
-/** One blob that somebody here waits for, or that this host holds open for others. */
+/** The state of one blob download, for a local client or on behalf of other hosts. */
 export class Want {
   readonly blob: WantedBlob;
   readonly have: PieceSet;
   readonly opened = Promise.withResolvers<void>();
   readonly done = Promise.withResolvers<void>();
-  /** How many wait for it; it is given up when none is left. */
+  /** The number of waiting callers. The download is cancelled when it drops to 0. */
   users = 0;
   isOpen = false;
-  /** Somebody here wants it, not only others. */
+  /** Whether this host needs the blob itself, and not only as its tracker. */
   isOwn = false;
-  /** Of whoever wants it here and knows it. */
+  /** The upstream repository, from the first caller that provided one. */
   origin: string | undefined;
-  /** Of what came from the upstream to this host. */
+  /** The bytes that this host fetched from the upstream. */
   originBytes = 0;
   stopJoining: (() => void) | undefined;
-  /** How often its tracker wants to hear of it, in milliseconds. */
+  /** The interval between joins that the tracker asked for. */
   rejoinMs = REJOIN_MS;
   cancelNextJoin: (() => void) | undefined;
-  /** How many answers of each tracker are waited for. */
+  /** The number of join calls in flight to each tracker. */
   readonly joins = new Map<HostId, number>();
-  /** The one that knows that it is wanted here. */
+  /** The tracker that last accepted a join for this download. */
   tracker: HostId | undefined;
-  /** Trackers that could not fetch it for others, since their disks are full. */
+  /** Trackers that could not fetch the blob because their disks are full. */
   fullTrackers: readonly HostId[] = [];
   readonly #startedMs: number;
   readonly #bytesFrom = new Map<HostId, number>();
   #doneBytes = 0;
-  /** Of those, what was not here when it began. */
+  /** The part of `#doneBytes` that was downloaded, rather than resumed from disk. */
   #movedBytes = 0;
 
   constructor(blob: WantedBlob, nowMs: number) {
     this.blob = blob;
     this.have = new PieceSet(pieceCountOf(blob.sizeBytes));
     this.#startedMs = nowMs;
-    // Who waits is told; that nobody does is no error.
+    // Avoid unhandled rejections when no caller is waiting.
     for (const { promise } of [this.opened, this.done]) promise.catch(() => undefined);
   }
 
-  /** Pieces that were here before. */
+  /** Records the pieces that were already on disk. */
   resume(bits: Uint8Array): void {
     for (const piece of new PieceSet(this.have.count, bits)) this.#add(piece);
   }
 
-  /** A piece arrived. Whether it is new. */
+  /** Records a downloaded piece. Returns whether it is new. */
   gain(piece: number, from: HostId | 'origin'): boolean {
     const bytes = this.#add(piece);
     this.#movedBytes += bytes;
@@ -90,7 +90,7 @@ export class Want {
     return bytes > 0;
   }
 
-  /** What came was not what it should be. */
+  /** Forgets all pieces, after the blob failed its digest check. */
   loseAll(): void {
     for (const piece of [...this.have]) this.have.delete(piece);
     this.#doneBytes = 0;
@@ -121,7 +121,7 @@ export class Want {
     };
   }
 
-  /** Bytes that are new. */
+  /** Returns the size of the piece, or 0 if it was already present. */
   #add(piece: number): number {
     if (!this.have.add(piece)) return 0;
     const { start, end } = pieceRange(this.blob.sizeBytes, piece);

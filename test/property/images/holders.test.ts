@@ -13,8 +13,8 @@ const members = fc
   );
 const digest = fc.integer({ min: 1, max: 1_000 }).map(digestOf);
 
-/** Shows that there are as many copies as can be, in as many zones as can be, whatever order members are listed in. */
-it('copies are distinct, as many and as far apart as they can be', () => {
+/** The number of replicas and of zones is as high as possible, regardless of the order of the members. */
+it('replicas are on distinct hosts, in as many zones as possible', () => {
   fc.assert(
     fc.property(members, digest, fc.integer({ min: 0, max: 5 }), (all, of, copies) => {
       const holders = holdersOf(of, all, copies);
@@ -26,8 +26,8 @@ it('copies are distinct, as many and as far apart as they can be', () => {
   );
 });
 
-/** Shows that a member that goes moves only what it held: at most one copy of each of its blobs is made anew per member gone. */
-it('a member that held nothing of a blob changes nothing for it by going', () => {
+/** Only the blobs that a member held move when it leaves, and each needs at most one new replica. */
+it('removing a member that does not hold a blob does not change its holders', () => {
   fc.assert(
     fc.property(members, digest, (all, of) => {
       const holders = holdersOf(of, all, 2);

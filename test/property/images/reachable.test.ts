@@ -52,7 +52,7 @@ const scene = fc.record({
 });
 type Scene = typeof scene extends fc.Arbitrary<infer T> ? T : never;
 
-/** The rule again, in the plainest way: keeps adding what something kept leads to until nothing is added. */
+/** A naive reference implementation: adds everything that a kept manifest references, until nothing changes. */
 function kept({ manifests, tags: all, uses }: Scene): ReadonlySet<ManifestRecord> {
   const tags = all.filter(
     ({ repository: of, pushedAt }) => upstreamOf(of) === undefined || nowMs - Date.parse(pushedAt) <= 30 * 86_400_000,
@@ -78,8 +78,8 @@ function kept({ manifests, tags: all, uses }: Scene): ReadonlySet<ManifestRecord
   return found;
 }
 
-/** Shows that garbage collection never takes what is needed, and leaves nothing that is not. */
-it('lists as unreachable what is not reached, and all of that', () => {
+/** Garbage collection never deletes a referenced manifest and never keeps an unreferenced one. */
+it('lists exactly the manifests that are not reachable', () => {
   fc.assert(
     fc.property(scene, (input) => {
       const { unreachable, blobs } = reachable({ ...input, nowMs, graceMs });
@@ -93,7 +93,7 @@ it('lists as unreachable what is not reached, and all of that', () => {
   );
 });
 
-/** Shows that the glob means what a regular expression would, which could take very long. */
+/** The glob matcher agrees with the equivalent regular expression, which is not used because it can be very slow. */
 it('matches tags as a regular expression does', () => {
   const text = fc.stringMatching(/^[ab.]{0,8}$/);
   const glob = fc.stringMatching(/^[ab.*]{0,6}$/);

@@ -4,19 +4,19 @@ import { onMesh, seeds } from '../framework/agent-scenario.ts';
 import { pulling, pullingAsEngine, putUpstream, sha256, type TestImage, testImage } from './image-scenario.ts';
 
 /**
- * Shows how soon images of several layers are on all hosts; `../images` has one blob at a time. These hosts compute in no time, and their
- * lines carry one piece after the other, so real ones take longer (`results/images.json`).
+ * Measures how fast multi-layer images reach all hosts. The swarm simulations cover one blob at a time. Simulated hosts use no
+ * CPU time and their links send one piece after another, so real hosts are slower.
  */
 
 const NAME = 'library/thing';
 const REPOSITORY = `registry.test/${NAME}`;
 const MB = 1_000_000;
-/** 50 Mbit/s; messages wait behind pieces on a full line. */
+/** 50 Mbit/s links. On a saturated link, messages queue behind pieces. */
 const LINES = { linkBytesPerS: 6.25 * MB, latencyMs: 30 };
-/** Trackers that have just started wait for others to say what they have. */
+/** Trackers that have just started wait this long for announcements. */
 const SETTLE_MS = 5_000;
 
-/** All hosts pull at once. How long the last one takes, over the time that the new layers take on one line. */
+/** Pulls on all hosts at once. Returns the time of the slowest host divided by the time of a single download of the new layers. */
 async function overBound(mesh: MemoryMesh, image: TestImage, firstNew = 0): Promise<number> {
   putUpstream(mesh, image, NAME, 'new');
   await mesh.advance(SETTLE_MS);
@@ -26,12 +26,12 @@ async function overBound(mesh: MemoryMesh, image: TestImage, firstNew = 0): Prom
   return (mesh.clock.monotonicMs() - startMs) / ((1_000 * newBytes) / LINES.linkBytesPerS);
 }
 
-/** How often the upstream was asked for each layer. */
+/** Returns the number of upstream requests for each layer. */
 const getsOf = ({ upstream }: MemoryMesh, { layers }: TestImage): number[] =>
   layers.map(sha256).map((digest) => upstream.requests.filter(({ name }) => name.endsWith(digest)).length);
 
 describe.each(seeds(1))('eight hosts (seed %i)', (seed) => {
-  it('get 40 small layers within 1.25 x the bound, each once from the upstream', async () => {
+  it('pull 40 small layers within 1.25x the time of a single download, fetching each from the upstream once', async () => {
     await onMesh({ hosts: 8, seed, ...LINES }, async (mesh) => {
       const image = testImage(`thing-${seed}`, ...new Array<number>(40).fill(MB));
       expect(await overBound(mesh, image)).toBeLessThanOrEqual(1.25);
@@ -39,7 +39,7 @@ describe.each(seeds(1))('eight hosts (seed %i)', (seed) => {
     });
   });
 
-  it('get the new layers of a next version within 1.25 x the bound, and the shared one not again', async () => {
+  it('pull the new layers of the next version within 1.25x the time of a single download, and reuse the shared layer', async () => {
     await onMesh({ hosts: 8, seed, ...LINES }, async (mesh) => {
       putUpstream(mesh, testImage(`thing-${seed}`, MB), NAME, 'old');
       await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, REPOSITORY, 'old'))));

@@ -4,11 +4,11 @@ import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh } from '../framework/agent-scenario.ts';
 import { pulling, putUpstream, sha256, testImage } from './image-scenario.ts';
 
-/** Shows what a host does around the layers that its engine reads. */
+/** Tests how a host prefetches and finishes layers while Docker reads them. */
 
 const repository = 'registry.test/library/thing';
 
-/** An engine of the first host begins to read the bottom layer of an image with layers of these sizes. */
+/** Makes Docker on the first host start reading the base layer of an image with layers of these sizes. */
 async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: readonly number[]) {
   const image = testImage('thing', ...layerBytes);
   putUpstream(mesh, image, 'library/thing', '1');
@@ -19,7 +19,7 @@ async function readBottom(mesh: MemoryMesh, signal: AbortSignal, ...layerBytes: 
   return () => digests.map((digest) => layers.stat(digest));
 }
 
-it('of small layers above the one that is read a few begin at once, and more as pieces come', async () => {
+it('a few small layers are prefetched immediately, and more as pieces arrive', async () => {
   await onMesh({ hosts: 1, linkBytesPerS: MiB }, async (mesh) => {
     const stored = await readBottom(mesh, new AbortController().signal, ...new Array<number>(8).fill(MiB));
     const begun = () => stored().filter((layer) => layer !== undefined);
@@ -30,7 +30,7 @@ it('of small layers above the one that is read a few begin at once, and more as 
   });
 });
 
-it('large layers leave the cable to the bottom one, and the next begins before that ends', async () => {
+it('a large base layer gets the link first, and the next layer starts before it finishes', async () => {
   await onMesh({ hosts: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
     const stored = await readBottom(mesh, new AbortController().signal, 24 * MiB, 24 * MiB, MiB);
     await mesh.until('the second layer to begin', () => stored()[1] !== undefined);
@@ -42,7 +42,7 @@ it('large layers leave the cable to the bottom one, and the next begins before t
   });
 });
 
-it('a layer of which all has come is not given up when its reader leaves before the disk has it', async () => {
+it('a fully downloaded layer is not cancelled when its reader leaves before it is synced to disk', async () => {
   await onMesh({ hosts: 3, linkBytesPerS: MiB }, async (mesh) => {
     const { layers } = mesh.host(1);
     const reader = new AbortController();
@@ -63,7 +63,7 @@ it.each([
   { who: 'an engine', reader: 'engine', stored: [true, true] },
   { who: 'another client', reader: undefined, stored: [true, false] },
 ] as const)(
-  'after $who has read the manifest of a next version, its layers are here: $stored',
+  'after $who reads the manifest of a new version, its layers are stored: $stored',
   async ({ reader, stored }) => {
     await onMesh({ hosts: 1 }, async (mesh) => {
       const host = mesh.host(1);

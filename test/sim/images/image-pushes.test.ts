@@ -17,9 +17,9 @@ import {
 const image = testImage('one', 3 * MiB, 5 * MiB);
 const [base = new Uint8Array()] = image.layers;
 
-/** A base layer that a host has because it once ran something with it. */
+/** The other host has the base layer cached from an earlier pull. */
 describe('a push of an image whose base layer only another host has', () => {
-  it.each(seeds(3))('is answered when this host has the layer too (seed %i)', async (seed) => {
+  it.each(seeds(3))('succeeds once this host also has the layer (seed %i)', async (seed) => {
     await onMesh({ hosts: 2, seed }, async (mesh) => {
       await mesh.host(2).layers.write(base);
       await mesh.advance(500);
@@ -29,7 +29,7 @@ describe('a push of an image whose base layer only another host has', () => {
     });
   });
 
-  it.each(seeds(3))('is taken although a third host has no room for it (seed %i)', async (seed) => {
+  it.each(seeds(3))('succeeds even if a third host has no space for it (seed %i)', async (seed) => {
     await onMesh({ hosts: 3, seed }, async (mesh) => {
       mesh.host(3).layers.setQuota(0);
       await mesh.host(2).layers.write(base);
@@ -39,7 +39,7 @@ describe('a push of an image whose base layer only another host has', () => {
     });
   });
 
-  it('is refused in time when the layer can not be brought here', async () => {
+  it('fails in time if the layer cannot be copied to this host', async () => {
     await onMesh({ hosts: 2 }, async (mesh) => {
       await mesh.host(2).layers.write(base);
       await mesh.advance(500);
@@ -50,7 +50,7 @@ describe('a push of an image whose base layer only another host has', () => {
     });
   });
 
-  it('learns at once that the layer need not be sent, however long copies of it take', async () => {
+  it('learns immediately that it can skip the layer, however long replication takes', async () => {
     await onMesh({ hosts: 3, linkBytesPerS: MiB / 2 }, async (mesh) => {
       await mesh.host(2).layers.write(base);
       await mesh.advance(500);
@@ -62,7 +62,7 @@ describe('a push of an image whose base layer only another host has', () => {
   });
 });
 
-/** An index of layers, and of a config of its own: BuildKit before 0.21. */
+/** BuildKit before 0.21 stores a cache as an index of layers and a cache config. */
 describe('a build cache', () => {
   const manifests = [
     ...image.layers.map((bytes) => descriptorOf(bytes, 'application/vnd.oci.image.layer.v1.tar+gzip')),
@@ -78,7 +78,7 @@ describe('a build cache', () => {
     });
   });
 
-  it('comes from another registry like an image', async () => {
+  it('is pulled from an upstream registry like an image', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       putUpstream(mesh, cache, 'library/thing', 'cache');
       await mesh.settle(pulling(mesh.host(1), 'registry.test/library/thing', 'cache'));
@@ -86,8 +86,8 @@ describe('a build cache', () => {
   });
 });
 
-/** Layers of Windows images, which clients may send or leave where they are. */
-describe('a layer that can be fetched from elsewhere', () => {
+/** Base layers of Windows images, which clients may either push or leave at their external URL. */
+describe('a non-distributable layer', () => {
   const foreign = {
     ...descriptorOf(base, 'application/vnd.docker.image.rootfs.foreign.diff.tar.gzip'),
     urls: ['https://example.test/base'],
@@ -95,7 +95,7 @@ describe('a layer that can be fetched from elsewhere', () => {
   const layers = [foreign, ...image.layers.slice(1).map((bytes) => descriptorOf(bytes))];
   const windows: TestImage = namedBy(MANIFEST_TYPE, { config: descriptorOf(image.config), layers }, image);
 
-  it('stays with its image when it was pushed', async () => {
+  it('is kept with its image if it was pushed', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await push(mesh, 1, windows, 'team/app', '1');
       await mesh.advance(70_000);
@@ -106,7 +106,7 @@ describe('a layer that can be fetched from elsewhere', () => {
     });
   });
 
-  it('need not be there', async () => {
+  it('does not have to be pushed', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await push(mesh, 1, { ...windows, layers: windows.layers.slice(1) }, 'team/app', '1');
       expect(mesh.host(1).layers.stat(foreign.digest)).toBeUndefined();
@@ -114,7 +114,7 @@ describe('a layer that can be fetched from elsewhere', () => {
   });
 });
 
-it('a namespace over its quota takes another tag for what it has, and nothing new', async () => {
+it('a namespace over its quota accepts another tag for an existing image, but no new content', async () => {
   await onMesh({ hosts: 3 }, async (mesh) => {
     await push(mesh, 1, image, 'team/app', '1');
     await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: MiB });

@@ -5,11 +5,11 @@ import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 
 export const MANIFEST_TYPE = 'application/vnd.oci.image.manifest.v1+json';
-/** Layers that an engine downloads at once (moby's default). */
+/** The number of layers that Docker downloads in parallel (moby's default). */
 const ENGINE_DOWNLOADS = 3;
 const { signal } = new AbortController();
 
-/** An image of a test: what a client would send. */
+/** The content of a test image, as a client would push it. */
 export interface TestImage {
   readonly mediaType: string;
   readonly manifest: Uint8Array;
@@ -21,7 +21,7 @@ export interface TestImage {
 export const sha256 = (bytes: Uint8Array): Digest =>
   `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;
 
-/** Layers of these sizes; the same name is the same image. */
+/** Creates an image with layers of these sizes. The same name always gives the same content. */
 export function testImage(name: string, ...layerBytes: readonly number[]): TestImage {
   const layers = layerBytes.map((size, index) => noise(`${name}/${index}`, size));
   const config = Buffer.from(JSON.stringify({ os: 'linux', name }));
@@ -29,7 +29,7 @@ export function testImage(name: string, ...layerBytes: readonly number[]): TestI
   return namedBy(MANIFEST_TYPE, content, { config, layers });
 }
 
-/** Blobs under a manifest of one's own. */
+/** Creates an image from existing blobs and a custom manifest. */
 export function namedBy(mediaType: string, content: object, blobs: Pick<TestImage, 'config' | 'layers'>): TestImage {
   const manifest = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, ...content }));
   const { config, layers } = blobs;
@@ -42,7 +42,7 @@ export const descriptorOf = (bytes: Uint8Array, mediaType = 'application/octet-s
   size: bytes.length,
 });
 
-/** What `docker push` does, through one host. */
+/** Does what `docker push` does, through one host. */
 export async function push(
   mesh: MemoryMesh,
   via: number,
@@ -70,7 +70,7 @@ export async function pushingBlob({ services, layers }: MemoryHost, repository: 
   await services.registry.uploaded(repository, digest, sizeBytes);
 }
 
-/** What `docker pull` does on one host; resolves when every byte is there. */
+/** Does what `docker pull` does on one host. Resolves when every byte has arrived. */
 export async function pulling(host: MemoryHost, repository: string, reference: string): Promise<void> {
   const { registry } = host.services;
   const resolved = await registry.resolve(repository, reference, signal);
@@ -81,7 +81,7 @@ export async function pulling(host: MemoryHost, repository: string, reference: s
   await Promise.all(parts.map(({ digest }) => readBlob(host, repository, digest)));
 }
 
-/** The same at an engine's pace: a few layers at a time, from the bottom, and none of those below `firstNew`, which it has. */
+/** Pulls as Docker does: a few layers at a time, base layer first. Docker already has the layers below `firstNew`. */
 export async function pullingAsEngine(host: MemoryHost, repository: string, image: TestImage, firstNew: number) {
   const { registry } = host.services;
   await registry.resolve(repository, image.digest, signal);
@@ -105,7 +105,7 @@ async function readBlob(host: MemoryHost, repository: string, digest: Digest, en
   if (got !== digest) throw new Error(`${host.name} got ${got} for ${digest}`);
 }
 
-/** Puts an image into another registry, `registry.test` over plain HTTP unless said otherwise. */
+/** Adds an image to an upstream registry, by default `registry.test`. */
 export function putUpstream(
   mesh: MemoryMesh,
   image: TestImage,
@@ -117,19 +117,19 @@ export function putUpstream(
   mesh.upstream.addManifest(url, repository, tag, image.manifest, image.mediaType);
 }
 
-/** Numbers of the hosts that hold every blob of an image whole. */
+/** Returns the numbers of the hosts that have all blobs of an image. */
 export const holdersOf = (mesh: MemoryMesh, image: TestImage): number[] =>
   mesh.hosts
     .filter(({ layers }) => blobsOf(image).every((digest) => layers.stat(digest)?.isComplete))
     .map(({ number }) => number);
 
-/** How many hosts keep a blob for the mesh. */
+/** Returns how many hosts have a pinned replica of a blob. */
 export const keepersOf = (mesh: MemoryMesh, digest: Digest): number =>
   mesh.hosts.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned).length;
 
 export const blobsOf = ({ manifest, config, layers }: TestImage): Digest[] => [manifest, config, ...layers].map(sha256);
 
-/** Cheap bytes that differ everywhere. */
+/** Generates non-repeating bytes cheaply. */
 function noise(seed: string, size: number): Uint8Array {
   const bytes = Buffer.alloc(size);
   const block = createHash('sha512').update(seed).digest();

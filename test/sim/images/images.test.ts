@@ -20,15 +20,18 @@ import {
 const image = testImage('one', 3 * MiB, 5 * MiB);
 
 describe('a pushed image', () => {
-  it.each(seeds(3))('can be pulled from every other host once the one that took it is lost (seed %i)', async (seed) => {
-    await onMesh({ hosts: 5, seed }, async (mesh) => {
-      await push(mesh, 1, image, 'team/app', '1');
-      mesh.kill(1);
-      for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', '1'));
-    });
-  });
+  it.each(seeds(3))(
+    'can be pulled on every other host after the host that received it is lost (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 5, seed }, async (mesh) => {
+        await push(mesh, 1, image, 'team/app', '1');
+        mesh.kill(1);
+        for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', '1'));
+      });
+    },
+  );
 
-  it.each(seeds(6))('survives its host also when two others have just died (seed %i)', async (seed) => {
+  it.each(seeds(6))('survives the loss of its host even if two others have just died (seed %i)', async (seed) => {
     await onMesh({ hosts: 5, seed }, async (mesh) => {
       const fresh = testImage(`fresh ${seed}`, MiB);
       mesh.kill(4);
@@ -41,7 +44,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('comes at the pace that people set, also when it is on its way already', async () => {
+  it('is downloaded within the bandwidth limit, even if the limit is set during the pull', async () => {
     await onMesh({ hosts: 6, linkBytesPerS: 2 * MiB }, async (mesh) => {
       await push(mesh, 1, image, 'team/app', '1');
       const layer = sha256(image.layers[1] ?? new Uint8Array());
@@ -58,7 +61,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('is on three hosts before long, and on three again when one of them is lost for good', async () => {
+  it('soon has three replicas, and has three again after a holder is lost permanently', async () => {
     await onMesh({ hosts: 6 }, async (mesh) => {
       await push(mesh, 1, image, 'team/app', '1');
       const pinned = (digest: (typeof image)['digest']) =>
@@ -72,7 +75,7 @@ describe('a pushed image', () => {
   });
 
   it.each(seeds(3))(
-    'has three copies also when one host has little room, which still pulls (seed %i)',
+    'has three replicas even if one host is low on space, and that host can still pull (seed %i)',
     async (seed) => {
       await onMesh({ hosts: 5, seed }, async (mesh) => {
         const small = mesh.host(5);
@@ -96,7 +99,7 @@ describe('a pushed image', () => {
     },
   );
 
-  it.each(seeds(3))('that was taken stays on two hosts, however full they are (seed %i)', async (seed) => {
+  it.each(seeds(3))('stays on two hosts once it is accepted, however full they are (seed %i)', async (seed) => {
     await onMesh({ hosts: 4, seed }, async (mesh) => {
       for (const { layers } of mesh.hosts) layers.setQuota(8 * MiB);
       const taken: TestImage[] = [];
@@ -120,7 +123,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('that nobody else has room for is refused with the reason', async () => {
+  it('is refused with the reason if no other host has space for it', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       for (const number of [2, 3]) mesh.host(number).layers.setQuota(MiB);
       const refused = mesh.settle(pushing(mesh.host(1), image, 'team/app', '1'));
@@ -131,7 +134,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('that two hosts push under one tag in a partition is one image after the heal, the other in the history', async () => {
+  it('conflicts with a push of the same tag in a partition: after healing, one image wins and the other is in the history', async () => {
     await onMesh({ hosts: 4 }, async (mesh) => {
       const other = testImage('other', MiB);
       mesh.partition([1, 2], [3, 4]);
@@ -151,7 +154,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('replaces another under its tag, which remembers it', async () => {
+  it('replaces the previous image of its tag, which moves to the history', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const other = testImage('other', MiB);
       await push(mesh, 1, image, 'team/app', '1');
@@ -163,7 +166,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('whose manifest names a blob that is not there is refused, and nothing is written', async () => {
+  it('is refused if its manifest references a missing blob, and nothing is written', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const put = { repository: 'team/app', tag: '1', digest: image.digest, mediaType: '', bytes: image.manifest };
       const refused = mesh.settle(mesh.host(1).services.registry.putManifest(put));
@@ -172,7 +175,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('counts for its namespace from its first layer on, and no more once its tag is deleted', async () => {
+  it('counts towards its namespace from its first layer until its tag is deleted', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: 9 * MiB });
       await mesh.advance(500);
@@ -188,7 +191,7 @@ describe('a pushed image', () => {
     });
   });
 
-  it('over the quota of its namespace is refused', async () => {
+  it('is refused if it exceeds the quota of its namespace', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await mesh.run(1, { kind: 'namespace.put', namespace: 'team', quotaBytes: 4 * MiB });
       await mesh.advance(500);
@@ -198,29 +201,32 @@ describe('a pushed image', () => {
   });
 });
 
-/** Puts an image into the other registry; its layer, and the number of the host that will fetch it for all. */
+/** Adds an image to the upstream registry. Returns its layer and the number of the host that tracks that layer. */
 function offered(mesh: MemoryMesh, large: ReturnType<typeof testImage>) {
   putUpstream(mesh, large, 'library/thing', '1');
   const layer = large.layers[0] ?? new Uint8Array();
   return { layer, tracker: mesh.stewardOf(`blobs/${sha256(layer)}`) };
 }
 
-describe('an image of another registry', () => {
+describe('an upstream image', () => {
   const name = 'registry.test/library/thing';
 
-  it.each(seeds(3))('leaves it once, however many hosts ask at once (seed %i)', async (seed) => {
-    await onMesh({ hosts: 12, seed, latencyMs: 1 }, async (mesh) => {
-      putUpstream(mesh, image, 'library/thing', '1');
-      await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, name, '1'))));
-      const sizes = [image.config, ...image.layers].reduce((sum, bytes) => sum + bytes.length, 0);
-      expect(mesh.upstream.sentBytes).toBe(sizes);
-      const blobs = mesh.upstream.requests.filter(({ kind }) => kind === 'blob');
-      expect(blobs).toHaveLength(3);
-      expect(mesh.upstream.requests.filter(({ kind }) => kind !== 'blob')).toHaveLength(2);
-    });
-  });
+  it.each(seeds(3))(
+    'is fetched from the upstream once, however many hosts pull it at the same time (seed %i)',
+    async (seed) => {
+      await onMesh({ hosts: 12, seed, latencyMs: 1 }, async (mesh) => {
+        putUpstream(mesh, image, 'library/thing', '1');
+        await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, name, '1'))));
+        const sizes = [image.config, ...image.layers].reduce((sum, bytes) => sum + bytes.length, 0);
+        expect(mesh.upstream.sentBytes).toBe(sizes);
+        const blobs = mesh.upstream.requests.filter(({ kind }) => kind === 'blob');
+        expect(blobs).toHaveLength(3);
+        expect(mesh.upstream.requests.filter(({ kind }) => kind !== 'blob')).toHaveLength(2);
+      });
+    },
+  );
 
-  it('fails with the reason when that registry is down, and comes when it is back', async () => {
+  it('fails with the reason while the upstream is down, and can be pulled when it is back', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       mesh.upstream.setDown('https://registry.test', true);
@@ -233,7 +239,7 @@ describe('an image of another registry', () => {
   });
 
   it.each(seeds(3))(
-    'fails when that registry sends other bytes, and comes once it does not (seed %i)',
+    'fails while the upstream sends corrupt data, and can be pulled afterwards (seed %i)',
     async (seed) => {
       await onMesh({ hosts: 4, seed, latencyMs: 1 }, async (mesh) => {
         putUpstream(mesh, image, 'library/thing', '1');
@@ -249,23 +255,20 @@ describe('an image of another registry', () => {
     },
   );
 
-  it.each(seeds(4))(
-    'of which a layer is missing there fails, and nobody goes on asking for it (seed %i)',
-    async (seed) => {
-      await onMesh({ hosts: 3, seed }, async (mesh) => {
-        mesh.upstream.addManifest('https://registry.test', 'library/thing', '1', image.manifest, MANIFEST_TYPE);
-        const failed = await mesh.settle(Promise.allSettled(mesh.hosts.map((host) => pulling(host, name, '1'))));
-        expect(failed.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
-        await mesh.advance(5_000);
-        const before = mesh.upstream.requests.length;
-        await mesh.advance(60_000);
-        expect(mesh.upstream.requests).toHaveLength(before);
-      });
-    },
-  );
+  it.each(seeds(4))('fails if the upstream lacks a layer, and no host keeps requesting it (seed %i)', async (seed) => {
+    await onMesh({ hosts: 3, seed }, async (mesh) => {
+      mesh.upstream.addManifest('https://registry.test', 'library/thing', '1', image.manifest, MANIFEST_TYPE);
+      const failed = await mesh.settle(Promise.allSettled(mesh.hosts.map((host) => pulling(host, name, '1'))));
+      expect(failed.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
+      await mesh.advance(5_000);
+      const before = mesh.upstream.requests.length;
+      await mesh.advance(60_000);
+      expect(mesh.upstream.requests).toHaveLength(before);
+    });
+  });
 
   it.each(seeds(4))(
-    'comes to all but the host whose disk is full, whatever that is in charge of (seed %i)',
+    'reaches every host except those with a full disk, even if they are its stewards (seed %i)',
     async (seed) => {
       await onMesh({ hosts: 5, seed, latencyMs: 1 }, async (mesh) => {
         putUpstream(mesh, image, 'library/thing', '1');
@@ -287,7 +290,7 @@ describe('an image of another registry', () => {
     },
   );
 
-  it('is named by its own repository only, and its tags are listed as that registry has them', async () => {
+  it('is referenced only by its own repository, and its tags are listed from the upstream', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       for (const tag of ['1', '2']) putUpstream(mesh, image, 'library/thing', tag);
       await mesh.settle(pulling(mesh.host(1), name, '1'));
@@ -301,7 +304,7 @@ describe('an image of another registry', () => {
     });
   });
 
-  it('comes while sixteen large layers of another one are on their way', async () => {
+  it('can be pulled while sixteen large layers of another image are downloading', async () => {
     await onMesh({ hosts: 1, linkBytesPerS: MiB }, async (mesh) => {
       const large = testImage('large', ...Array.from({ length: 16 }, () => 2 * MiB));
       putUpstream(mesh, large, 'library/large', '1');
@@ -315,18 +318,18 @@ describe('an image of another registry', () => {
     });
   });
 
-  it('comes without a halt when its layers are small and the lines slow', async () => {
+  it('is pulled without stalling when its layers are small and the links are slow', async () => {
     await onMesh({ hosts: 6, latencyMs: 1, linkBytesPerS: MiB / 4 }, async (mesh) => {
       const small = testImage('b', ...Array.from({ length: 30 }, () => 200_000));
       putUpstream(mesh, small, 'library/thing', '1');
       const startMs = mesh.clock.nowMs();
       await mesh.settle(Promise.all(mesh.hosts.map((host) => pulling(host, name, '1'))));
-      // The lines alone take 23 s.
+      // The transfer alone takes 23 s.
       expect(mesh.clock.nowMs() - startMs).toBeLessThan(45_000);
     });
   });
 
-  it('is still to be had from the mesh when that registry is gone', async () => {
+  it('can still be pulled from the mesh when the upstream is down', async () => {
     await onMesh({ hosts: 4 }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       await mesh.settle(pulling(mesh.host(1), name, '1'));
@@ -336,7 +339,7 @@ describe('an image of another registry', () => {
     });
   });
 
-  it('is what that registry says, whatever an engine has by its name', async () => {
+  it('is resolved by the upstream, even if Docker has a local image of the same name', async () => {
     await onMesh({ hosts: 2, registry: [`${name}:1`] }, async (mesh) => {
       await mesh.settle(mesh.host(2).engine.pull(`${name}:1`, () => {}, new AbortController().signal));
       await mesh.advance(10_000);
@@ -350,7 +353,7 @@ describe('an image of another registry', () => {
     });
   });
 
-  it('comes with the login that the mesh keeps, which its catalog does not show', async () => {
+  it('is pulled with the stored login, whose password the API does not show', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
@@ -365,7 +368,7 @@ describe('an image of another registry', () => {
     });
   });
 
-  it.each(seeds(4))('comes to all although the host that fetches it dies half-way (seed %i)', async (seed) => {
+  it.each(seeds(4))('reaches all hosts even if its tracker dies halfway (seed %i)', async (seed) => {
     const large = testImage('large', 24 * MiB);
     await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { layer, tracker } = offered(mesh, large);
@@ -380,7 +383,7 @@ describe('an image of another registry', () => {
   });
 
   it.each([4_100, 4_600, 5_500, 6_600])(
-    'is not fetched twice when the host that fetches it is back after %i ms, just as its heir has begun',
+    'is not fetched twice if its tracker returns after %i ms, just as the successor has started',
     async (awayMs) => {
       const large = testImage('large', 24 * MiB);
       await onMesh({ hosts: 5, latencyMs: 1, linkBytesPerS: 5 * MiB }, async (mesh) => {
@@ -396,7 +399,7 @@ describe('an image of another registry', () => {
     },
   );
 
-  it.each(seeds(6))('goes on to all when the host that fetches it is evicted (seed %i)', async (seed) => {
+  it.each(seeds(6))('reaches all hosts even if its tracker is evicted (seed %i)', async (seed) => {
     const large = testImage('large', 24 * MiB);
     await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { layer, tracker } = offered(mesh, large);
@@ -412,8 +415,8 @@ describe('an image of another registry', () => {
   });
 });
 
-describe('a layer that an image of the mesh shares with one of another registry', () => {
-  it('is a copy like any other once the first is deleted', async () => {
+describe('a layer shared by a pushed image and an upstream image', () => {
+  it('is unpinned but stays cached once the pushed image is deleted', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const [base, built] = [testImage('base', MiB), testImage('base', MiB, 2 * MiB)];
       const layer = sha256(base.layers[0] ?? new Uint8Array());
@@ -429,8 +432,8 @@ describe('a layer that an image of the mesh shares with one of another registry'
   });
 });
 
-describe('a blob that no manifest names', () => {
-  it.each(seeds(3))('is nowhere once it was deleted, right after it was pushed (seed %i)', async (seed) => {
+describe('an unreferenced blob', () => {
+  it.each(seeds(3))('is removed from all hosts when it is deleted right after its upload (seed %i)', async (seed) => {
     await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
       const { registry } = mesh.host(1).services;
       const [layer = new Uint8Array()] = image.layers;
@@ -448,7 +451,7 @@ describe('a blob that no manifest names', () => {
   });
 });
 
-it('a blob can be deleted right after the manifest that named it; it goes later, for a push may count on it', async () => {
+it('a blob can be deleted right after its manifest, and is removed later because a push may rely on it', async () => {
   await onMesh({ hosts: 3 }, async (mesh) => {
     const { registry } = mesh.host(1).services;
     const [layer = new Uint8Array()] = image.layers;
@@ -460,9 +463,9 @@ it('a blob can be deleted right after the manifest that named it; it goes later,
 });
 
 it.each([
-  ['mends it from the other hosts', 3, { state: 'succeeded' }],
-  ['says what is lost when no other host has it', 1, { state: 'failed', problem: { code: 'blob-unknown' } }],
-])('a look at all blobs finds one that a disk spoiled, and %s', async (_what, hosts, ended) => {
+  ['repairs it from the other hosts', 3, { state: 'succeeded' }],
+  ['reports the loss if no other host has it', 1, { state: 'failed', problem: { code: 'blob-unknown' } }],
+])('verification finds a corrupt blob and %s', async (_what, hosts, ended) => {
   await onMesh({ hosts }, async (mesh) => {
     await push(mesh, 1, image, 'team/app', '1');
     await mesh.advance(5_000);
@@ -471,11 +474,11 @@ it.each([
     layers.damage(sha256(layer), 1_000);
     const { operationId = '' } = await mesh.run(1, { kind: 'image.verify', hosts: [id] });
     expect(await mesh.finished(1, operationId)).toMatchObject(ended);
-    if (hosts > 1) await mesh.until('a sound copy', () => layers.stat(sha256(layer))?.isPinned === true);
+    if (hosts > 1) await mesh.until('an intact copy', () => layers.stat(sha256(layer))?.isPinned === true);
   });
 });
 
-it('agents that restart go on with their parts of a preheat', async () => {
+it('agents resume their preheat tasks after a restart', async () => {
   const reference = `127.0.0.1:5000/team/app@${image.digest}`;
   await onMesh({ hosts: 3, registry: [reference] }, async (mesh) => {
     await push(mesh, 1, image, 'team/app', '1');
@@ -491,11 +494,11 @@ it('agents that restart go on with their parts of a preheat', async () => {
   });
 });
 
-describe('garbage', () => {
+describe('garbage collection', () => {
   const layer = image.layers[0] ?? new Uint8Array();
   const holders = (mesh: MemoryMesh) => mesh.hosts.filter(({ layers }) => layers.stat(sha256(layer)) !== undefined);
 
-  it('is what an interrupted push left, on all hosts', async () => {
+  it('removes the blobs of an interrupted push from all hosts', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await mesh.settle(pushingBlob(mesh.host(1), 'team/app', layer));
       await mesh.advance(9 * 60_000);
@@ -507,9 +510,9 @@ describe('garbage', () => {
   });
 
   it.each([
-    { name: 'sent', first: 1 },
-    { name: 'need not send again', first: 2 },
-  ])('is no layer that clients $name while they go on with their push for half an hour', async ({ first }) => {
+    { name: 'uploaded', first: 1 },
+    { name: 'skipped', first: 2 },
+  ])('keeps a layer that a client $name while its push continues for half an hour', async ({ first }) => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await mesh.settle(pushingBlob(mesh.host(first), 'team/app', layer));
       const { registry } = mesh.host(1).services;
@@ -522,7 +525,7 @@ describe('garbage', () => {
     });
   });
 
-  it('goes, and what a tag or a version of an app needs stays', async () => {
+  it('removes unreferenced images and keeps those that a tag or an app version references', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const [kept, used, left] = [testImage('kept', MiB), testImage('used', MiB), testImage('left', MiB)];
       await push(mesh, 1, kept, 'team/app', 'kept');
@@ -546,7 +549,7 @@ describe('garbage', () => {
     });
   });
 
-  it('is what retention leaves: the newest tags and those that match stay', async () => {
+  it('applies retention rules: the newest tags and the matching tags are kept', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       for (const tag of ['v1', 'a', 'b', 'c']) {
         await push(mesh, 1, testImage(tag, MiB), 'team/app', tag);
@@ -566,7 +569,7 @@ describe('garbage', () => {
     });
   });
 
-  it('that retention makes is gone from all hosts after one collection without grace, and they say so', async () => {
+  it('frees the images that retention deletes in one run without a grace period, and all hosts report the new usage', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await push(mesh, 1, testImage('old', 4 * MiB), 'team/app', 'old');
       await mesh.advance(90_000);

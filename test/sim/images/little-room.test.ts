@@ -5,7 +5,7 @@ import { blobsOf, keepersOf, pulling, push, putUpstream, testImage } from './ima
 const minutes = (count: number): number => count * 60_000;
 
 it.each(seeds(3))(
-  'a host whose quota is lowered hands on what is too much, and pulls again (seed %i)',
+  'a host whose quota is lowered hands off its excess replicas and can pull again (seed %i)',
   async (seed) => {
     await onMesh({ hosts: 5, seed }, async (mesh) => {
       const images = Array.from({ length: 8 }, (_, index) => testImage(`app ${index}`, MiB));
@@ -25,7 +25,7 @@ it.each(seeds(3))(
   },
 );
 
-it('layers that do not fit together come one after the other; one that never fits is refused at once', async () => {
+it('layers that do not fit together are pulled in turn, and a layer that can never fit is refused immediately', async () => {
   await onMesh({ hosts: 3, linkBytesPerS: 2 * MiB }, async (mesh) => {
     const small = mesh.host(3);
     small.layers.setQuota(5 * MiB);

@@ -16,7 +16,7 @@ import {
   testImage,
 } from './image-scenario.ts';
 
-/** What takes longer than anything stays that nobody needs. */
+/** Copying this many bytes takes longer than unreferenced blobs are kept. */
 const LARGE_BYTES = 80 * MiB;
 const SLOW = { hosts: 3, linkBytesPerS: MiB / 8 } as const;
 
@@ -25,22 +25,22 @@ const minutes = (count: number): number => count * 60_000;
 const isSafe = (mesh: MemoryMesh, image: TestImage): boolean =>
   blobsOf(image).every((digest) => keepersOf(mesh, digest) >= 2);
 
-/** The end of what takes many minutes. */
+/** Advances the clock until a task that takes many minutes has finished. */
 async function ended(mesh: MemoryMesh, task: Promise<unknown>): Promise<void> {
   let isOver = false;
   const over = () => {
     isOver = true;
   };
   task.then(over, over);
-  await mesh.until('its end', () => isOver, minutes(40));
+  await mesh.until('the task to finish', () => isOver, minutes(40));
   await task;
 }
 
 const putManifest = (mesh: MemoryMesh, { manifest: bytes, digest, mediaType }: TestImage) =>
   mesh.host(1).services.registry.putManifest({ repository: 'team/app', tag: '1', digest, mediaType, bytes });
 
-describe('a push over slow cables', () => {
-  it('is whole when its last layer is copied for longer than garbage stays', async () => {
+describe('a push over slow links', () => {
+  it('keeps all its blobs when the last layer takes longer to replicate than unreferenced blobs are kept', async () => {
     await onMesh(SLOW, async (mesh) => {
       const image = testImage('slow', MiB / 4, LARGE_BYTES);
       for (const bytes of [image.config, ...image.layers])
@@ -50,7 +50,7 @@ describe('a push over slow cables', () => {
     });
   });
 
-  it('is whole when the layers under it, of an image of another registry, are copied for that long', async () => {
+  it('keeps all its blobs when base layers from an upstream image take that long to replicate', async () => {
     await onMesh(SLOW, async (mesh) => {
       const base = testImage('base', MiB / 4, LARGE_BYTES);
       putUpstream(mesh, base, 'library/base', '1');
@@ -66,7 +66,7 @@ describe('a push over slow cables', () => {
   });
 });
 
-it('a push goes on over a restart of the agent, and keeps what it has sent', async () => {
+it('a push continues across an agent restart and keeps its uploaded blobs', async () => {
   await onMesh({ hosts: 3 }, async (mesh) => {
     const image = testImage('one', MiB);
     const [layer = new Uint8Array()] = image.layers;
@@ -82,7 +82,7 @@ it('a push goes on over a restart of the agent, and keeps what it has sent', asy
   });
 });
 
-it('a layer stays for a push that need not send it, also when the image that had it is deleted', async () => {
+it('a layer that a push skipped is kept, even if the image that referenced it is deleted', async () => {
   await onMesh({ hosts: 3 }, async (mesh) => {
     const image = testImage('one', MiB);
     const layer = sha256(image.layers[0] ?? new Uint8Array());
@@ -98,7 +98,7 @@ it('a layer stays for a push that need not send it, also when the image that had
   });
 });
 
-it('an image that lies about the size of a layer keeps nobody from the one that does not', async () => {
+it('an image that declares a wrong layer size does not block pulls of a correct image', async () => {
   await onMesh({ hosts: 4 }, async (mesh) => {
     const image = testImage('good', MiB);
     const [layer = new Uint8Array()] = image.layers;

@@ -12,7 +12,7 @@ const remove = (number: number, force?: boolean) =>
 const tagOf = (world: World, tag: string) => world.get<TagRecord>(`tags/${repository}/${tag}`);
 const keysOf = (world: World) =>
   [...world.records.keys()].filter((key) => /^(tags|manifests|repositories)\//.test(key)).sort();
-/** An app that runs an image by its digest. */
+/** Returns a command that creates an app version which uses an image by digest. */
 const run = (number: number, of = repository) =>
   ({
     kind: 'version.create',
@@ -28,7 +28,7 @@ function withApp(): World {
 }
 
 describe('a push', () => {
-  it('writes the manifest and its tag, in a form that the catalog takes', () => {
+  it('writes the manifest and its tag as valid catalog records', () => {
     const world = newWorld();
     const { writes } = world.do(push(factsOf(1), 'v1'));
     expect(writes.map(({ key }) => key)).toEqual([`manifests/team/app/${digestOf(1)}`, 'tags/team/app/v1']);
@@ -42,7 +42,7 @@ describe('a push', () => {
     expect(keysOf(world)).toEqual([`manifests/team/app/${digestOf(1)}`]);
   });
 
-  it('of the same again writes nothing, but for a manifest that garbage collection may have in view', () => {
+  it('of the same manifest writes nothing, unless the manifest is old enough to be garbage-collected', () => {
     const world = newWorld();
     world.do(push(factsOf(1)));
     expect(world.do(push(factsOf(1))).writes).toEqual([]);
@@ -54,7 +54,7 @@ describe('a push', () => {
     { name: 'docker.io/library/nginx', agoH: 25, renews: true },
     { name: 'docker.io/library/nginx', agoH: 23, renews: false },
     { name: repository, agoH: 1, renews: true },
-  ])('of the same tag to $name after $agoH hours makes it new: $renews', ({ name, agoH, renews }) => {
+  ])('of the same tag to $name after $agoH hours updates its push time: $renews', ({ name, agoH, renews }) => {
     const world = newWorld();
     world.do(push(factsOf(1), 'v1', name));
     const key = `tags/${name}/v1`;
@@ -66,7 +66,7 @@ describe('a push', () => {
     expect(after).toMatchObject({ digest: digestOf(1), history: [] });
   });
 
-  it('remembers what the tag was, newest first, so many times', () => {
+  it('keeps a limited history of the tag, newest first', () => {
     const world = newWorld();
     for (let number = 1; number <= limits.tagHistory + 3; number++) world.do(push(factsOf(number), 'v1'));
     const { digest, history } = tagOf(world, 'v1') ?? { digest: undefined, history: [] };
@@ -75,7 +75,7 @@ describe('a push', () => {
     expect(history[0]).toMatchObject({ digest: digestOf(limits.tagHistory + 2), pushedBy: 'tk_admin' });
   });
 
-  it('is refused when the repository has too many tags, not when one of them moves', () => {
+  it('of a new tag is refused at the tag limit, but an existing tag can still move', () => {
     const world = newWorld();
     world.do(push(factsOf(1), 'v1'));
     const record = tagOf(world, 'v1');
@@ -98,7 +98,7 @@ describe('a quota', () => {
     return world;
   };
 
-  it('counts every different blob of the namespace once', () => {
+  it('counts each unique blob of the namespace once', () => {
     const world = limited(1_500);
     // 1 200 bytes so far; this one shares the large layer.
     expect(world.try(push(factsOf(2, { layers: [blob(50, 1_000)] }), 'x', 'team/other'))).toMatchObject({ ok: true });
@@ -107,7 +107,7 @@ describe('a quota', () => {
     if (!refused.ok) for (const size of ['1.4 KiB', '1.3 KiB', '1.5 KiB']) expect(refused.detail).toContain(size);
   });
 
-  it('is no concern of other namespaces, of other registries and of what is there already', () => {
+  it('does not apply to other namespaces, upstream images or existing manifests', () => {
     const world = limited(1_200);
     expect(world.ask(push(factsOf(3), 'x', 'teams/app'))).toMatchObject({ ok: true });
     expect(world.ask(push(factsOf(3), 'x', 'team'))).toMatchObject({ ok: true });
@@ -115,7 +115,7 @@ describe('a quota', () => {
     expect(world.ask(push(factsOf(1, { layers: [blob(50, 1_000)] }), 'again'))).toMatchObject({ ok: true });
   });
 
-  it('does not count what no tag needs any more, until it is tagged again', () => {
+  it('does not count an untagged image until it is tagged again', () => {
     const world = newWorld();
     const large = (number: number) => factsOf(number, { layers: [blob(number + 50, 1_000)] });
     const [first, second, third] = [large(1), large(2), large(3)];
@@ -123,7 +123,7 @@ describe('a quota', () => {
     for (const image of [first, second]) world.do(push(image));
     world.do(push(indexOf(10, 1, 2), 'all'));
     expect(world.ask(push(third, 'x'))).toMatchObject({ ok: false, code: 'quota-exceeded' });
-    // The tag moves on to an index that still has one of them.
+    // The tag moves to an index that still lists one of the images.
     world.do(push(indexOf(11, 2), 'all'));
     expect(world.ask(push(third, 'x'))).toMatchObject({ ok: true });
     expect(world.ask(push(first, 'again'))).toMatchObject({ ok: true });
@@ -135,12 +135,12 @@ describe('a quota', () => {
     expect(world.ask(push(first, 'again'))).toMatchObject({ ok: false, code: 'quota-exceeded' });
   });
 
-  it('can be lifted', () => {
+  it('can be removed', () => {
     const world = limited(null);
     expect(world.ask(push(factsOf(3, { layers: [blob(51, 1e12)] })))).toMatchObject({ ok: true });
   });
 
-  it('of the namespace without a name is for repositories without one', () => {
+  it('of the unnamed namespace applies to repositories without a namespace', () => {
     const world = newWorld();
     world.do({ kind: 'namespace.put', namespace: 'default', quotaBytes: 150 });
     expect(world.ask(push(factsOf(3), 'x', 'app'))).toMatchObject({ ok: false, code: 'quota-exceeded' });
@@ -149,8 +149,8 @@ describe('a quota', () => {
   });
 });
 
-describe('what is taken away', () => {
-  it('a tag goes alone', () => {
+describe('deleting', () => {
+  it('a tag keeps its manifest', () => {
     const world = newWorld();
     world.do(push(factsOf(1), 'v1'));
     world.do({ kind: 'image.untag', repository, tag: 'v1' });
@@ -158,7 +158,7 @@ describe('what is taken away', () => {
     expect(world.ask({ kind: 'image.untag', repository, tag: 'v1' })).toMatchObject({ ok: false, code: 'not-found' });
   });
 
-  it('takes what is said about it along, such as its signature', () => {
+  it('an image also deletes the tags of attached artifacts, such as its signature', () => {
     const world = newWorld();
     world.do(push(factsOf(1), 'v1'));
     world.do(push(factsOf(2), `${digestOf(1).replace(':', '-')}.sig`));
@@ -166,7 +166,7 @@ describe('what is taken away', () => {
     expect(keysOf(world)).toEqual([`manifests/team/app/${digestOf(2)}`]);
   });
 
-  it('a manifest goes with its tags, and no other', () => {
+  it('a manifest also deletes its tags, and no others', () => {
     const world = newWorld();
     for (const tag of ['v1', 'latest']) world.do(push(factsOf(1), tag));
     world.do(push(factsOf(2), 'v2'));
@@ -181,7 +181,7 @@ describe('what is taken away', () => {
     expect(world.ask(remove(1))).toMatchObject({ ok: false, code: 'not-found' });
   });
 
-  it('not an image of a tagged index, unless forced; an index can go', () => {
+  it('an image in a tagged index is refused unless forced, but the index can be deleted', () => {
     const world = newWorld();
     world.do(push(factsOf(1)));
     world.do(push(indexOf(2, 1)));
@@ -196,9 +196,9 @@ describe('what is taken away', () => {
   });
 
   it.each([
-    ['what it was resolved to', run(2)],
-    ['a digest that people wrote', { ...run(2), spec: { image: `team/app@${digestOf(2)}` }, resolvedImage: undefined }],
-  ])('not an image that an app runs by %s, unless forced', (_, version) => {
+    ['its resolved digest', run(2)],
+    ['a digest in its spec', { ...run(2), spec: { image: `team/app@${digestOf(2)}` }, resolvedImage: undefined }],
+  ])('an image that an app uses by %s is refused unless forced', (_, version) => {
     const world = withApp();
     world.do(push(factsOf(1)));
     world.do(push(indexOf(2, 1), 'v1'));
@@ -215,7 +215,7 @@ describe('what is taken away', () => {
     expect(world.ask({ kind: 'repository.delete', repository, force: true })).toMatchObject({ ok: true });
   });
 
-  it('an image of another repository that an app runs does not count', () => {
+  it('an image is allowed if an app uses the same digest from another repository', () => {
     const world = withApp();
     world.do(push(factsOf(1)));
     world.do(run(1, 'their/app'));
@@ -224,7 +224,7 @@ describe('what is taken away', () => {
 });
 
 describe('a repository', () => {
-  it('keeps what a change leaves out; null takes the rules away', () => {
+  it('keeps the fields that an update omits, and null removes its retention rules', () => {
     const world = newWorld();
     world.do({ kind: 'repository.put', repository, description: 'ours', retention: { keepLast: 3 } });
     world.do({ kind: 'repository.put', repository });
@@ -237,7 +237,7 @@ describe('a repository', () => {
     expect(world.get(`repositories/${repository}`)).not.toHaveProperty('retention');
   });
 
-  it('goes with everything in it and nothing below it', () => {
+  it('is deleted with all its contents, but nested repositories are kept', () => {
     const world = newWorld();
     world.do({ kind: 'repository.put', repository });
     world.do(push(factsOf(1), 'v1'));
@@ -247,7 +247,7 @@ describe('a repository', () => {
     expect(world.ask({ kind: 'repository.delete', repository })).toMatchObject({ ok: false, code: 'not-found' });
   });
 
-  it('with more in it than one command may delete says so', () => {
+  it('cannot be deleted if it has more records than one command may delete', () => {
     const world = newWorld();
     for (let at = 0; at < 2_000; at++) {
       const tag = `${at}`.padStart(100, 't');
@@ -257,11 +257,11 @@ describe('a repository', () => {
   });
 });
 
-describe('another registry', () => {
+describe('an upstream registry', () => {
   const host = 'registry.corp:5000';
   const login = { username: 'bot', sealedPassword: 'c2VhbGVk' };
 
-  it('keeps what a change leaves out, and never shows its password', () => {
+  it('keeps the fields that an update omits, and never returns its password', () => {
     const world = newWorld();
     const { body } = world.do({ kind: 'upstream.put', host, url: 'http://10.0.0.5:5000', ...login });
     expect(body).toEqual({
@@ -282,8 +282,8 @@ describe('another registry', () => {
   });
 
   it.each([
-    ['a name that is none of a registry', { host: 'registry' }, '/host'],
-    ['another name of Docker Hub', { host: 'index.docker.io' }, '/host'],
+    ['a name that is not a registry host', { host: 'registry' }, '/host'],
+    ['an alias of Docker Hub', { host: 'index.docker.io' }, '/host'],
     ['a user without a password', { host, username: 'bot' }, '/password'],
     ['a password without a user', { host, sealedPassword: 'c2VhbGVk' }, '/username'],
   ])('is refused: %s', (_name, fields, pointer) => {
@@ -296,7 +296,7 @@ describe('another registry', () => {
   });
 });
 
-it('bounds for moving layers are set one by one and lifted with null', () => {
+it('bandwidth limits are set individually and removed with null', () => {
   const world = newWorld();
   world.do({ kind: 'images.set', uploadBytesPerS: 1e6, originBytesPerS: 2e6 });
   world.do({ kind: 'images.set', originBytesPerS: null, downloadBytesPerS: 3e6 });

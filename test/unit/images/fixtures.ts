@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { Descriptor, ManifestFacts, ManifestRecord } from '../../../protocol/schemas/image.ts';
 import { hostA } from '../../framework/model-world.ts';
 
-/** A digest that is told apart by its number. */
+/** Returns a distinct digest for each number. */
 export const digestOf = (number: number): Digest => `sha256:${number.toString(16).padStart(64, '0')}` as Digest;
 
 export const blob = (number: number, sizeBytes = 100): Descriptor => ({
@@ -11,7 +11,7 @@ export const blob = (number: number, sizeBytes = 100): Descriptor => ({
   mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip',
 });
 
-/** An image of one config and the given layers, all of 100 bytes. */
+/** Returns an image with one config and the given layers, each 100 bytes. */
 export const factsOf = (number: number, change: Partial<ManifestFacts> = {}): ManifestFacts => ({
   digest: digestOf(number),
   mediaType: 'application/vnd.oci.image.manifest.v1+json',
@@ -22,7 +22,7 @@ export const factsOf = (number: number, change: Partial<ManifestFacts> = {}): Ma
   ...change,
 });
 
-/** An index of the given images. */
+/** Returns an index of the given images. */
 export function indexOf(number: number, ...images: readonly number[]): ManifestFacts {
   const { config: _none, ...facts } = factsOf(number, { mediaType: 'application/vnd.oci.image.index.v1+json' });
   return { ...facts, manifests: images.map((image) => blob(image)) };

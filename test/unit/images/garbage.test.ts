@@ -11,7 +11,7 @@ const HUB = 'docker.io/library/nginx';
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/** A host that is the steward of everything and holds no blobs: what it deletes are records. */
+/** Creates a host that is the steward of all repositories and holds no blobs, so it deletes only records. */
 function collecting(nowMs: number) {
   const clock = new FakeClock({ startMs: nowMs });
   const world = newWorld(() => clock.nowMs());
@@ -38,7 +38,7 @@ function collecting(nowMs: number) {
     isInMajority: () => true,
   } as unknown as GarbageParts;
   const garbage = new Garbage(parts);
-  /** A sweep, and what is left of images after it. */
+  /** Runs a sweep and returns the remaining image records. */
   const sweep = async (): Promise<string[]> => {
     const swept = garbage.collect();
     await clock.advance(60_000);
@@ -52,7 +52,7 @@ function wrap<T>(value: T | undefined) {
   return value === undefined ? undefined : ({ value } as never);
 }
 
-it('forgets a tag of another registry that nobody asked for in a month, used or not; others stay', async () => {
+it('deletes an upstream tag that was not resolved for a month, even if its image is in use, and keeps other tags', async () => {
   const nowMs = Date.parse('2030-03-01T00:00:00Z');
   const { world, clock, sweep } = collecting(nowMs);
   const daysAgo = (days: number) => ({ pushedAt: new Date(nowMs - days * DAY_MS).toISOString() });
@@ -81,7 +81,7 @@ it('forgets a tag of another registry that nobody asked for in a month, used or 
   ]);
 });
 
-it('drops an image two hours after nothing needs it any more, however old it is', async () => {
+it('deletes an image two hours after it becomes unreferenced, regardless of its age', async () => {
   const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
   for (const number of [1, 2])
     world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(number), tag: 'v1' });
@@ -99,7 +99,7 @@ it('drops an image two hours after nothing needs it any more, however old it is'
   expect(await sweep()).toEqual(['manifests/team/app/2', 'tags/team/app/v1']);
 });
 
-it('by a rule deletes the signatures of images that it deletes, not of those that it keeps', async () => {
+it('retention deletes the signatures of deleted images and keeps those of the others', async () => {
   const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
   const retention = { keepLast: 1 };
   world.do({ kind: 'repository.put', repository: 'team/app', retention });
@@ -121,7 +121,7 @@ it('by a rule deletes the signatures of images that it deletes, not of those tha
   ]);
 });
 
-it('keeps what lost its tag in a partition as long as the history tells of it', async () => {
+it('keeps an image that lost its tag in a partition for as long as the history has the tag', async () => {
   const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
   for (const number of [1, 2]) world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(number) });
   const loser = { repository: 'team/app', tag: 'v1', digest: digestOf(1), pushedAt: '2030-01-01T00:00:00.000Z' };

@@ -9,7 +9,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 
 const [digest, tracker] = [`sha256:${'a'.repeat(64)}` as Digest, 'tracker' as HostId];
 
-/** A host and the one tracker that it tells; `answer` ends the call that is under way. */
+/** Creates an index with a single tracker. `respond` finishes the call that is in flight. */
 function world() {
   const clock = new FakeClock();
   const told: RequestOf<'images.announce'>[] = [];
@@ -44,9 +44,9 @@ function world() {
   };
 }
 
-describe('Holdings', () => {
-  it.each([undefined, new ShoalError('timeout', 'The answer got lost.')])(
-    'tells a tracker that a blob went while it was being told of it (%s)',
+describe('LocalBlobIndex', () => {
+  it.each([undefined, new ShoalError('timeout', 'The response was lost.')])(
+    'announces the removal of a blob that was removed while its announcement was in flight (%s)',
     async (error) => {
       const { clock, holdings, told, held, answer } = world();
       holdings.stored(digest, 5);
@@ -60,7 +60,7 @@ describe('Holdings', () => {
     },
   );
 
-  it('repeats itself only to members whom something here concerns', async () => {
+  it('repeats an empty full list only after the tracker has received blobs', async () => {
     const { clock, holdings, told, answer } = world();
     const repeat = async () => {
       holdings.tellAll();
@@ -82,7 +82,7 @@ describe('Holdings', () => {
     expect(await repeat()).toEqual([]);
   });
 
-  it('does not take a blob for held because somebody had it pinned', () => {
+  it('does not add a removed blob again when it is pinned', () => {
     const { holdings } = world();
     holdings.stored(digest, 5);
     holdings.removed(digest);

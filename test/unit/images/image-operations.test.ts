@@ -24,8 +24,8 @@ function withImage(): World {
 const stewardKeyOfCommand = (command: Command) => commandTable.rulesOf(command).stewardKey(command);
 const keysReferredTo = (command: Command) => commandTable.rulesOf(command).references(command);
 
-describe('work on images', () => {
-  it('is an operation that names its hosts once each, in a form that the catalog takes', () => {
+describe('an image operation', () => {
+  it('lists each host once and is a valid catalog record', () => {
     const { operation, writes } = withImage().do(preheat);
     expect(operation).toMatchObject({
       kind: 'preheat',
@@ -37,7 +37,7 @@ describe('work on images', () => {
     for (const { key, value } of writes) expect(validateRecord(key, value)).toBeUndefined();
   });
 
-  it('of the same kind on the same hosts is joined while it runs', () => {
+  it('is reused by an identical request while it is running', () => {
     const world = withImage();
     const first = world.do(preheat).operation;
     const again = world.do({ ...preheat, hosts: [hostA, hostB] });
@@ -55,20 +55,25 @@ describe('work on images', () => {
   });
 
   it.each<[string, Command, string, string]>([
-    ['of an image that is not there', { ...preheat, digest: digestOf(2) }, 'not-found', '/image'],
-    ['on a host that is no member', { ...verify, hosts: [hostA, '12D3KooWnobody' as HostId] }, 'not-found', '/hosts'],
+    ['for an unknown image', { ...preheat, digest: digestOf(2) }, 'not-found', '/image'],
+    [
+      'for a host that is not a member',
+      { ...verify, hosts: [hostA, '12D3KooWnobody' as HostId] },
+      'not-found',
+      '/hosts',
+    ],
   ])('is refused: %s', (_name, command, code, pointer) => {
     expect(withImage().ask(command)).toMatchObject({ ok: false, code, fieldErrors: [{ pointer }] });
   });
 
-  it('is bounded', () => {
+  it('is refused when too many are running', () => {
     const world = withImage();
     for (let graceMs = 0; graceMs < limits.imageOperations; graceMs++)
       world.do({ kind: 'image.gc', hosts: [hostA], graceMs });
     expect(world.ask(verify)).toMatchObject({ ok: false, code: 'in-progress' });
   });
 
-  it('can be cancelled while it runs, and only as what it is', () => {
+  it('can be cancelled while it is running, and only as an image operation', () => {
     const world = withImage();
     const operationId = world.do(verify).operation?.id as OperationId;
     const cancel = { kind: 'image-operation.cancel', operationId } as const;
@@ -95,7 +100,7 @@ describe('work on images', () => {
   });
 });
 
-/** Shows who decides what: one steward per repository, one for all work on images. */
+/** Each repository has its own steward, and all image operations share one. */
 describe('the steward', () => {
   const operationId = `op_${'0'.repeat(26)}` as OperationId;
   it.each<[Command, string]>([

@@ -11,7 +11,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 const digest = `sha256:${'a'.repeat(64)}` as Digest;
 const [first, heir, peer] = ['first', 'heir', 'peer'] as HostId[] as [HostId, HostId, HostId];
 
-/** A host that wants a blob whose trackers answer when the test says so. */
+/** Creates a host that downloads a blob. The test controls when its trackers respond. */
 function world() {
   const clock = new FakeClock();
   const asked: {
@@ -48,7 +48,7 @@ function world() {
   return { clock, asked, named, refused, state, joining, want };
 }
 
-it('takes the peers that a tracker names late, and waits for a few answers at a time', async () => {
+it('uses the peers from a late response, and limits the number of joins in flight', async () => {
   const { clock, asked, named } = world();
   await clock.advance(20_000);
   expect(asked).toHaveLength(4);
@@ -58,14 +58,14 @@ it('takes the peers that a tracker names late, and waits for a few answers at a 
   expect(asked).toHaveLength(5);
 });
 
-it('joins again as seldom as its tracker asks for, and soon when that one is not there, whose heir names peers meanwhile', async () => {
+it('rejoins at the interval that the tracker asks for, and sooner if it is unreachable, getting peers from its successor meanwhile', async () => {
   const { clock, asked, named } = world();
   asked[0]?.answer({ peers: [], rejoinMs: 10_000 });
   await clock.advance(9_900);
   expect(asked).toHaveLength(1);
   await clock.advance(200);
   expect(asked).toHaveLength(2);
-  asked[1]?.fail(new ShoalError('host-unreachable', 'It does not answer.'));
+  asked[1]?.fail(new ShoalError('host-unreachable', 'The host did not respond.'));
   await clock.advance(2_100);
   expect(asked.slice(2).map(({ tracker }) => tracker)).toEqual([heir, first]);
   asked[2]?.answer({ peers: [peer] });
@@ -73,7 +73,7 @@ it('joins again as seldom as its tracker asks for, and soon when that one is not
   expect(named).toEqual([peer]);
 });
 
-it('asks the next tracker at once when the one that was silent is in charge no more', async () => {
+it('joins the new tracker immediately when an unresponsive one is replaced', async () => {
   const { clock, asked, state, joining, want } = world();
   await clock.advance(20_000);
   state.tracker = heir;
@@ -81,7 +81,7 @@ it('asks the next tracker at once when the one that was silent is in charge no m
   expect(asked.at(-1)?.tracker).toBe(heir);
 });
 
-it('passes over a tracker without room once, however many of its answers are late', async () => {
+it('skips a full tracker only once, however many late responses it sends', async () => {
   const { clock, asked, refused, want } = world();
   await clock.advance(20_000);
   for (const { answer } of [...asked])
@@ -92,7 +92,7 @@ it('passes over a tracker without room once, however many of its answers are lat
   expect(refused).toEqual([]);
 });
 
-it('lets readers in soon though the tracker is silent', async () => {
+it('lets readers start soon even if the tracker does not respond', async () => {
   const { clock, want } = world();
   await clock.advance(2_000);
   await expect(want.opened.promise).resolves.toBeUndefined();

@@ -27,8 +27,8 @@ function factsOf(value: unknown, mediaType?: string) {
   return result.facts;
 }
 
-describe('is taken', () => {
-  it('an OCI image, by what the client calls it or by itself', () => {
+describe('manifest validation accepts', () => {
+  it('an OCI image, with the media type in the Content-Type or in the manifest', () => {
     const facts = {
       digest: digestOf(9),
       sizeBytes: 500,
@@ -47,7 +47,7 @@ describe('is taken', () => {
     expect(factsOf(image({ layers: null }), OCI).layers).toEqual([]);
   });
 
-  it('an index with its platforms; attestations have none', () => {
+  it('an index with its platforms, where attestations have no platform', () => {
     const value = index(
       part(3, OCI, { platform: { os: 'linux', architecture: 'arm', variant: 'v7' } }),
       part(4, OCI, { platform: { os: 'unknown', architecture: 'unknown' } }),
@@ -63,7 +63,7 @@ describe('is taken', () => {
     expect(factsOf({ ...value, mediaType: DOCKER_LIST }, DOCKER_LIST).manifests).toEqual(manifests);
   });
 
-  it('an index that lists blobs, as build caches do: they are layers', () => {
+  it('an index that lists blobs, as build caches do, and treats them as layers', () => {
     const blobs = Array.from({ length: 200 }, (_, at) => part(at + 10));
     const value = index(part(3, OCI), ...blobs, part(4, 'application/vnd.buildkit.cacheconfig.v0'));
     const facts = factsOf(value, OCI_INDEX);
@@ -72,7 +72,7 @@ describe('is taken', () => {
     expect(facts.layers.at(-1)).toEqual(stored(4, 'application/vnd.buildkit.cacheconfig.v0'));
   });
 
-  it('what says something about another manifest, and what kind of thing that is', () => {
+  it('a referrer, with its subject and artifact type', () => {
     const signature = factsOf(image({ subject: part(5, OCI), artifactType: 'application/x-sig' }), OCI);
     expect(signature).toMatchObject({ subject: digestOf(5), artifactType: 'application/x-sig' });
     const older = factsOf(image({ config: part(1, 'application/x-chart') }), OCI);
@@ -80,7 +80,7 @@ describe('is taken', () => {
     expect(artifactTypeOf(factsOf(image(), OCI))).toBe(CONFIG);
   });
 
-  it('layers that are fetched from elsewhere, without asking for them', () => {
+  it('non-distributable layers, without requiring them', () => {
     const foreign = part(3, 'application/vnd.docker.image.rootfs.foreign.diff.tar.gzip', { urls: ['https://x/y'] });
     const withheld = part(4, 'application/vnd.oci.image.layer.nondistributable.v1.tar+gzip', { urls: ['https://x/z'] });
     const present = part(5, 'application/vnd.oci.image.layer.nondistributable.v1.tar');
@@ -91,7 +91,7 @@ describe('is taken', () => {
     });
   });
 
-  it('annotations up to a bound, and the commit among them', () => {
+  it('annotations up to the limit, including the git commit', () => {
     const many = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`key${at}`, 'x']));
     const annotations = { 'org.opencontainers.image.revision': 'abc123', long: 'x'.repeat(3_000), number: 3, ...many };
     const facts = factsOf(image({ annotations }), OCI);
@@ -101,9 +101,9 @@ describe('is taken', () => {
   });
 });
 
-describe('is refused, with the field at fault', () => {
+describe('manifest validation reports the invalid field of', () => {
   const rows: [string, unknown, string | undefined, string][] = [
-    ['no object', [], OCI, ''],
+    ['an array', [], OCI, ''],
     ['null', null, OCI, ''],
     [
       'schema 1',
@@ -111,19 +111,19 @@ describe('is refused, with the field at fault', () => {
       'application/vnd.docker.distribution.manifest.v1+prettyjws',
       '/schemaVersion',
     ],
-    ['schema 1 that says nothing', { schemaVersion: 1, fsLayers: [] }, undefined, '/schemaVersion'],
+    ['schema 1 without a media type', { schemaVersion: 1, fsLayers: [] }, undefined, '/schemaVersion'],
     ['no schema version', { config: part(1, CONFIG) }, OCI, '/schemaVersion'],
-    ['a media type of something else', image(), 'text/html', '/mediaType'],
-    ['two media types', image({ mediaType: DOCKER }), OCI, '/mediaType'],
-    ['a media type that is no text', image({ mediaType: 3 }), OCI, '/mediaType'],
+    ['an unsupported media type', image(), 'text/html', '/mediaType'],
+    ['conflicting media types', image({ mediaType: DOCKER }), OCI, '/mediaType'],
+    ['a media type that is not a string', image({ mediaType: 3 }), OCI, '/mediaType'],
     ['an image that is an index too', image({ manifests: [] }), OCI, '/manifests'],
     ['an index that is an image too', { ...index(), layers: [] }, OCI_INDEX, '/layers'],
     ['no config', { schemaVersion: 2, layers: [] }, OCI, '/config'],
-    ['layers that are no list', image({ layers: {} }), OCI, '/layers'],
+    ['layers that are not an array', image({ layers: {} }), OCI, '/layers'],
     ['too many layers', image({ layers: Array.from({ length: 257 }, () => part(2)) }), OCI, '/layers'],
     ['too many images', index(...Array.from({ length: 129 }, () => part(2, OCI))), OCI_INDEX, '/manifests'],
     ['too many blobs in an index', index(...Array.from({ length: 257 }, () => part(2))), OCI_INDEX, '/manifests'],
-    ['a layer that is no object', image({ layers: ['x'] }), OCI, '/layers/0'],
+    ['a layer that is not an object', image({ layers: ['x'] }), OCI, '/layers/0'],
     [
       'a digest of another algorithm',
       image({ layers: [part(2), { ...part(3), digest: 'md5:abcd' }] }),
@@ -131,10 +131,10 @@ describe('is refused, with the field at fault', () => {
       '/layers/1/digest',
     ],
     ['a negative size', image({ layers: [{ ...part(2), size: -1 }] }), OCI, '/layers/0/size'],
-    ['half a byte', image({ layers: [{ ...part(2), size: 0.5 }] }), OCI, '/layers/0/size'],
-    ['more than a blob may have', image({ layers: [{ ...part(2), size: 2 ** 40 }] }), OCI, '/layers/0/size'],
+    ['a fractional size', image({ layers: [{ ...part(2), size: 0.5 }] }), OCI, '/layers/0/size'],
+    ['a size above the blob limit', image({ layers: [{ ...part(2), size: 2 ** 40 }] }), OCI, '/layers/0/size'],
     ['a layer without a media type', image({ layers: [{ ...part(2), mediaType: '' }] }), OCI, '/layers/0/mediaType'],
-    ['a subject that is none', image({ subject: { digest: 'x' } }), OCI, '/subject/digest'],
+    ['an invalid subject', image({ subject: { digest: 'x' } }), OCI, '/subject/digest'],
     ['an artifact type with a line break', image({ artifactType: 'a\nb' }), OCI, '/artifactType'],
   ];
   it.each(rows)('%s', (_name, value, mediaType, pointer) => {
@@ -143,14 +143,14 @@ describe('is refused, with the field at fault', () => {
     if (!result.ok) expect(result.fieldErrors[0]?.pointer).toBe(pointer);
   });
 
-  it('all of them, but not without end', () => {
+  it('a manifest with many errors, up to a limit', () => {
     const result = read(image({ layers: Array.from({ length: 200 }, () => ({})) }), OCI);
     if (!result.ok) expect(result.fieldErrors).toHaveLength(16);
     expect(result.ok).toBe(false);
   });
 });
 
-it('reads the commit from the labels of a config, whatever that is', () => {
+it('reads the git commit from the labels of a config, and tolerates malformed configs', () => {
   const labels = { 'org.opencontainers.image.revision': 'abc' };
   expect(revisionOfConfig({ config: { Labels: labels } })).toBe('abc');
   for (const config of [null, 3, {}, { config: { Labels: null } }, { config: { Labels: { x: 1 } } }]) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fullName, nameInPath, parseResolvedImage, upstreamOf } from '../../../protocol/image-reference.ts';
 
-describe('the upstream of a name', () => {
+describe('the upstream registry of a repository name', () => {
   it.each([
     ['team/app', undefined],
     ['app', undefined],
@@ -15,7 +15,7 @@ describe('the upstream of a name', () => {
   });
 });
 
-describe('a name behind the address of the registry', () => {
+describe('a repository name in a registry URL', () => {
   it.each([
     ['team/app', 'team/app'],
     ['ghcr.io/a/b', 'ghcr.io/a/b'],
@@ -26,13 +26,13 @@ describe('a name behind the address of the registry', () => {
     expect(nameInPath(name)).toBe(inPath);
   });
 
-  it('means the same repository', () => {
+  it('refers to the same repository', () => {
     expect(fullName(nameInPath('registry.corp:5000/a/b'))).toBe('registry.corp:5000/a/b');
   });
 });
 
 describe('a resolved image', () => {
-  it('is taken apart into repository and digest', () => {
+  it('is parsed into repository and digest', () => {
     const digest = `sha256:${'a'.repeat(64)}`;
     expect(parseResolvedImage(`registry.corp:5000/a/b@${digest}`)).toEqual({
       repository: 'registry.corp:5000/a/b',

@@ -10,7 +10,7 @@ const record = recordOf(factsOf(9, { layers: LAYERS.map((number) => blob(number)
 const { repository, digest: manifest } = record;
 const { signal: staying } = new AbortController();
 
-/** A host that has told of an image and holds these of its layers; the others never arrive. */
+/** Creates a host that has served a manifest and holds the given layers. The other layers never arrive. */
 function hostWith(...held: readonly number[]) {
   const clock = new FakeClock();
   const wanted = new Map<Digest, AbortSignal>();
@@ -31,7 +31,7 @@ function hostWith(...held: readonly number[]) {
   return { prefetch, clock, coming: () => LAYERS.filter((number) => wanted.get(layer(number))?.aborted === false) };
 }
 
-it('layers keep coming for one client when the request of another is aborted, and fails for that', async () => {
+it('keeps prefetching for one client when the request of another is aborted and fails', async () => {
   const { prefetch, clock, coming } = hostWith();
   const other = new AbortController();
   prefetch.reading(repository, layer(0), staying);
@@ -43,17 +43,17 @@ it('layers keep coming for one client when the request of another is aborted, an
 });
 
 it.each([
-  { image: 'the next version of what is here', held: [0, 1], begun: [2, 3] },
-  { image: 'an image of which nothing is here', held: [], begun: [] },
-  { image: 'an image whose bottom is not here', held: [1], begun: [] },
-  { image: 'an image that is all here', held: LAYERS, begun: [] },
-])('an engine that reads the manifest of $image has layers $begun begin', ({ held, begun }) => {
+  { image: 'a new version of a stored image', held: [0, 1], begun: [2, 3] },
+  { image: 'an image with no stored layers', held: [], begun: [] },
+  { image: 'an image whose base layer is not stored', held: [1], begun: [] },
+  { image: 'a fully stored image', held: LAYERS, begun: [] },
+])('when Docker reads the manifest of $image, layers $begun are prefetched', ({ held, begun }) => {
   const { prefetch, coming } = hostWith(...held);
   prefetch.pulling(manifest, staying);
   expect(coming()).toEqual(begun);
 });
 
-it('layers outlast a slow manifest, and are given up when the engine does not ask for them', async () => {
+it('keeps prefetching during a slow manifest download, and stops if Docker does not request the layers', async () => {
   const { prefetch, clock, coming } = hostWith(0, 1);
   const left = prefetch.pulling(manifest, staying);
   await clock.advance(60_000);

@@ -11,8 +11,8 @@ const [brief, long, copy, later] = ['a', 'b', 'c', 'd'].map((hex) => `sha256:${h
   Digest,
 ];
 
-describe('a promised blob', () => {
-  it('stays for as long as the longest promise says, while others come and go', async () => {
+describe('a leased blob', () => {
+  it('is protected until its longest lease expires, independently of other leases', async () => {
     const clock = new FakeClock();
     const promises = new Promises(clock);
     const kept = () => [brief, long, copy, later].filter((digest) => promises.has(digest));

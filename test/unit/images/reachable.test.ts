@@ -11,7 +11,7 @@ const since = (agoMs: number) => ({ unneededSince: ago(agoMs) });
 const numbersOf = (manifests: readonly ManifestRecord[]) =>
   manifests.map(({ digest }) => Number(`0x${digest.slice('sha256:'.length)}`));
 
-/** Numbers of the manifests that can go; nothing needed any for 31 days unless the row says otherwise. */
+/** Returns the numbers of the unreachable manifests. Each has been unreferenced for 31 days unless the row says otherwise. */
 function unreachable(all: readonly ManifestRecord[], more: Partial<ReachableInput> = {}): number[] {
   const manifests = all.map((manifest) => ({ ...since(31 * DAY_MS), ...manifest }));
   const input = { manifests, tags: [], uses: [], nowMs, graceMs: 2 * HOUR_MS, ...more };
@@ -26,46 +26,60 @@ const tag = (number: number, repository = 'team/app', agoMs = DAY_MS) => ({
 const referrer = recordOf(factsOf(7, { subject: digestOf(1) }));
 const upstream = { repository: 'docker.io/library/nginx' };
 
-describe('what can go', () => {
+describe('garbage collection', () => {
   const rows: { name: string; manifests: ManifestRecord[]; more?: Partial<ReachableInput>; goes: number[] }[] = [
-    { name: 'an untagged image', manifests: [recordOf(factsOf(1))], goes: [1] },
-    { name: 'not a tagged one', manifests: [recordOf(factsOf(1))], more: { tags: [tag(1)] }, goes: [] },
-    { name: 'one tagged elsewhere', manifests: [recordOf(factsOf(1))], more: { tags: [tag(1, 'team')] }, goes: [1] },
-    { name: 'not one that was needed an hour ago', manifests: [recordOf(factsOf(1), since(HOUR_MS))], goes: [] },
+    { name: 'deletes an untagged image', manifests: [recordOf(factsOf(1))], goes: [1] },
+    { name: 'keeps a tagged image', manifests: [recordOf(factsOf(1))], more: { tags: [tag(1)] }, goes: [] },
     {
-      name: 'that one without grace',
+      name: 'deletes an image that is tagged only in another repository',
+      manifests: [recordOf(factsOf(1))],
+      more: { tags: [tag(1, 'team')] },
+      goes: [1],
+    },
+    {
+      name: 'keeps an image that was referenced an hour ago',
+      manifests: [recordOf(factsOf(1), since(HOUR_MS))],
+      goes: [],
+    },
+    {
+      name: 'deletes an image that was referenced an hour ago if there is no grace period',
       manifests: [recordOf(factsOf(1), since(HOUR_MS))],
       more: { graceMs: 0 },
       goes: [1],
     },
     {
-      name: 'not the images of a tagged index, nor of an index in it',
+      name: 'keeps the children of a tagged index, including nested ones',
       manifests: [recordOf(indexOf(1, 2, 3)), recordOf(indexOf(2, 4)), ...[3, 4, 5].map((n) => recordOf(factsOf(n)))],
       more: { tags: [tag(1)] },
       goes: [5],
     },
     {
-      name: 'not what an index lists that was needed a moment ago',
+      name: 'keeps the children of an index that was referenced recently',
       manifests: [recordOf(indexOf(1, 2), since(1)), recordOf(factsOf(2))],
       goes: [],
     },
-    { name: 'a signature goes with its image', manifests: [recordOf(factsOf(1)), referrer], goes: [1, 7] },
-    { name: 'and stays with it', manifests: [recordOf(factsOf(1)), referrer], more: { tags: [tag(1)] }, goes: [] },
-    { name: 'a signature of what never came', manifests: [referrer], goes: [7] },
+    { name: 'deletes a signature together with its image', manifests: [recordOf(factsOf(1)), referrer], goes: [1, 7] },
     {
-      name: 'not what a version runs, in whatever repository',
+      name: 'keeps the signature of a tagged image',
+      manifests: [recordOf(factsOf(1)), referrer],
+      more: { tags: [tag(1)] },
+      goes: [],
+    },
+    { name: 'deletes a signature whose image was never pushed', manifests: [referrer], goes: [7] },
+    {
+      name: 'keeps an image that a version uses, in any repository',
       manifests: [recordOf(factsOf(1)), recordOf(factsOf(1), upstream), recordOf(factsOf(2))],
       more: { uses: [{ image: 'team/app:1', resolvedImage: `team/app@${digestOf(1)}` }] },
       goes: [2],
     },
     {
-      name: 'not what a container names by digest',
+      name: 'keeps an image that a container uses by digest',
       manifests: [recordOf(factsOf(1))],
       more: { uses: [{ image: `team/app:1@${digestOf(1)}` }] },
       goes: [],
     },
     {
-      name: 'an image of another registry after seven days',
+      name: 'deletes an upstream image after seven days',
       manifests: [
         recordOf(factsOf(1), { ...upstream, ...since(6 * DAY_MS) }),
         recordOf(factsOf(2), { ...upstream, ...since(8 * DAY_MS) }),
@@ -73,7 +87,7 @@ describe('what can go', () => {
       goes: [2],
     },
   ];
-  it('what a tag of another registry stood for, a month after it was asked for', () => {
+  it('deletes the image of an upstream tag a month after the tag was last resolved', () => {
     const manifests = [1, 2].map((number) => recordOf(factsOf(number), upstream));
     const tags = [tag(1, upstream.repository, 29 * DAY_MS), tag(2, upstream.repository, 31 * DAY_MS)];
     expect(unreachable(manifests, { tags })).toEqual([2]);
@@ -84,7 +98,7 @@ describe('what can go', () => {
   });
 });
 
-it('tells which records are to say anew whether something needs them; until they do, no time runs', () => {
+it('reports records whose unneededSince is out of date, and starts the grace period only once it is set', () => {
   const manifests = [
     recordOf(factsOf(1), since(HOUR_MS)),
     recordOf(factsOf(2)),
@@ -96,7 +110,7 @@ it('tells which records are to say anew whether something needs them; until they
   expect(found.outdated).toEqual([recordOf(factsOf(1)), recordOf(factsOf(4), since(0))]);
 });
 
-it('names every blob that stays, and through which repositories', () => {
+it('lists every blob to keep, with the repositories that reference it', () => {
   const shared = blob(50);
   const manifests = [
     recordOf(indexOf(1, 2)),

@@ -14,8 +14,8 @@ function world(max = 100) {
   return { state, answers, ask };
 }
 
-describe('answers that were given', () => {
-  it('are remembered for as long as somebody asks, and forgotten after', () => {
+describe('MemoCache', () => {
+  it('keeps entries while they are read, and drops them afterwards', () => {
     const { state, ask } = world();
     ask('gone');
     for (; state.nowMs < 60 * MINUTE_MS; state.nowMs += MINUTE_MS) expect(ask('used')).toBe('USED');
@@ -24,7 +24,7 @@ describe('answers that were given', () => {
     expect(state.asked).toEqual(['gone', 'used', 'gone']);
   });
 
-  it('are bounded: those asked for long ago make room', () => {
+  it('drops the least recently read entries when it is full', () => {
     const { state, ask } = world(2);
     for (const key of ['a', 'b', 'c', 'd', 'e']) ask(key);
     state.asked.length = 0;
@@ -32,7 +32,7 @@ describe('answers that were given', () => {
     expect(state.asked).toEqual(['a']);
   });
 
-  it('are all given anew once they are wrong', () => {
+  it('recomputes all entries after it is cleared', () => {
     const { state, answers, ask } = world();
     ask('a');
     answers.clear();

@@ -5,7 +5,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 const MiB = 1024 ** 2;
 const GiB = 1024 ** 3;
 
-/** A store that is looked at after each change of its size; gives the sizes that were told. */
+/** Samples a store once at each of these sizes, and returns the sizes that were published. */
 async function toldOf(sizes: readonly number[]): Promise<readonly (number | undefined)[]> {
   const told: (number | undefined)[] = [];
   let usedBytes = 0;
@@ -23,16 +23,16 @@ async function toldOf(sizes: readonly number[]): Promise<readonly (number | unde
   return told;
 }
 
-it('tells how full the store is at once, and soon after that a change when it has come to rest', async () => {
+it('publishes the first sample immediately, and a change soon after it once the usage is stable', async () => {
   expect(await toldOf([0, 0, 64 * MiB])).toEqual([0]);
   expect(await toldOf([0, 0, 64 * MiB, 64 * MiB, 64 * MiB])).toEqual([0, 64 * MiB]);
 });
 
-it('tells a change at once after a time of rest', async () => {
+it('publishes a change immediately after an idle period', async () => {
   expect(await toldOf([...Array.from({ length: 12 }, () => 0), 64 * MiB])).toEqual([0, 64 * MiB]);
 });
 
-it('leaves out most of what lies between while a layer arrives', async () => {
+it('skips most intermediate values while a layer downloads', async () => {
   const arriving = Array.from({ length: 24 }, (_, look) => (look + 1) * 32 * MiB);
   expect(await toldOf([0, ...arriving, 24 * 32 * MiB])).toEqual([0, 12 * 32 * MiB, 24 * 32 * MiB]);
 });

@@ -10,12 +10,12 @@ import { blob, digestOf, factsOf, indexOf } from './fixtures.ts';
 
 const member = (name: string, zone: string) => ({ hostId: name as HostId, zone });
 
-/** Shows that copies of a blob go to different zones while there are any, and are as many as there can be. */
+/** Replicas are spread across zones where possible, and their number is limited only by the number of members. */
 describe('holders of a blob', () => {
   const members = [member('a1', 'a'), member('a2', 'a'), member('a3', 'a'), member('b1', 'b'), member('b2', 'b')];
   const zoneOf = (hostId: HostId) => members.find((one) => one.hostId === hostId)?.zone;
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8].map(digestOf))('of %s cover both zones with two copies', (digest) => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8].map(digestOf))('of %s span both zones with two replicas', (digest) => {
     const holders = holdersOf(digest, members, 3);
     expect(new Set(holders).size).toBe(3);
     expect(new Set(holders.slice(0, 2).map(zoneOf))).toEqual(new Set(['a', 'b']));
@@ -23,14 +23,14 @@ describe('holders of a blob', () => {
     expect(holdersOf(digest, [...members].reverse(), 3)).toEqual(holders);
   });
 
-  it('are none without members', () => {
+  it('are empty if there are no members', () => {
     expect(holdersOf(digestOf(1), [], 3)).toEqual([]);
     expect(holdersOf(digestOf(1), members, 0)).toEqual([]);
   });
 });
 
-/** Shows that hosts let go of copies that are too many, and never of one too many. */
-describe('a copy of a blob', () => {
+/** Hosts release surplus replicas, but never one that is still needed. */
+describe('a replica of a blob', () => {
   const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((name) => name as HostId) as [
     HostId,
     HostId,
@@ -41,41 +41,41 @@ describe('a copy of a blob', () => {
   const wanted = [a, b, c];
 
   it.each([
-    { name: 'once all who are to keep it do', keepers: [a, b, c, d, e], spare: [d, e] },
-    { name: 'of those who stand in for one of them, but for one', keepers: [a, b, d, e], spare: 1 },
-    { name: 'not when it is needed', keepers: [a, b, d], spare: [] },
-    { name: 'not when there are too few anyway', keepers: [d, e], spare: [] },
-  ])('can go $name', ({ keepers, spare }) => {
+    { name: 'is released once all assigned holders have the blob', keepers: [a, b, c, d, e], spare: [d, e] },
+    { name: 'is released by all but one of the substitutes for a missing holder', keepers: [a, b, d, e], spare: 1 },
+    { name: 'is kept when it is needed', keepers: [a, b, d], spare: [] },
+    { name: 'is kept when there are too few replicas', keepers: [d, e], spare: [] },
+  ])('$name', ({ keepers, spare }) => {
     const gone = keepers.filter((hostId) => isSpare(digestOf(1), hostId, wanted, keepers));
     if (typeof spare === 'number') expect(gone).toHaveLength(spare);
     else expect(gone).toEqual(spare);
   });
 
-  it('can go from a host that leaves, which does not count, once enough others keep it', () => {
+  it('is released by a draining host, which does not count, once enough others have the blob', () => {
     expect(isSpare(digestOf(1), e, wanted, [a, b, d])).toBe(true);
     expect(isSpare(digestOf(1), e, wanted, [a, b])).toBe(false);
   });
 });
 
-/** Shows which tags a rule deletes. */
+/** Checks which tags the retention rules delete. */
 describe('retention', () => {
   const tags = ['1.0', '1.1', '2.0-rc1', '2.0', 'latest'].map((tag, day) => ({
     tag,
     pushedAt: `2030-01-0${day + 1}T00:00:00Z`,
   }));
   const rows: [string, Retention | undefined, string[]][] = [
-    ['without rules nothing', undefined, []],
-    ['with empty rules nothing', {}, []],
-    ['all but the newest two', { keepLast: 2 }, ['1.0', '1.1', '2.0-rc1']],
-    ['what is like no kept tag', { keepTags: ['latest', '*.0'] }, ['1.1', '2.0-rc1']],
-    ['what neither rule keeps', { keepLast: 1, keepTags: ['1.*'] }, ['2.0', '2.0-rc1']],
-    ['everything when nothing may stay', { keepTags: [] }, tags.map(({ tag }) => tag)],
+    ['deletes nothing without rules', undefined, []],
+    ['deletes nothing with empty rules', {}, []],
+    ['deletes all but the newest two tags', { keepLast: 2 }, ['1.0', '1.1', '2.0-rc1']],
+    ['deletes tags that match no pattern', { keepTags: ['latest', '*.0'] }, ['1.1', '2.0-rc1']],
+    ['deletes tags that neither rule keeps', { keepLast: 1, keepTags: ['1.*'] }, ['2.0', '2.0-rc1']],
+    ['deletes all tags if the list of patterns is empty', { keepTags: [] }, tags.map(({ tag }) => tag)],
   ];
   it.each(rows)('%s', (_name, retention, deleted) => {
     expect([...tagsToDelete(tags, retention, new Set())].sort()).toEqual([...deleted].sort());
   });
 
-  it('leaves what says something about an image as long as that is there, and does not count it', () => {
+  it('keeps attached artifacts as long as their image, and does not count them', () => {
     const [kept, gone] = [digestOf(1), digestOf(2)];
     const about = [kept, gone].flatMap((digest) => ['', '.sig', '.att'].map((end) => digest.replace(':', '-') + end));
     const all = [...tags, ...about.map((tag) => ({ tag, pushedAt: '2030-02-01T00:00:00Z' }))];
@@ -95,13 +95,13 @@ describe('retention', () => {
     ['abcabd', '*ab*d', true],
     ['a+b', 'a.b', false],
     ['a'.repeat(128), `${'*a'.repeat(60)}*b`, false],
-  ])('%j is like %j: %s', (text, glob, isLike) => {
+  ])('%j matches %j: %s', (text, glob, isLike) => {
     expect(matchesGlob(text, glob)).toBe(isLike);
   });
 });
 
-/** Shows that what is shared counts once, and that an index brings its images. */
-it('sizes count each different blob once', () => {
+/** Shared blobs count once, and an index includes its child images. */
+it('sizes count each unique blob once', () => {
   const one = factsOf(1, { layers: [blob(50, 1_000), blob(51, 10)] });
   const two = factsOf(2, { layers: [blob(50, 1_000)] });
   const index = indexOf(3, 1, 2, 9);
@@ -116,8 +116,8 @@ it('an index that lists itself is read once', () => {
   expect(reachedFrom(index, () => index)).toEqual([index]);
 });
 
-/** Shows that repositories whose names begin alike are kept apart. */
-it('lists what is in one repository and not what is below it', () => {
+/** Repositories with a common name prefix are kept apart. */
+it('lists the contents of one repository without those of nested repositories', () => {
   const world = new World();
   const of = (repository: string) => ({ repository });
   for (const key of [

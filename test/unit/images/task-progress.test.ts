@@ -32,7 +32,7 @@ const task = (state: HostTask['state'], change: Partial<HostTask> = {}): HostTas
 });
 
 type Seen = { status?: Liveness; lostMs?: number; task?: HostTask };
-/** Hosts as seen so many seconds after the start. */
+/** Returns the view of two hosts this many seconds after the operation started. */
 function at(seconds: number, a: Seen | 'gone', b: Seen | 'gone') {
   const nowMs = startMs + seconds * 1_000;
   const host = (name: string, seen: Seen | 'gone'): WatchedHost | undefined => {
@@ -47,18 +47,18 @@ function at(seconds: number, a: Seen | 'gone', b: Seen | 'gone') {
   return { nowMs, hostOf: (hostId: HostId) => hosts.get(hostId) };
 }
 
-describe('an operation on images goes on', () => {
+describe('an image operation keeps running', () => {
   const rows: [string, ReturnType<typeof at>, number][] = [
-    ['while a host has not begun', at(10, {}, { task: task('done') }), 3_590_000],
-    ['while one is at it', at(0, { task: task('running') }, {}), 3_600_000],
-    ['while one was lost a moment ago', at(100, { status: 'dead', lostMs: 59_000 }, {}), 1_000],
+    ['while a host has not started', at(10, {}, { task: task('done') }), 3_590_000],
+    ['while a task is running', at(0, { task: task('running') }, {}), 3_600_000],
+    ['while a host has been down for less than a minute', at(100, { status: 'dead', lostMs: 59_000 }, {}), 1_000],
   ];
   it.each(rows)('%s', (_name, watch, againInMs) => {
     expect(judgeImageOperation(record(), watch)).toEqual({ state: 'running', againInMs });
   });
 });
 
-describe('it ends', () => {
+describe('an image operation', () => {
   const done = { task: task('done', { bytes: 100 }) };
   const rows: {
     name: string;
@@ -68,56 +68,56 @@ describe('it ends', () => {
     code?: string;
     says?: string;
   }[] = [
-    { name: 'well when every host is done', watch: at(5, done, done), state: 'succeeded' },
+    { name: 'succeeds when every host is done', watch: at(5, done, done), state: 'succeeded' },
     {
-      name: 'well when one is lost after it was done',
+      name: 'succeeds when a host is lost after it was done',
       watch: at(5, done, { ...done, status: 'dead', lostMs: 1e6 }),
       state: 'succeeded',
     },
     {
-      name: 'badly when a host failed',
+      name: 'fails when a task failed',
       watch: at(5, done, { task: task('failed', { detail: 'disk full' }) }),
       state: 'failed',
       code: 'image-not-found',
       says: 'h2: disk full',
     },
     {
-      name: 'badly when a host is dead for a minute',
+      name: 'fails when a host has been dead for a minute',
       watch: at(99, done, { status: 'dead', lostMs: 60_000 }),
       state: 'failed',
       code: 'host-unreachable',
       says: 'h2: is dead',
     },
     {
-      name: 'badly when a host has left',
+      name: 'fails when a host has left',
       watch: at(99, done, { status: 'left', lostMs: 60_000 }),
       state: 'failed',
       code: 'host-unreachable',
       says: 'has left',
     },
     {
-      name: 'badly when a host was evicted',
+      name: 'fails when a host was evicted',
       watch: at(1, done, 'gone'),
       state: 'failed',
       code: 'host-unreachable',
       says: hostB,
     },
     {
-      name: 'badly after an hour',
+      name: 'fails after an hour',
       watch: at(3_600, done, { task: task('running') }),
       state: 'failed',
       code: 'timeout',
       says: '60 minutes',
     },
     {
-      name: 'at once when cancelled',
+      name: 'ends immediately when it is cancelled',
       watch: at(1, done, {}),
       change: { cancelRequested: true },
       state: 'cancelled',
       code: 'cancelled',
     },
     {
-      name: 'well when cancelled too late',
+      name: 'succeeds when it is cancelled too late',
       watch: at(1, done, done),
       change: { cancelRequested: true },
       state: 'succeeded',
@@ -136,7 +136,7 @@ describe('it ends', () => {
     expect(validateRecord(`operations/${id}`, ended)).toBeUndefined();
   });
 
-  it('with a record that can be stored, whatever a thousand hosts have to say', () => {
+  it('ends with a record that fits in the catalog, even if a thousand hosts report long errors', () => {
     const hosts = Array.from(
       { length: 1_000 },
       (_, at) => `${'1'.repeat(48)}${String(1_000 + at).replaceAll('0', 'a')}` as HostId,
@@ -149,13 +149,13 @@ describe('it ends', () => {
   });
 });
 
-describe('people see', () => {
+describe("the API's view of an image operation", () => {
   const steps = (operation: ImageOperationRecord, watch: ReturnType<typeof at>) =>
     composeImageOperation(operation, watch.hostOf, hostC).steps.map(
       ({ hostName, step, bytes, peers }) => `${hostName} ${step} ${bytes} ${peers}`,
     );
 
-  it('what each host reports, and which ones are lost', () => {
+  it('shows the progress of each host, and which hosts are lost', () => {
     expect(steps(record(), at(1, {}, { task: task('running') }))).toEqual(['h1 waiting 0 0', 'h2 running 50 2']);
     expect(steps(record(), at(1, { status: 'dead' }, { status: 'left', task: task('running') }))).toEqual([
       'h1 lost 0 0',
@@ -165,7 +165,7 @@ describe('people see', () => {
     expect(operation).toMatchObject({ steward: hostC, done: 1, total: 2 });
   });
 
-  it('the results once it has ended, whatever hosts report then', () => {
+  it('shows the stored results once it has ended, regardless of what hosts report', () => {
     const results = [
       { hostId: hostA, ok: true, detail: '', bytes: 9 },
       { hostId: hostB, ok: false, detail: 'disk full', bytes: 3 },

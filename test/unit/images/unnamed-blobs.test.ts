@@ -15,7 +15,7 @@ beforeEach(() => {
 
 const bytesOf = (namespace: string) => blobs.of(namespace).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 
-/** A push that goes on for so long. Answers how often others had to hear of it. */
+/** Simulates a push that lasts this many minutes. Returns how often blobs were due for renewal. */
 async function pushFor(minutes: number, repository: string): Promise<number> {
   let told = 0;
   for (let minute = 0; minute < minutes; minute++) {
@@ -25,8 +25,8 @@ async function pushFor(minutes: number, repository: string): Promise<number> {
   return told;
 }
 
-describe('a layer without a manifest', () => {
-  it('counts for its namespace until a manifest names it, or for ten minutes', async () => {
+describe('a pending blob', () => {
+  it('counts towards its namespace until a manifest references it, or for ten minutes', async () => {
     blobs.uploaded('team/app', layer);
     blobs.uploaded('team/other', { digest: digestOf(2), sizeBytes: 1 });
     expect([bytesOf('team'), bytesOf('others')]).toEqual([8, 0]);
@@ -36,21 +36,21 @@ describe('a layer without a manifest', () => {
     expect(bytesOf('team')).toBe(0);
   });
 
-  it('counts once, for who sent it', () => {
+  it('counts once, towards the namespace that uploaded it', () => {
     blobs.found('others/app', layer.digest);
     blobs.uploaded('team/app', layer);
     blobs.found('team/app', layer.digest);
     expect([bytesOf('team'), bytesOf('others')]).toEqual([7, 0]);
   });
 
-  it('is renewed every other minute while its own push goes on', async () => {
+  it('is renewed every two minutes while its push is active', async () => {
     blobs.uploaded('team/app', layer);
     expect(await pushFor(60, 'team/app')).toBe(30);
     expect(await pushFor(11, 'team/other')).toBe(0);
     expect(await pushFor(1, 'team/app')).toBe(0);
   });
 
-  it('is not kept for ever by the pushes of others to the same repository', async () => {
+  it('is not renewed forever by other pushes to the same repository', async () => {
     blobs.uploaded('team/app', layer);
     await pushFor(7 * 60, 'team/app');
     expect(blobs.renew('team/app')).toEqual([]);

@@ -9,7 +9,7 @@ import { digestOf, factsOf } from '../fixtures.ts';
 const hostOf = (id: HostId, name: string, status: Host['status'], zone: string) =>
   ({ id, name, status, labels: { zone } }) as Partial<Host> as Host;
 
-/** h1 and h2 in zone a, h2 suspected; h3 in zone b and dead. The mesh has `team/app:v1`. */
+/** h1 and h2 are in zone a, and h2 is suspect. h3 is in zone b and dead. The mesh has `team/app:v1`. */
 async function openWithHosts() {
   const api = await openApi();
   const { platform } = api;
@@ -29,8 +29,8 @@ async function openWithHosts() {
   return { ...api, post };
 }
 
-describe('work on images', () => {
-  it('a preheat is an operation on what the image stands for, on the hosts that are there', async () => {
+describe('image operations', () => {
+  it('a preheat resolves the image and starts an operation on the hosts that are up', async () => {
     const { post, ask, platform } = await openWithHosts();
     const answer = await post('preheat', { image: 'team/app:v1' });
     expect(answer.statusCode).toBe(202);
@@ -46,7 +46,7 @@ describe('work on images', () => {
     expect((await ask({ url: String(answer.headers.location) })).json()).toMatchObject({ id });
   });
 
-  it('hosts are meant by name, by id, or by cluster, each once', async () => {
+  it('hosts can be selected by name, id or cluster, and duplicates are removed', async () => {
     const { post } = await openWithHosts();
     const image = 'team/app:v1';
     expect((await post('preheat', { image, hosts: ['h2', hostB] })).json()).toMatchObject({ hosts: [hostB] });
@@ -54,7 +54,7 @@ describe('work on images', () => {
     expect((await post('preheat', { image, cluster: 'default' })).json()).toMatchObject({ hosts: [hostA, hostB] });
   });
 
-  it('verify and collect are operations as well', async () => {
+  it('verify and collect also start operations', async () => {
     const { post, ask } = await openWithHosts();
     expect((await post('verify', { hosts: ['h1'] })).json()).toMatchObject({ kind: 'verify', hosts: [hostA] });
     const collected = await post('collect', { graceMs: 0 });
@@ -68,15 +68,15 @@ describe('work on images', () => {
   const rows: [name: string, work: string, payload: object, status: number, code: string, pointer: string][] = [
     ['hosts and a cluster', 'preheat', { hosts: ['h1'], cluster: 'zone-a' }, 400, 'invalid-request', '/cluster'],
     ['no image', 'preheat', { image: undefined }, 400, 'invalid-request', '/image'],
-    ['an image only engines have', 'preheat', { image: 'built-here' }, 422, 'image-not-found', '/image'],
-    ['a host that is not known', 'preheat', { hosts: ['h1', 'h9'] }, 404, 'not-found', '/hosts/1'],
-    ['a host that is dead', 'preheat', { hosts: ['h1', 'h3'] }, 409, 'conflict', '/hosts'],
+    ['a local Docker image', 'preheat', { image: 'built-here' }, 422, 'image-not-found', '/image'],
+    ['an unknown host', 'preheat', { hosts: ['h1', 'h9'] }, 404, 'not-found', '/hosts/1'],
+    ['a dead host', 'preheat', { hosts: ['h1', 'h3'] }, 409, 'conflict', '/hosts'],
     ['no hosts', 'preheat', { hosts: [] }, 400, 'invalid-request', '/hosts'],
-    ['a cluster that is not known', 'preheat', { cluster: 'none' }, 404, 'not-found', '/cluster'],
+    ['an unknown cluster', 'preheat', { cluster: 'none' }, 404, 'not-found', '/cluster'],
     ['a cluster of dead hosts', 'preheat', { cluster: 'zone-b' }, 409, 'conflict', '/cluster'],
     ['a cluster to verify', 'verify', { cluster: 'zone-a' }, 400, 'invalid-request', '/cluster'],
     ['a dead host to verify', 'verify', { hosts: [hostC] }, 409, 'conflict', '/hosts'],
-    ['a grace below zero', 'collect', { graceMs: -1 }, 400, 'invalid-request', '/graceMs'],
+    ['a negative grace period', 'collect', { graceMs: -1 }, 400, 'invalid-request', '/graceMs'],
   ];
   it.each(rows)('%s is refused', async (_name, work, payload, status, code, pointer) => {
     const { post, platform } = await openWithHosts();
@@ -86,14 +86,14 @@ describe('work on images', () => {
     expect(platform.commands).toEqual([]);
   });
 
-  it('what is dead is named', async () => {
+  it('the error names the dead hosts', async () => {
     const { post } = await openWithHosts();
     expect((await post('verify', { hosts: ['h3'] })).json().detail).toContain('h3 (dead)');
   });
 });
 
-describe('what an image stands for', () => {
-  it('goes with a deploy and a version, and nothing does when only engines know it', async () => {
+describe('the resolved image', () => {
+  it('is stored with a deploy and a version, except for a local Docker image', async () => {
     const { ask, platform } = await openApi();
     await deploy(ask);
     expect(platform.commands.at(-1)?.command).not.toHaveProperty('resolvedImage');
@@ -106,7 +106,7 @@ describe('what an image stands for', () => {
     expect(made.json()).toMatchObject({ resolvedImage });
   });
 
-  it('is not asked for when an earlier version is deployed', async () => {
+  it('is not looked up again when an earlier version is deployed', async () => {
     const { ask, platform } = await openApi();
     await deploy(ask);
     platform.images.resolve = () => Promise.reject(new Error('nobody was to ask'));
@@ -130,7 +130,7 @@ describe('what an image stands for', () => {
     expect(platform.commands).toEqual([]);
   });
 
-  it('may have changed when a request is repeated: what was sent tells that it is the same', async () => {
+  it('may differ when a request is retried, because retries are matched by the request as it was sent', async () => {
     const { post, platform } = await openWithHosts();
     const key = { 'idempotency-key': 'k1' };
     const first = await post('preheat', { image: 'team/app:v1' }, key);

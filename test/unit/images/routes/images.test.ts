@@ -14,7 +14,7 @@ function push(platform: FakePlatform, number: number, tag: string, repository = 
   platform.world.do({ kind: 'image.push', repository, tag, manifest });
 }
 
-/** `team/app` with v1 and v2, and a copy of nginx. */
+/** The mesh has `team/app` with the tags v1 and v2, and a cached nginx image. */
 async function openWithImages() {
   const api = await openApi();
   push(api.platform, 1, 'v1', 'team/app', { layers: [blob(7), blob(8)] });
@@ -24,7 +24,7 @@ async function openWithImages() {
 }
 
 describe('repositories', () => {
-  it('are listed in pages, and by how their names begin', async () => {
+  it('are listed in pages and filtered by prefix', async () => {
     const { ask } = await openWithImages();
     const names = (body: { items: { name: string }[] }) => body.items.map(({ name }) => name);
     const first = (await ask({ url: '/v1/repositories?limit=1' })).json();
@@ -33,7 +33,7 @@ describe('repositories', () => {
     expect(names((await ask({ url: '/v1/repositories?prefix=team/' })).json())).toEqual(['team/app']);
   });
 
-  it('are found by a name with slashes, of the mesh and of other registries', async () => {
+  it('are found by a name with slashes, whether pushed or cached from an upstream', async () => {
     const { ask, platform } = await openWithImages();
     expect((await ask({ url: one })).json()).toMatchObject({ name: 'team/app', origin: 'mesh', tags: 2 });
     const nginx = await ask({ url: '/v1/repositories/docker.io%2flibrary%2fnginx' });
@@ -44,7 +44,7 @@ describe('repositories', () => {
     expect((await ask({ url: '/v1/repositories/team' })).statusCode).toBe(404);
   });
 
-  it('get a description and rules, and lose the rules again', async () => {
+  it('can be given a description and retention rules, and the rules can be removed', async () => {
     const { ask } = await openWithImages();
     const retention = { keepLast: 10, keepTags: ['v*', 'release-*'] };
     const set = await ask({ method: 'PATCH', url: one, payload: { description: 'the shop', retention } });
@@ -55,7 +55,7 @@ describe('repositories', () => {
     expect((await ask({ method: 'PATCH', url: '/v1/repositories/none', payload: {} })).statusCode).toBe(404);
   });
 
-  it('are deleted with their images, those in use only by force', async () => {
+  it('are deleted with their images, which needs force if an image is in use', async () => {
     const { ask, platform } = await openWithImages();
     platform.world.do({ kind: 'app.put', group: 'web', app: 'shop' });
     const spec = { image: 'team/app:v1' };
@@ -86,7 +86,7 @@ describe('images of a repository', () => {
     });
   });
 
-  it('tell in pages which hosts hold their blobs, in the order of the layers', async () => {
+  it('list the holders of their blobs in pages, in layer order', async () => {
     const { ask } = await openWithImages();
     const first = (await ask({ url: `${one}/images/v1/locations?limit=1` })).json();
     expect(first.items).toMatchObject([{ digest: digestOf(7), wantedCopies: 3, holders: [{ hostName: 'h1' }] }]);
@@ -95,7 +95,7 @@ describe('images of a repository', () => {
     expect((await ask({ url: `${one}/images/none/locations` })).statusCode).toBe(404);
   });
 
-  it('a tag is taken away; a digest goes with its tags', async () => {
+  it('are untagged when deleted by tag, and removed with all tags when deleted by digest', async () => {
     const { ask } = await openWithImages();
     expect((await ask({ method: 'DELETE', url: `${one}/images/v1` })).statusCode).toBe(204);
     expect((await ask({ url: `${one}/images/v1` })).statusCode).toBe(404);
@@ -108,8 +108,8 @@ describe('images of a repository', () => {
   });
 });
 
-describe('namespaces, other registries, bounds and usage', () => {
-  it('a namespace gets a quota and loses it', async () => {
+describe('namespaces, upstream registries, bandwidth limits and usage', () => {
+  it('a namespace quota can be set and removed', async () => {
     const { ask } = await openWithImages();
     const put = (name: string, quotaBytes: number | null) =>
       ask({ method: 'PUT', url: `/v1/namespaces/${name}`, payload: { quotaBytes } });
@@ -124,7 +124,7 @@ describe('namespaces, other registries, bounds and usage', () => {
     expect((await ask({ url: '/v1/namespaces' })).json().items).toMatchObject([{ name: 'new' }, { name: 'team' }]);
   });
 
-  it('a password goes in sealed and never comes out', async () => {
+  it('a password is stored encrypted and never returned', async () => {
     const { ask, platform } = await openApi();
     const url = '/v1/upstreams/registry.example:5000';
     const password = 'correct-horse';
@@ -145,7 +145,7 @@ describe('namespaces, other registries, bounds and usage', () => {
     expect((await ask({ method: 'DELETE', url })).statusCode).toBe(404);
   });
 
-  it('bounds are set one by one and lifted', async () => {
+  it('bandwidth limits are set individually and can be removed', async () => {
     const { ask } = await openApi();
     const patch = (payload: object) => ask({ method: 'PATCH', url: '/v1/image-settings', payload });
     await patch({ uploadBytesPerS: 1_000_000, originBytesPerS: 2_000_000 });
@@ -153,7 +153,7 @@ describe('namespaces, other registries, bounds and usage', () => {
     expect((await ask({ url: '/v1/image-settings' })).json()).not.toHaveProperty('originBytesPerS');
   });
 
-  it('usage is told for each host', async () => {
+  it('usage is listed for each host', async () => {
     const { ask, platform } = await openApi();
     const usage = { hostId: hostA, hostName: 'h1', usedBytes: 5, pinnedBytes: 2, quotaBytes: 9, diskFreeBytes: 4 };
     platform.images.allUsage.push(usage);
@@ -161,7 +161,7 @@ describe('namespaces, other registries, bounds and usage', () => {
   });
 });
 
-/** Shows that a bad request is answered with a problem that names the place, and that no command is run. */
+/** An invalid request returns a problem that names the field, and runs no command. */
 describe('bad input', () => {
   const repositories: [string, string][] = [
     ['that leaves the path', '..%2F..%2Fetc'],
@@ -205,37 +205,37 @@ describe('bad input', () => {
     payload,
   });
   const rows: [name: string, request: InjectOptions, status: number, pointer?: string][] = [
-    ['a name longer than any', { url: `/v1/repositories/${'a'.repeat(1_000)}` }, 400],
-    ['more components than any', { url: `/v1/repositories/${'a%2F'.repeat(900)}a` }, 400],
+    ['a name that is far too long', { url: `/v1/repositories/${'a'.repeat(1_000)}` }, 400],
+    ['a name with far too many components', { url: `/v1/repositories/${'a%2F'.repeat(900)}a` }, 400],
     ['a slash that is not escaped', { url: '/v1/repositories/team/app' }, 404],
     ['a prefix with a space', { url: '/v1/repositories?prefix=a%20b' }, 400, '/prefix'],
-    ['a tag that is none', { url: `${one}/images/-x` }, 400, '/reference'],
+    ['an invalid tag', { url: `${one}/images/-x` }, 400, '/reference'],
     ['a tag with a slash', { url: `${one}/images/a%2Fb` }, 400, '/reference'],
     ['a tag too long', { url: `${one}/images/${'t'.repeat(129)}` }, 400, '/reference'],
     ['a digest too short', { url: `${one}/images/sha256:abc` }, 400, '/reference'],
     ['a digest of another kind', { url: `${one}/images/md5:${'0'.repeat(32)}` }, 400, '/reference'],
-    ['force in other words', { method: 'DELETE', url: `${one}?force=yes` }, 400, '/force'],
+    ['an invalid value for force', { method: 'DELETE', url: `${one}?force=yes` }, 400, '/force'],
     ['an unknown query', { method: 'DELETE', url: `${one}/images/v1?now=1` }, 400, '/now'],
     ['a rule that keeps nothing', patch({ retention: { keepLast: 0 } }), 400, '/retention/keepLast'],
-    ['a rule that is not known', patch({ retention: { keepNewest: 1 } }), 400, '/retention/keepNewest'],
-    ['tags that can be none', patch({ retention: { keepTags: ['a b'] } }), 400, '/retention/keepTags/0'],
-    ['rules in words', patch({ retention: 'all' }), 400, '/retention'],
-    ['a quota in words', namespace('team', { quotaBytes: '10g' }), 400, '/quotaBytes'],
-    ['a quota below zero', namespace('team', { quotaBytes: -1 }), 400, '/quotaBytes'],
+    ['an unknown rule', patch({ retention: { keepNewest: 1 } }), 400, '/retention/keepNewest'],
+    ['an invalid tag pattern', patch({ retention: { keepTags: ['a b'] } }), 400, '/retention/keepTags/0'],
+    ['rules given as a string', patch({ retention: 'all' }), 400, '/retention'],
+    ['a quota given as a string', namespace('team', { quotaBytes: '10g' }), 400, '/quotaBytes'],
+    ['a negative quota', namespace('team', { quotaBytes: -1 }), 400, '/quotaBytes'],
     ['no quota at all', namespace('team', {}), 400, '/quotaBytes'],
     ['a namespace with a slash', namespace('team%2Fapp', { quotaBytes: 1 }), 400, '/namespace'],
     ['a registry with a path', upstream({}, 'ghcr.io%2Fx'), 400, '/host'],
     ['a registry with a login in its name', upstream({}, 'a%40ghcr.io'), 400, '/host'],
-    ['a registry that image names would not take for one', upstream({}, 'team'), 400, '/host'],
+    ['a registry host without a dot or port', upstream({}, 'team'), 400, '/host'],
     ['an address with a path', upstream({ url: 'http://10.0.0.5/x' }), 400, '/url'],
     ['an address with a login', upstream({ url: 'http://a:b@10.0.0.5' }), 400, '/url'],
-    ['an address that is no web address', upstream({ url: 'file:///etc' }), 400, '/url'],
+    ['an address that is not HTTP', upstream({ url: 'file:///etc' }), 400, '/url'],
     ['an empty password', upstream({ username: 'a', password: '' }), 400, '/password'],
     ['a password alone', upstream({ password: 'x' }), 400, '/username'],
     ['a user alone', upstream({ username: 'a' }), 400, '/password'],
-    ['a sealed password', upstream({ sealedPassword: 'AAAA' }), 400, '/sealedPassword'],
-    ['a bound of nothing', settings({ uploadBytesPerS: 0 }), 400, '/uploadBytesPerS'],
-    ['a bound that is not known', settings({ upload: 1_000_000 }), 400, '/upload'],
+    ['an already encrypted password', upstream({ sealedPassword: 'AAAA' }), 400, '/sealedPassword'],
+    ['a limit of zero', settings({ uploadBytesPerS: 0 }), 400, '/uploadBytesPerS'],
+    ['an unknown limit', settings({ upload: 1_000_000 }), 400, '/upload'],
   ];
   it.each(rows)('%s', async (_name, request, status, pointer) => {
     const { ask, platform } = await openWithImages();
@@ -248,7 +248,7 @@ describe('bad input', () => {
     expect([...platform.world.records]).toEqual(before);
   });
 
-  it('a password that is refused is not repeated', async () => {
+  it('a rejected password is not echoed in the error', async () => {
     const { ask } = await openApi();
     const answer = await ask(upstream({ username: 'a', password: 'hunter2'.repeat(1_000) }));
     expect(answer.statusCode).toBe(400);

@@ -30,7 +30,7 @@ describe('transfers', () => {
     expect(next).toEqual({ items: [transferOf(2)] });
   });
 
-  it('are sent now and when they have changed, and nobody asks when nobody watches', async () => {
+  it('are streamed on connect and on change, and hosts are not polled without a watcher', async () => {
     const { app, ask, platform } = await openApi();
     const { allTransfers } = platform.images;
     for (let number = 1; number <= 201; number++) allTransfers.push(transferOf(number));
@@ -54,7 +54,7 @@ describe('transfers', () => {
 describe('the feed', () => {
   const watcher = () => ({ next: vi.fn(), end: vi.fn() });
 
-  it('asks once a second for all who watch, and stops with the last', async () => {
+  it('polls once a second for all watchers, and stops when the last one leaves', async () => {
     vi.useFakeTimers();
     const platform = new FakePlatform();
     const { images } = platform;
@@ -73,7 +73,7 @@ describe('the feed', () => {
     expect(images.timesAskedForTransfers).toBe(4);
   });
 
-  it('waits for a slow answer before it asks again', async () => {
+  it('waits for a slow response before it polls again', async () => {
     vi.useFakeTimers();
     const platform = new FakePlatform();
     let asked = 0;
@@ -97,7 +97,7 @@ describe('the feed', () => {
     expect(asked).toBe(2);
   });
 
-  it('ends for all when the question fails', async () => {
+  it('ends all streams when a poll fails', async () => {
     vi.useFakeTimers();
     const platform = new FakePlatform();
     platform.images.transfers = () => Promise.reject(new Error('gone'));
