@@ -57,7 +57,7 @@ export class ImageCatalog {
   }
 
   /** Returns the tag values that lost a conflict when a partition healed, for as long as the catalog's history keeps them. */
-  lostTags(): readonly TagRecord[] {
+  conflictingTags(): readonly TagRecord[] {
     return this.#catalog.list(historyOf(tagRecords.prefix())).map(({ value }) => value);
   }
 
@@ -87,12 +87,12 @@ export class ImageCatalog {
   }
 
   /** Returns the blobs that any manifest references, including manifests cached from upstream registries. */
-  namedBlobs(): ReadonlySet<Digest> {
+  referencedBlobs(): ReadonlySet<Digest> {
     return new Set(this.allManifests().flatMap((manifest) => blobsOf(manifest).map(({ digest }) => digest)));
   }
 
   /** Returns the blobs of all pushed images, with their sizes. The mesh must replicate these, because no upstream has them. */
-  ownBlobs(): ReadonlyMap<Digest, number> {
+  pushedBlobs(): ReadonlyMap<Digest, number> {
     const own = this.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
     return new Map(own.flatMap(blobsOf).map(({ digest, sizeBytes }) => [digest, sizeBytes]));
   }

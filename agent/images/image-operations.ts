@@ -10,17 +10,17 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
+import { evaluateImageOperation } from './core/evaluate-image-operation.ts';
 import { runningImageOperations } from './core/image-operations.ts';
-import { judgeImageOperation } from './core/task-progress.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { imageSettingsRecord } from './records.ts';
 
 /** Host reports trigger an evaluation. This periodic one catches hosts that have stopped reporting. */
 const SWEEP_MS = 5_000;
-const SOON_MS = 50;
+const DEBOUNCE_MS = 50;
 const RETRY_MS = 1_000;
 
-export interface ImageOperationsParts {
+export interface ImageOperationsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly steward: Pick<Steward, 'change'>;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -33,16 +33,16 @@ export interface ImageOperationsParts {
 
 /** Finishes image operations while this member is their steward. All state is in the catalog and host records, so any successor can continue. */
 export class ImageOperations {
-  readonly #parts: ImageOperationsParts;
+  readonly #deps: ImageOperationsDeps;
   readonly #rounds: ReconcileLoop;
 
-  constructor(parts: ImageOperationsParts) {
-    this.#parts = parts;
+  constructor(deps: ImageOperationsDeps) {
+    this.#deps = deps;
     this.#rounds = new ReconcileLoop({
-      ...{ clock: parts.clock, log: parts.log, what: 'evaluating image operations' },
-      ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
+      ...{ clock: deps.clock, log: deps.log, what: 'evaluating image operations' },
+      ...{ soonMs: DEBOUNCE_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {
-        for (const operation of this.#own()) await this.#judge(operation);
+        for (const operation of this.#stewardedOperations()) await this.#evaluate(operation);
       },
     });
   }
@@ -60,25 +60,25 @@ export class ImageOperations {
     this.#rounds.wake();
   }
 
-  #own(): readonly ImageOperationRecord[] {
-    const { catalog, peers, isReady } = this.#parts;
+  #stewardedOperations(): readonly ImageOperationRecord[] {
+    const { catalog, peers, isReady } = this.#deps;
     if (!isReady() || stewardOf(imageSettingsRecord.key(), peers.alive()) !== peers.hostId) return [];
     return runningImageOperations(catalog);
   }
 
-  async #judge({ id }: ImageOperationRecord): Promise<void> {
-    const { catalog, steward, view, clock, events } = this.#parts;
+  async #evaluate({ id }: ImageOperationRecord): Promise<void> {
+    const { catalog, steward, view, clock, events } = this.#deps;
     let ended: ImageOperationRecord | undefined;
     await steward.change(imageSettingsRecord.key(), () => {
       ended = undefined;
       const current = catalog.get(operationRecords.key(id))?.value;
       if (current === undefined || !isImageOperation(current) || current.state !== 'running') return [];
-      const judgement = judgeImageOperation(current, {
+      const evaluation = evaluateImageOperation(current, {
         hostOf: (hostId: HostId) => view.host(hostId),
         nowMs: clock.nowMs(),
       });
-      if (judgement.state === 'running') return [];
-      ended = judgement.record;
+      if (evaluation.state === 'running') return [];
+      ended = evaluation.record;
       return [{ key: operationRecords.key(id), value: ended }];
     });
     if (ended === undefined) return;

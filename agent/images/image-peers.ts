@@ -5,7 +5,7 @@ import type { Clock } from '../lib/clock.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import type { PieceSource } from './blobs.ts';
 import { holdersOf, rendezvousKey } from './core/holders.ts';
-import { RecentAnswers } from './recent-answers.ts';
+import { MemoCache } from './memo-cache.ts';
 
 /** The number of replicas of each pushed blob, if the mesh has that many hosts. */
 export const COPIES = 3;
@@ -16,11 +16,11 @@ const AWAY_MS = 60_000;
 /** Each blob has a tracker and a successor. Both receive the same announcements. */
 const TRACKERS = 2;
 /** The size of one generation of the placement caches. With more than twice as many blobs, some placements are recomputed. */
-const KNOWN_MAX = 50_000;
+const CACHED_MAX = 50_000;
 /** How long the list of eligible holders is cached. Holders are looked up thousands of times in a row. */
-const LOOK_MS = 500;
+const ELIGIBLE_CACHE_MS = 500;
 
-export interface ImagePeersParts {
+export interface ImagePeersDeps {
   readonly hostId: HostId;
   readonly view: Pick<MeshView, 'aliveIds' | 'memberIds' | 'isEvicted' | 'host' | 'recordOf' | 'addressesOf'>;
   readonly clock: Clock;
@@ -29,23 +29,23 @@ export interface ImagePeersParts {
 /** Maps each blob to its trackers and holders, based on this member's view of the mesh. */
 export class ImagePeers {
   readonly hostId: HostId;
-  readonly #parts: ImagePeersParts;
-  readonly #holders: RecentAnswers<Digest, readonly HostId[]>;
+  readonly #deps: ImagePeersDeps;
+  readonly #holders: MemoCache<Digest, readonly HostId[]>;
   #holdersFor = '';
   #members: readonly { readonly hostId: HostId; readonly zone: string }[] = [];
   #membersAtMs = Number.NEGATIVE_INFINITY;
-  readonly #trackers: RecentAnswers<Digest, readonly HostId[]>;
+  readonly #trackers: MemoCache<Digest, readonly HostId[]>;
   #trackersFor: readonly HostId[] = [];
 
-  constructor(parts: ImagePeersParts) {
-    this.#parts = parts;
-    this.hostId = parts.hostId;
-    this.#holders = new RecentAnswers(() => parts.clock.monotonicMs(), KNOWN_MAX);
-    this.#trackers = new RecentAnswers(() => parts.clock.monotonicMs(), KNOWN_MAX);
+  constructor(deps: ImagePeersDeps) {
+    this.#deps = deps;
+    this.hostId = deps.hostId;
+    this.#holders = new MemoCache(() => deps.clock.monotonicMs(), CACHED_MAX);
+    this.#trackers = new MemoCache(() => deps.clock.monotonicMs(), CACHED_MAX);
   }
 
   alive(): readonly HostId[] {
-    return this.#parts.view.aliveIds();
+    return this.#deps.view.aliveIds();
   }
 
   isAlive(hostId: HostId): boolean {
@@ -53,11 +53,11 @@ export class ImagePeers {
   }
 
   nameOf(hostId: HostId): string {
-    return this.#parts.view.host(hostId)?.name ?? hostId;
+    return this.#deps.view.host(hostId)?.name ?? hostId;
   }
 
   zoneOf(hostId: HostId): string {
-    return this.#parts.view.host(hostId)?.labels.zone ?? '';
+    return this.#deps.view.host(hostId)?.labels.zone ?? '';
   }
 
   /** Returns the tracker (steward) of a blob and then its successor. Returns this host if no live member is known. */
@@ -68,7 +68,7 @@ export class ImagePeers {
       this.#trackersFor = alive;
       this.#trackers.clear();
     }
-    return this.#trackers.of(digest, () => {
+    return this.#trackers.get(digest, () => {
       const ranked = rank(rendezvousKey(digest), alive, TRACKERS);
       return ranked.length === 0 ? [this.hostId] : ranked;
     });
@@ -83,31 +83,31 @@ export class ImagePeers {
   /** Returns the `count` highest-ranked live members for a blob, apart from `except`. Draining hosts are used only if there are too few others. */
   nextFor(digest: Digest, except: readonly HostId[], count: number): readonly HostId[] {
     const others = this.alive().filter((hostId) => !except.includes(hostId));
-    const staying = others.filter((hostId) => !this.isLeaving(hostId));
+    const staying = others.filter((hostId) => !this.isDraining(hostId));
     return rank(rendezvousKey(digest), staying.length < count ? others : staying, count);
   }
 
   /** Whether a host is a member or an evicted member. It may be dead. */
   wasAdmitted(hostId: HostId): boolean {
-    const { view } = this.#parts;
+    const { view } = this.#deps;
     return view.memberIds().includes(hostId) || view.isEvicted(hostId);
   }
 
   /** Returns the hosts that should store the replicas of a pushed blob. */
   holdersOf(digest: Digest): readonly HostId[] {
-    const members = this.#dependable();
-    return this.#holders.of(digest, () => holdersOf(digest, members, COPIES));
+    const members = this.#eligibleHolders();
+    return this.#holders.get(digest, () => holdersOf(digest, members, COPIES));
   }
 
   /** Whether a host is being drained or has been drained. */
-  isLeaving(hostId: HostId): boolean {
-    const host = this.#parts.view.host(hostId);
+  isDraining(hostId: HostId): boolean {
+    const host = this.#deps.view.host(hostId);
     return host?.drainedBy !== undefined || host?.drainedAt !== undefined;
   }
 
   /** Returns the address of a member's piece server, or undefined until its host record has the port. */
   sourceOf(hostId: HostId): PieceSource | undefined {
-    const { view } = this.#parts;
+    const { view } = this.#deps;
     const port = view.recordOf(hostId)?.blobs?.port;
     if (port === undefined) return undefined;
     const addresses = view.addressesOf(hostId).flatMap((address) => address.split('/')[2] ?? []);
@@ -115,20 +115,20 @@ export class ImagePeers {
   }
 
   /** Returns the members that can hold replicas, with their zones: those that are up or went down only recently. */
-  #dependable(): readonly { readonly hostId: HostId; readonly zone: string }[] {
-    const { view, clock } = this.#parts;
-    if (clock.monotonicMs() - this.#membersAtMs < LOOK_MS) return this.#members;
+  #eligibleHolders(): readonly { readonly hostId: HostId; readonly zone: string }[] {
+    const { view, clock } = this.#deps;
+    if (clock.monotonicMs() - this.#membersAtMs < ELIGIBLE_CACHE_MS) return this.#members;
     this.#membersAtMs = clock.monotonicMs();
-    const isDependable = (hostId: HostId): boolean => {
+    const isEligible = (hostId: HostId): boolean => {
       const host = view.host(hostId);
       if (host === undefined) return false;
       if (host.status === 'alive' || host.status === 'suspect') return true;
       return host.status === 'dead' && host.incarnation > 0 && clock.nowMs() - host.sinceMs < AWAY_MS;
     };
-    const dependable = view.memberIds().filter(isDependable);
+    const eligible = view.memberIds().filter(isEligible);
     // Draining hosts get no replicas unless there are no other hosts.
-    const staying = dependable.filter((hostId) => !this.isLeaving(hostId));
-    const members = (staying.length === 0 ? dependable : staying).map((hostId) => ({
+    const staying = eligible.filter((hostId) => !this.isDraining(hostId));
+    const members = (staying.length === 0 ? eligible : staying).map((hostId) => ({
       hostId,
       zone: this.zoneOf(hostId),
     }));

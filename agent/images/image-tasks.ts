@@ -10,12 +10,12 @@ import type { Clock } from '../lib/clock.ts';
 import type { Blobs } from './blobs.ts';
 import { runningImageOperations } from './core/image-operations.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { Garbage } from './replication/garbage.ts';
+import type { GarbageCollector } from './replication/garbage-collector.ts';
 import type { Replication } from './replication/replication.ts';
-import type { ReportedUsage } from './replication/reported-usage.ts';
+import type { UsageReporter } from './replication/usage-reporter.ts';
 
 /** The minimum interval between progress reports. Each report is gossiped to the whole mesh. */
-const TELL_EVERY_MS = 500;
+const REPORT_EVERY_MS = 500;
 const DETAIL_MAX = 1_024;
 
 /** Pulls an image into this host's Docker engine. */
@@ -25,14 +25,14 @@ type PullImage = (
   signal: AbortSignal,
 ) => Promise<void>;
 
-export interface ImageTasksParts {
+export interface ImageTasksDeps {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'list'>;
   readonly blobs: Pick<Blobs, 'list' | 'verify'>;
-  readonly garbage: Pick<Garbage, 'collect'>;
+  readonly collector: Pick<GarbageCollector, 'collect'>;
   readonly replication: Pick<Replication, 'locate'>;
-  readonly images: Pick<ImageCatalog, 'namedBlobs'>;
-  readonly usage: Pick<ReportedUsage, 'look'>;
+  readonly images: Pick<ImageCatalog, 'referencedBlobs'>;
+  readonly usage: Pick<UsageReporter, 'sample'>;
   readonly pull: PullImage;
   readonly clock: Clock;
   /** Called when the host record must be published again. */
@@ -49,13 +49,13 @@ interface Running {
  * restart, the agent starts its tasks from the beginning, which is safe because they are idempotent.
  */
 export class ImageTasks {
-  readonly #parts: ImageTasksParts;
+  readonly #deps: ImageTasksDeps;
   readonly #running = new Map<OperationId, Running>();
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #reportedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
-  constructor(parts: ImageTasksParts) {
-    this.#parts = parts;
+  constructor(deps: ImageTasksDeps) {
+    this.#deps = deps;
   }
 
   stop(): void {
@@ -73,20 +73,20 @@ export class ImageTasks {
   /** Starts and cancels tasks to match the running operations in the catalog. */
   wake(): void {
     if (this.#isStopped) return;
-    const wanted = new Map(this.#asked().map((operation) => [operation.id, operation]));
+    const wanted = new Map(this.#requested().map((operation) => [operation.id, operation]));
     for (const [id, { cancel }] of this.#running) {
       if (wanted.has(id)) continue;
       cancel.abort(new ShoalError('cancelled', msg('images.operation-ended')));
       this.#running.delete(id);
-      this.#parts.changed();
+      this.#deps.changed();
     }
     for (const operation of wanted.values()) {
       if (!this.#running.has(operation.id) && this.#running.size < limits.tasksPerHost) this.#begin(operation);
     }
   }
 
-  #asked(): readonly ImageOperationRecord[] {
-    const { catalog, hostId } = this.#parts;
+  #requested(): readonly ImageOperationRecord[] {
+    const { catalog, hostId } = this.#deps;
     return runningImageOperations(catalog).filter(({ hosts }) => hosts.includes(hostId));
   }
 
@@ -101,9 +101,9 @@ export class ImageTasks {
     };
     const running: Running = { task, cancel: new AbortController() };
     this.#running.set(operation.id, running);
-    this.#parts.changed();
+    this.#deps.changed();
     // Sample the disk usage first, so that the record that reports the end of the task also has the new usage.
-    const performed = this.#perform(operation, running).finally(() => this.#parts.usage.look({ isAwaited: true }));
+    const performed = this.#perform(operation, running).finally(() => this.#deps.usage.sample({ force: true }));
     performed.then(
       (findings) => this.#end(running, 'done', findings),
       (error: unknown) => {
@@ -115,27 +115,27 @@ export class ImageTasks {
 
   /** Runs a task. Resolves with its findings, or undefined if there is nothing to report. */
   async #perform(operation: ImageOperationRecord, running: Running): Promise<Message | undefined> {
-    const { garbage, pull } = this.#parts;
+    const { collector, pull } = this.#deps;
     const { signal } = running.cancel;
     switch (operation.kind) {
       case 'preheat': {
         if (operation.image === undefined)
           throw new ShoalError('invalid-request', msg('images.operation-without-image'));
-        await pull(operation.image, (progress) => this.#noteAhead(running, progress), signal);
+        await pull(operation.image, (progress) => this.#reportIfAhead(running, progress), signal);
         return undefined;
       }
       case 'verify':
         return this.#verify(running, signal);
       case 'collect': {
-        const { freedBytes, blobs } = await garbage.collect(operation.graceMs);
-        this.#note(running, { bytes: freedBytes, totalBytes: freedBytes, peers: 0 });
+        const { freedBytes, blobs } = await collector.collect(operation.graceMs);
+        this.#report(running, { bytes: freedBytes, totalBytes: freedBytes, peers: 0 });
         return blobs === 0 ? undefined : msg('images.blobs-removed', { count: blobs });
       }
     }
   }
 
   async #verify(running: Running, signal: AbortSignal): Promise<Message> {
-    const { blobs, replication, images, hostId } = this.#parts;
+    const { blobs, replication, images, hostId } = this.#deps;
     const stored = (await blobs.list()).filter(({ isComplete }) => isComplete);
     const totalBytes = stored.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const damaged: Digest[] = [];
@@ -144,35 +144,35 @@ export class ImageTasks {
       signal.throwIfAborted();
       if ((await blobs.verify(digest, signal)) === 'damaged') damaged.push(digest);
       bytes += sizeBytes;
-      this.#note(running, { bytes, totalBytes, peers: 0 });
+      this.#report(running, { bytes, totalBytes, peers: 0 });
     }
     if (damaged.length === 0) return msg('images.blobs-intact', { count: stored.length });
     const located = await replication.locate(damaged);
-    const named = images.namedBlobs();
+    const referenced = images.referencedBlobs();
     const isElsewhere = (digest: Digest): boolean =>
       (located.get(digest)?.holders ?? []).some((holder) => holder.hostId !== hostId);
-    const lost = damaged.filter((digest) => named.has(digest) && !isElsewhere(digest));
+    const lost = damaged.filter((digest) => referenced.has(digest) && !isElsewhere(digest));
     if (lost.length > 0) throw new ShoalError('blob-unknown', msg('images.blobs-lost', { digests: lost.join(' ') }));
     return msg('images.blobs-corrupt', { count: damaged.length, total: stored.length, digests: damaged.join(' ') });
   }
 
   /** Keeps progress from going backwards. It comes from the swarm while layers download, and then from Docker, which lags behind. */
-  #noteAhead(running: Running, progress: Pick<HostTask, 'bytes' | 'totalBytes' | 'peers'>): void {
+  #reportIfAhead(running: Running, progress: Pick<HostTask, 'bytes' | 'totalBytes' | 'peers'>): void {
     const { bytes, totalBytes } = running.task;
-    if (progress.bytes >= bytes || progress.totalBytes > totalBytes) this.#note(running, progress);
+    if (progress.bytes >= bytes || progress.totalBytes > totalBytes) this.#report(running, progress);
   }
 
-  #note(running: Running, progress: Pick<HostTask, 'bytes' | 'totalBytes' | 'peers'>): void {
+  #report(running: Running, progress: Pick<HostTask, 'bytes' | 'totalBytes' | 'peers'>): void {
     running.task = { ...running.task, ...progress };
-    const nowMs = this.#parts.clock.monotonicMs();
-    if (nowMs - this.#toldMs < TELL_EVERY_MS) return;
-    this.#toldMs = nowMs;
-    this.#parts.changed();
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (nowMs - this.#reportedMs < REPORT_EVERY_MS) return;
+    this.#reportedMs = nowMs;
+    this.#deps.changed();
   }
 
   #end(running: Running, state: HostTask['state'], message: Message | undefined): void {
     const detail = message === undefined ? {} : toDetail(message, DETAIL_MAX);
     running.task = { ...running.task, state, peers: 0, ...detail };
-    if (!this.#isStopped) this.#parts.changed();
+    if (!this.#isStopped) this.#deps.changed();
   }
 }

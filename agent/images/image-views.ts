@@ -23,20 +23,20 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
 import type { ImagePlatform } from './api.ts';
-import type { ImageCalls } from './calls.ts';
 import { countedIn } from './core/quotas.ts';
-import { blobsOf, reachedFrom, sizeOfDifferent } from './core/sizes.ts';
+import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
+import type { ImageCalls } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { COPIES, type ImagePeers } from './image-peers.ts';
+import type { ImageResolver } from './image-resolver.ts';
 import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
 import type { Replication } from './replication/replication.ts';
-import type { ImageResolver } from './resolver.ts';
 
 const TRANSFERS_CALL_MS = 1_500;
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
-const ASKED_AT_ONCE = 32;
+const PARALLEL_CALLS = 32;
 
-export interface ImageViewsParts {
+export interface ImageViewsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly images: ImageCatalog;
   readonly replication: Pick<Replication, 'locate'>;
@@ -50,14 +50,14 @@ export interface ImageViewsParts {
 
 /** Builds the API's view of images on each read, from the catalog, the host records and calls to trackers and hosts. */
 export class ImageViews implements ImagePlatform {
-  readonly #parts: ImageViewsParts;
+  readonly #deps: ImageViewsDeps;
 
-  constructor(parts: ImageViewsParts) {
-    this.#parts = parts;
+  constructor(deps: ImageViewsDeps) {
+    this.#deps = deps;
   }
 
   repositories(): readonly Repository[] {
-    const { catalog, images } = this.#parts;
+    const { catalog, images } = this.#deps;
     const named = catalog.list<{ name: string }>(repositoryRecords.prefix()).map(({ value }) => value.name);
     const names = [...new Set([...images.repositories(), ...named])].sort(compareText);
     const tags = Map.groupBy(images.allTags(), ({ repository }) => repository);
@@ -66,14 +66,14 @@ export class ImageViews implements ImagePlatform {
   }
 
   repository(name: string): Repository | undefined {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     const manifests = images.manifests(name);
     if (manifests.length === 0 && images.settingsOf(name) === undefined) return undefined;
     return this.#repository(name, images.tags(name).length, manifests);
   }
 
   images(repository: string): readonly Image[] {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     const tags = Map.groupBy(images.tags(repository), ({ digest }) => digest);
     const manifests = images.manifests(repository);
     const listed = new Set(manifests.flatMap((manifest) => manifest.manifests.map(({ digest }) => digest)));
@@ -84,7 +84,7 @@ export class ImageViews implements ImagePlatform {
   }
 
   image(repository: string, reference: string): ImageDetail | undefined {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     const record = isDigest(reference) ? undefined : images.tag(repository, reference);
     const digest = isDigest(reference) ? reference : record?.digest;
     const manifest = digest === undefined ? undefined : images.manifest(repository, digest);
@@ -93,7 +93,7 @@ export class ImageViews implements ImagePlatform {
     return {
       ...this.#image(manifest, tags),
       manifest,
-      children: this.#family(manifest).slice(1),
+      children: this.#withDescendants(manifest).slice(1),
       history: record === undefined ? [] : this.#historyOf(record),
     };
   }
@@ -101,8 +101,8 @@ export class ImageViews implements ImagePlatform {
   /** Returns the earlier values of a tag, newest first, including those that lost a conflict when a partition healed. */
   #historyOf({ repository, tag, history, ...now }: TagRecord): TagRecord['history'] {
     const known = new Set([now, ...history].map(({ digest }) => digest));
-    const lost = this.#parts.images
-      .lostTags()
+    const lost = this.#deps.images
+      .conflictingTags()
       .filter((one) => one.repository === repository && one.tag === tag && !known.has(one.digest))
       .map(({ digest, pushedAt, pushedBy }) => ({ digest, pushedAt, pushedBy }));
     if (lost.length === 0) return history;
@@ -110,12 +110,12 @@ export class ImageViews implements ImagePlatform {
   }
 
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {
-    const { images, replication, peers } = this.#parts;
+    const { images, replication, peers } = this.#deps;
     const manifest = images.manifest(repository, digest);
     if (manifest === undefined)
       throw new ShoalError('not-found', msg('images.manifest-not-found', { repository, digest }));
     const blobs = new Map(
-      this.#family(manifest)
+      this.#withDescendants(manifest)
         .flatMap(descriptorsOf)
         .map((blob) => [blob.digest, blob]),
     );
@@ -133,18 +133,18 @@ export class ImageViews implements ImagePlatform {
   }
 
   async transfers(): Promise<readonly Transfer[]> {
-    const { peers } = this.#parts;
+    const { peers } = this.#deps;
     const hosts = [...peers.alive()];
     const found: Transfer[] = [];
     while (hosts.length > 0) {
-      const answers = await Promise.all(hosts.splice(0, ASKED_AT_ONCE).map((hostId) => this.#transfersOf(hostId)));
-      found.push(...answers.flat());
+      const responses = await Promise.all(hosts.splice(0, PARALLEL_CALLS).map((hostId) => this.#transfersOf(hostId)));
+      found.push(...responses.flat());
     }
     return found.sort((a, b) => compareText(a.hostName, b.hostName) || compareText(a.digest, b.digest));
   }
 
   usage(): readonly HostImageUsage[] {
-    return this.#parts.view.hosts().flatMap(({ hostId, name, record }) => {
+    return this.#deps.view.hosts().flatMap(({ hostId, name, record }) => {
       if (record?.blobs === undefined) return [];
       const { port: _port, ...usage } = record.blobs;
       return [{ hostId, hostName: name, ...usage }];
@@ -152,7 +152,7 @@ export class ImageViews implements ImagePlatform {
   }
 
   namespaces(): readonly Namespace[] {
-    const { catalog, images } = this.#parts;
+    const { catalog, images } = this.#deps;
     const own = images.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
     const byName = Map.groupBy(own, ({ repository }) => namespaceOf(repository));
     const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
@@ -163,33 +163,33 @@ export class ImageViews implements ImagePlatform {
       return {
         name,
         ...(quotaBytes === undefined ? {} : { quotaBytes }),
-        usedBytes: sizeOfDifferent(countedIn(name, manifests).flatMap(blobsOf)),
+        usedBytes: uniqueSizeBytes(countedIn(name, manifests).flatMap(blobsOf)),
         repositories: new Set(manifests.map(({ repository }) => repository)).size,
       };
     });
   }
 
   upstreams(): readonly Upstream[] {
-    return this.#parts.catalog.list(upstreamRecords.prefix()).map(({ value }) => {
+    return this.#deps.catalog.list(upstreamRecords.prefix()).map(({ value }) => {
       const { sealedPassword, ...shown } = value;
       return { ...shown, hasLogin: sealedPassword !== undefined };
     });
   }
 
   settings(): ImageSettings {
-    return this.#parts.catalog.get(imageSettingsRecord.key())?.value ?? {};
+    return this.#deps.catalog.get(imageSettingsRecord.key())?.value ?? {};
   }
 
   resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {
-    return this.#parts.resolver.resolve(image, signal);
+    return this.#deps.resolver.resolve(image, signal);
   }
 
   encrypt(password: string, host: string): string {
-    return this.#parts.cipher.encrypt(password, host);
+    return this.#deps.cipher.encrypt(password, host);
   }
 
   async #transfersOf(hostId: Transfer['hostId']): Promise<Transfer[]> {
-    const { calls, peers, log } = this.#parts;
+    const { calls, peers, log } = this.#deps;
     try {
       const { transfers } = await calls.call(hostId, 'images.transfers', {}, { timeoutMs: TRANSFERS_CALL_MS });
       const hostName = peers.nameOf(hostId);
@@ -207,7 +207,7 @@ export class ImageViews implements ImagePlatform {
   }
 
   #repository(name: string, tags: number, manifests: readonly ManifestRecord[]): Repository {
-    const settings = this.#parts.images.settingsOf(name);
+    const settings = this.#deps.images.settingsOf(name);
     const pushedAt = manifests
       .map((manifest) => manifest.pushedAt)
       .sort(compareText)
@@ -219,26 +219,26 @@ export class ImageViews implements ImagePlatform {
       ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
       tags,
       manifests: manifests.length,
-      sizeBytes: sizeOfDifferent(manifests.flatMap(blobsOf)),
+      sizeBytes: uniqueSizeBytes(manifests.flatMap(blobsOf)),
       ...(pushedAt === undefined ? {} : { pushedAt }),
     };
   }
 
   /** The push time is that of the image's newest tag, if it has one. The manifest itself may be older. */
   #image(manifest: ManifestRecord, tags: readonly TagRecord[]): Image {
-    const { peers } = this.#parts;
+    const { peers } = this.#deps;
     const { repository, digest, mediaType, revision } = manifest;
     const pushes = upstreamOf(repository) === undefined ? tags.toSorted(byPushedAt) : [];
     const { pushedAt, pushedBy, pushedTo } = pushes.at(-1) ?? manifest;
-    const family = this.#family(manifest);
-    const revisionOfChild = family.find((member) => member.revision !== undefined)?.revision;
+    const manifests = this.#withDescendants(manifest);
+    const revisionOfChild = manifests.find((member) => member.revision !== undefined)?.revision;
     const shownRevision = revision ?? revisionOfChild;
     return {
       repository,
       tags: tags.map(({ tag }) => tag),
       digest,
       mediaType,
-      sizeBytes: sizeOfDifferent(family.flatMap(blobsOf)),
+      sizeBytes: uniqueSizeBytes(manifests.flatMap(blobsOf)),
       platforms: manifest.manifests.flatMap(({ platform }) => platform ?? []),
       layers: manifest.layers.length,
       ...(shownRevision === undefined ? {} : { revision: shownRevision }),
@@ -249,8 +249,8 @@ export class ImageViews implements ImagePlatform {
   }
 
   /** Returns a manifest followed by all its descendants that the catalog has. */
-  #family(manifest: ManifestRecord): readonly ManifestRecord[] {
-    return reachedFrom(manifest, (digest) => this.#parts.images.manifest(manifest.repository, digest));
+  #withDescendants(manifest: ManifestRecord): readonly ManifestRecord[] {
+    return reachedFrom(manifest, (digest) => this.#deps.images.manifest(manifest.repository, digest));
   }
 }
 

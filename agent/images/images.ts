@@ -24,34 +24,34 @@ import type { Transport } from '../mesh/transport.ts';
 import type { HostImages } from '../runtime/options.ts';
 import type { ImagePlatform } from './api.ts';
 import type { Blobs } from './blobs.ts';
-import { ImageCalls } from './calls.ts';
 import { neededOnHosts } from './core/image-use.ts';
+import { ImageCalls } from './image-calls.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { ImageOperations } from './image-operations.ts';
 import { ImagePeers } from './image-peers.ts';
+import { ImageResolver } from './image-resolver.ts';
 import { ImageTasks } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
 import { imageSettingsRecord, manifestRecords } from './records.ts';
-import { Garbage } from './replication/garbage.ts';
-import { Holdings } from './replication/holdings.ts';
-import { Keeper } from './replication/keeper.ts';
+import { GarbageCollector } from './replication/garbage-collector.ts';
+import { LocalBlobIndex } from './replication/local-blob-index.ts';
+import { ReplicaReconciler } from './replication/replica-reconciler.ts';
 import { Replication } from './replication/replication.ts';
-import { ReportedUsage } from './replication/reported-usage.ts';
-import { ImageResolver } from './resolver.ts';
-import { Origins } from './swarm/origins.ts';
+import { UsageReporter } from './replication/usage-reporter.ts';
 import { Prefetch } from './swarm/prefetch.ts';
 import { Swarm } from './swarm/swarm.ts';
-import { Tracking } from './swarm/tracking.ts';
+import { TrackerService } from './swarm/tracker-service.ts';
+import { UpstreamConfigs } from './swarm/upstream-configs.ts';
 import { UpstreamImages } from './upstream-images.ts';
 
 /** How often the disk usage of the blob store is sampled. */
 const USAGE_EVERY_MS = 5_000;
 /** This host announces its full list of blobs every 18 samples (90 s). */
-const LOOKS_PER_REPEAT = 18;
+const SAMPLES_PER_ANNOUNCEMENT = 18;
 
-export interface ImagesParts {
+export interface ImagesDeps {
   readonly identity: Identity;
   readonly blobs: Blobs;
   readonly transport: Transport;
@@ -82,45 +82,50 @@ export interface ImagesParts {
 export class Images implements HostImages {
   readonly registry: MeshRegistry;
   readonly platform: ImagePlatform;
-  readonly #parts: ImagesParts;
-  readonly #holdings: Holdings;
+  readonly #deps: ImagesDeps;
+  readonly #localIndex: LocalBlobIndex;
   readonly #swarm: Swarm;
-  readonly #tracking: Tracking;
-  readonly #keeper: Keeper;
-  readonly #garbage: Garbage;
+  readonly #trackerService: TrackerService;
+  readonly #replicas: ReplicaReconciler;
+  readonly #collector: GarbageCollector;
   readonly #tasks: ImageTasks;
   readonly #operations: ImageOperations;
   readonly #progress: LayerProgress;
   readonly #prefetch: Prefetch;
   readonly #incarnations = new Map<HostId, number>();
-  readonly #usage: ReportedUsage;
+  readonly #usage: UsageReporter;
   /** Set when trackers may have stale entries for this host. At startup they may still have those of its previous run. */
-  #isRepeatDue = true;
-  #looks = 0;
-  #stopLooking = () => {};
+  #isAnnouncementDue = true;
+  #samples = 0;
+  #stopSampling = () => {};
   #stopListening = () => {};
 
-  constructor(parts: ImagesParts) {
-    this.#usage = new ReportedUsage(parts);
-    const { transport, catalog, view, clock, identity, cipher } = parts;
-    this.#parts = parts;
-    const log = parts.log.child({ part: 'images' });
+  constructor(deps: ImagesDeps) {
+    this.#usage = new UsageReporter(deps);
+    const { transport, catalog, view, clock, identity, cipher } = deps;
+    this.#deps = deps;
+    const log = deps.log.child({ part: 'images' });
     const images = new ImageCatalog(catalog);
     const peers = new ImagePeers({ hostId: identity.hostId, view, clock });
     const calls = new ImageCalls(transport, clock);
-    const common = { ...parts, log, images, peers, calls };
-    const origins = new Origins(catalog, cipher);
-    const holdings = new Holdings(common);
+    const common = { ...deps, log, images, peers, calls };
+    const upstreamConfigs = new UpstreamConfigs(catalog, cipher);
+    const localIndex = new LocalBlobIndex(common);
     const swarm = new Swarm({
       ...common,
       send: (to, message) => transport.send(to, message),
-      heldBytes: (digest) => holdings.sizeOf(digest),
+      heldBytes: (digest) => localIndex.sizeOf(digest),
       onPiece: () => this.#prefetch.progressed(),
     });
-    const replication = new Replication({ ...common, holdings, swarm });
-    const upstreams = new UpstreamImages({ ...common, origins });
-    const garbage = new Garbage({ ...common, holdings, replication, onRemoved: (digest) => this.#removed(digest) });
-    const ownHosts = parts.registryHost === undefined ? [] : namesOf(parts.registryHost);
+    const replication = new Replication({ ...common, localIndex, swarm });
+    const upstreams = new UpstreamImages({ ...common, upstreamConfigs });
+    const collector = new GarbageCollector({
+      ...common,
+      localIndex,
+      replication,
+      onRemoved: (digest) => this.#removed(digest),
+    });
+    const ownHosts = deps.registryHost === undefined ? [] : namesOf(deps.registryHost);
     const resolver = new ImageResolver({
       images,
       upstreams,
@@ -128,30 +133,30 @@ export class Images implements HostImages {
       ownHosts,
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),
     });
-    this.#holdings = holdings;
+    this.#localIndex = localIndex;
     this.#swarm = swarm;
-    this.#garbage = garbage;
-    this.#tracking = new Tracking({ ...common, origins, swarm });
-    this.#keeper = new Keeper({ ...common, holdings, replication });
+    this.#collector = collector;
+    this.#trackerService = new TrackerService({ ...common, upstreamConfigs, swarm });
+    this.#replicas = new ReplicaReconciler({ ...common, localIndex, replication });
     this.#operations = new ImageOperations(common);
-    this.#progress = new LayerProgress(images, holdings, swarm);
+    this.#progress = new LayerProgress(images, localIndex, swarm);
     this.#tasks = new ImageTasks({
       ...common,
       hostId: identity.hostId,
-      garbage,
+      collector,
       replication,
       usage: this.#usage,
       pull: (...args) => this.#pull(...args),
     });
-    this.#prefetch = new Prefetch({ ...common, swarm, holdings });
+    this.#prefetch = new Prefetch({ ...common, swarm, localIndex });
     this.registry = new MeshRegistry({
       ...common,
       prefetch: this.#prefetch,
       upstreams,
-      holdings,
+      localIndex,
       swarm,
       replication,
-      garbage,
+      collector,
     });
     this.platform = new ImageViews({ ...common, replication, resolver });
     calls.handle('images.transfers', async () => ({
@@ -160,40 +165,40 @@ export class Images implements HostImages {
         .slice(0, 256)
         .map((transfer) => ({ ...transfer, peers: transfer.peers.map((peer) => ({ ...peer })) })),
     }));
-    parts.mesh.onSwarm((from, message) => void swarm.receive(from, message));
+    deps.mesh.onSwarm((from, message) => void swarm.receive(from, message));
   }
 
   async start(): Promise<void> {
-    const { blobs, clock } = this.#parts;
+    const { blobs, clock } = this.#deps;
     this.#stopListening = blobs.onEvent((event) => {
-      if (event.type === 'stored') return this.#holdings.stored(event.digest, event.sizeBytes);
+      if (event.type === 'stored') return this.#localIndex.stored(event.digest, event.sizeBytes);
       this.#removed(event.digest);
-      this.#keeper.wake();
+      this.#replicas.wake();
     });
-    await this.#holdings.start();
+    await this.#localIndex.start();
     await this.registry.start();
-    await this.#usage.look();
-    this.#stopLooking = clock.every(USAGE_EVERY_MS, () => {
-      this.#repeatIfNeeded();
-      void this.#usage.look();
+    await this.#usage.sample();
+    this.#stopSampling = clock.every(USAGE_EVERY_MS, () => {
+      this.#announceIfDue();
+      void this.#usage.sample();
     });
     await this.#applySettings();
-    this.#keeper.start();
-    this.#garbage.start();
+    this.#replicas.start();
+    this.#collector.start();
     this.#operations.start();
   }
 
   stop(): void {
-    this.#stopLooking();
+    this.#stopSampling();
     this.#stopListening();
     this.#tasks.stop();
     this.#operations.stop();
-    this.#garbage.stop();
-    this.#keeper.stop();
+    this.#collector.stop();
+    this.#replicas.stop();
     this.#prefetch.stop();
-    this.#tracking.stop();
+    this.#trackerService.stop();
     this.#swarm.stop();
-    this.#holdings.stop();
+    this.#localIndex.stop();
   }
 
   /** Resumes this host's tasks in running image operations. Call it after the first attempt to connect to Docker. */
@@ -203,9 +208,9 @@ export class Images implements HostImages {
 
   /** Implements `HostImages.blobs`. */
   blobs(): HostBlobs | undefined {
-    const { leftBytes } = this.#keeper;
-    const { told } = this.#usage;
-    return told === undefined || leftBytes === undefined ? told : { ...told, leftBytes };
+    const { leftBytes } = this.#replicas;
+    const { published } = this.#usage;
+    return published === undefined || leftBytes === undefined ? published : { ...published, leftBytes };
   }
 
   /** Implements `HostImages.tasks`. */
@@ -215,7 +220,7 @@ export class Images implements HostImages {
 
   /** Implements `HostImages.engineReference`. Docker always pulls from the registry on its own host. */
   engineReference(resolved: string): string | undefined {
-    const { registryHost } = this.#parts;
+    const { registryHost } = this.#deps;
     return registryHost === undefined ? undefined : `${registryHost}/${nameInPath(resolved)}`;
   }
 
@@ -227,25 +232,25 @@ export class Images implements HostImages {
 
   /** Implements `HostImages.needed`. */
   needed(): ReadonlySet<Digest> | undefined {
-    const { isReady, catalog, clock } = this.#parts;
+    const { isReady, catalog, clock } = this.#deps;
     return isReady() ? neededOnHosts(catalog, clock.nowMs()) : undefined;
   }
 
   /** Called when a member joins, is evicted, goes down or comes back. */
   membersChanged(): void {
-    const { blobs, view, log } = this.#parts;
+    const { blobs, view, log } = this.#deps;
     blobs.setMembers([...view.memberIds()]).catch((error: unknown) => {
       log.error({ error }, 'could not update the member list of the piece server');
     });
-    this.#tracking.membersChanged();
-    this.#holdings.membersChanged();
+    this.#trackerService.membersChanged();
+    this.#localIndex.membersChanged();
     this.#swarm.membersChanged();
-    this.#keeper.wake();
+    this.#replicas.wake();
   }
 
   /** Called when a member dies, leaves or is evicted. Forgets the blobs that it holds and is downloading. */
   lost(hostId: HostId): void {
-    this.#tracking.gone(hostId);
+    this.#trackerService.gone(hostId);
     this.#swarm.gone(hostId);
   }
 
@@ -253,12 +258,12 @@ export class Images implements HostImages {
   alive(hostId: HostId, incarnation: number): void {
     const before = this.#incarnations.get(hostId);
     this.#incarnations.set(hostId, incarnation);
-    if (before !== undefined && isNewRun(before, incarnation)) this.#holdings.forgotten(hostId);
+    if (before !== undefined && isNewRun(before, incarnation)) this.#localIndex.trackerRestarted(hostId);
   }
 
   /** Called when other members declared this host dead. They have forgotten its blobs, so it announces them again. */
-  takenForLost(): void {
-    this.#isRepeatDue = true;
+  declaredDead(): void {
+    this.#isAnnouncementDue = true;
   }
 
   hostRecordChanged(): void {
@@ -270,13 +275,13 @@ export class Images implements HostImages {
       this.#tasks.wake();
       this.#operations.wake();
     }
-    if (keys.some(manifestRecords.owns) || keys.some(hostIntentRecords.owns)) this.#keeper.wake();
+    if (keys.some(manifestRecords.owns) || keys.some(hostIntentRecords.owns)) this.#replicas.wake();
     if (keys.some(imageSettingsRecord.owns)) void this.#applySettings();
   }
 
   async #isOnOwnEngine(reference: string, signal: AbortSignal): Promise<boolean> {
     try {
-      return (await this.#parts.engine.findImage(reference, signal)) !== undefined;
+      return (await this.#deps.engine.findImage(reference, signal)) !== undefined;
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       return false;
@@ -284,7 +289,7 @@ export class Images implements HostImages {
   }
 
   #removed(digest: Digest): void {
-    this.#holdings.removed(digest);
+    this.#localIndex.removed(digest);
     this.#swarm.removed(digest);
   }
 
@@ -294,16 +299,16 @@ export class Images implements HostImages {
       throw new ShoalError('not-ready', msg('images.registry-disabled'));
     }
     const arrived = () => this.#progress.of(image.repository, image.digest);
-    await this.#parts.engine.pull(
+    await this.#deps.engine.pull(
       reference,
-      (told) => onProgress(arrived() ?? { ...told, peers: 0 }),
+      (progress) => onProgress(arrived() ?? { ...progress, peers: 0 }),
       signal,
       () => arrived()?.bytes,
     );
   }
 
   async #applySettings(): Promise<void> {
-    const { blobs, catalog, log } = this.#parts;
+    const { blobs, catalog, log } = this.#deps;
     const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = catalog.get(imageSettingsRecord.key())?.value ?? {};
     try {
       await blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
@@ -313,11 +318,11 @@ export class Images implements HostImages {
   }
 
   /** Also runs periodically without a known reason, because announcements can be lost. */
-  #repeatIfNeeded(): void {
-    this.#looks += 1;
-    if (!this.#isRepeatDue && this.#looks % LOOKS_PER_REPEAT !== 0) return;
-    this.#isRepeatDue = false;
-    this.#holdings.tellAll();
+  #announceIfDue(): void {
+    this.#samples += 1;
+    if (!this.#isAnnouncementDue && this.#samples % SAMPLES_PER_ANNOUNCEMENT !== 0) return;
+    this.#isAnnouncementDue = false;
+    this.#localIndex.announceAll();
   }
 }
 

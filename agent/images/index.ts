@@ -13,7 +13,7 @@ import type { ImagesApi } from './api.ts';
 import type { TransferStats } from './blobs.ts';
 import { imageCommands } from './commands.ts';
 import { composeImageOperation } from './core/image-operation-view.ts';
-import { Images, type ImagesParts } from './images.ts';
+import { Images, type ImagesDeps } from './images.ts';
 import {
   imageSettingsRecord,
   manifestRecords,
@@ -22,8 +22,8 @@ import {
   tagRecords,
   upstreamRecords,
 } from './records.ts';
+import { imageOperationRoutes } from './routes/image-operations.ts';
 import { imageSettingsRoutes } from './routes/image-settings.ts';
-import { imageWorkRoutes } from './routes/image-work.ts';
 import { imageRoutes } from './routes/images.ts';
 import { namespaceRoutes } from './routes/namespaces.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
@@ -36,7 +36,7 @@ export const imagesModule = {
   routes: [
     repositoryRoutes,
     imageRoutes,
-    imageWorkRoutes,
+    imageOperationRoutes,
     transferRoutes,
     imageSettingsRoutes,
     namespaceRoutes,
@@ -45,7 +45,7 @@ export const imagesModule = {
 };
 
 /** What the images module needs from the machine and from the agent's configuration. */
-export type ImagesAdapters = Pick<ImagesParts, 'blobs' | 'engine' | 'registryHost'>;
+export type ImagesAdapters = Pick<ImagesDeps, 'blobs' | 'engine' | 'registryHost'>;
 
 export type ImagesModuleDeps = ImagesAdapters &
   MeshModuleDeps &
@@ -115,7 +115,7 @@ function subscribe(images: Images, { catalog, hostChanges, meshEvents, view }: I
   });
   meshEvents.misjudged.on((status) => {
     // Members that only suspected this host still remember which blobs it has.
-    if (status !== 'suspect') images.takenForLost();
+    if (status !== 'suspect') images.declaredDead();
   });
 }
 

@@ -1,22 +1,22 @@
 import type { Digest } from '../../protocol/digest.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { Holdings } from './replication/holdings.ts';
+import type { LocalBlobIndex } from './replication/local-blob-index.ts';
 import type { Swarm } from './swarm/swarm.ts';
 
 /** Computes the download progress of an image on this host from the progress of its blobs. */
 export class LayerProgress {
   readonly #images: Pick<ImageCatalog, 'manifest'>;
-  readonly #holdings: Pick<Holdings, 'sizeOf'>;
+  readonly #localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
   readonly #swarm: Pick<Swarm, 'progressOf'>;
 
   constructor(
     images: Pick<ImageCatalog, 'manifest'>,
-    holdings: Pick<Holdings, 'sizeOf'>,
+    localIndex: Pick<LocalBlobIndex, 'sizeOf'>,
     swarm: Pick<Swarm, 'progressOf'>,
   ) {
     this.#images = images;
-    this.#holdings = holdings;
+    this.#localIndex = localIndex;
     this.#swarm = swarm;
   }
 
@@ -28,23 +28,23 @@ export class LayerProgress {
     const peers = new Set<string>();
     let bytes = 0;
     let totalBytes = 0;
-    let isMoving = false;
+    let isDownloading = false;
     for (const manifest of reachedFrom(root, find)) {
       const blobs = blobsOf(manifest);
-      const isTouched = blobs.some((blob) => this.#isHereOrComing(blob.digest));
+      const isTouched = blobs.some((blob) => this.#isStoredOrDownloading(blob.digest));
       if (!isTouched) continue;
       for (const blob of blobs) {
-        const moving = this.#swarm.progressOf(blob.digest);
+        const progress = this.#swarm.progressOf(blob.digest);
         totalBytes += blob.sizeBytes;
-        bytes += moving?.doneBytes ?? (this.#holdings.sizeOf(blob.digest) === undefined ? 0 : blob.sizeBytes);
-        isMoving ||= moving !== undefined;
-        for (const { hostId } of moving?.peers ?? []) peers.add(hostId);
+        bytes += progress?.doneBytes ?? (this.#localIndex.sizeOf(blob.digest) === undefined ? 0 : blob.sizeBytes);
+        isDownloading ||= progress !== undefined;
+        for (const { hostId } of progress?.peers ?? []) peers.add(hostId);
       }
     }
-    return isMoving ? { bytes, totalBytes, peers: peers.size } : undefined;
+    return isDownloading ? { bytes, totalBytes, peers: peers.size } : undefined;
   }
 
-  #isHereOrComing(digest: Digest): boolean {
-    return this.#holdings.sizeOf(digest) !== undefined || this.#swarm.progressOf(digest) !== undefined;
+  #isStoredOrDownloading(digest: Digest): boolean {
+    return this.#localIndex.sizeOf(digest) !== undefined || this.#swarm.progressOf(digest) !== undefined;
   }
 }

@@ -20,39 +20,39 @@ import type { Log } from '../lib/log.ts';
 import type { Blobs } from './blobs.ts';
 import { artifactTypeOf, revisionOfConfig } from './core/manifest-facts.ts';
 import { countedIn } from './core/quotas.ts';
-import { blobsOf, sizeOfDifferent } from './core/sizes.ts';
+import { blobsOf, uniqueSizeBytes } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import { readManifest } from './manifest-bytes.ts';
+import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
 import type { PutManifest, Referrer, RegistryAccess, RegistryBackend, ResolvedManifest } from './registry-backend.ts';
-import type { Garbage } from './replication/garbage.ts';
-import type { Holdings } from './replication/holdings.ts';
+import type { GarbageCollector } from './replication/garbage-collector.ts';
+import type { LocalBlobIndex } from './replication/local-blob-index.ts';
+import { PENDING_KEPT_MS, PendingBlobs } from './replication/pending-blobs.ts';
 import type { Replication } from './replication/replication.ts';
-import { UNNAMED_KEPT_MS, UnnamedBlobs } from './replication/unnamed-blobs.ts';
 import type { Prefetch } from './swarm/prefetch.ts';
 import type { Swarm } from './swarm/swarm.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
 /** The actor for all registry requests. Clients on the loopback address do not authenticate. */
-const LOCAL: Actor = { id: 'registry', role: 'admin' };
-const GIVEN_MAX = 64;
+const REGISTRY_ACTOR: Actor = { id: 'registry', role: 'admin' };
+const SERVED_MAX = 64;
 const RENEW_MS = 60_000;
 /** How long to wait for members to provide an upstream manifest. Its only holder may be unreachable from this host. */
-const MANIFEST_MS = 15_000;
+const MANIFEST_TIMEOUT_MS = 15_000;
 const CONFIG_BYTES_MAX = 1024 ** 2;
 
-export interface MeshRegistryParts {
+export interface MeshRegistryDeps {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get'>;
   readonly log: Log;
   readonly images: ImageCatalog;
   readonly upstreams: UpstreamImages;
-  readonly holdings: Holdings;
-  readonly swarm: Pick<Swarm, 'want'>;
+  readonly localIndex: LocalBlobIndex;
+  readonly swarm: Pick<Swarm, 'download'>;
   readonly replication: Replication;
   readonly prefetch: Prefetch;
-  readonly garbage: Pick<Garbage, 'dropEverywhere'>;
+  readonly collector: Pick<GarbageCollector, 'dropEverywhere'>;
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -63,26 +63,26 @@ export interface MeshRegistryParts {
 
 /** Implements the registry on the mesh: tags and manifests are catalog records, and blobs are replicated across hosts. */
 export class MeshRegistry implements RegistryBackend {
-  readonly #parts: MeshRegistryParts;
+  readonly #deps: MeshRegistryDeps;
   /** Recently served manifests, by repository and digest. An engine may request their blobs before the record has replicated to this host. */
-  readonly #given = new Map<string, ManifestRecord>();
-  readonly #unnamed: UnnamedBlobs;
+  readonly #served = new Map<string, ManifestRecord>();
+  readonly #pending: PendingBlobs;
 
-  constructor(parts: MeshRegistryParts) {
-    this.#parts = parts;
-    this.#unnamed = new UnnamedBlobs(parts.clock);
+  constructor(deps: MeshRegistryDeps) {
+    this.#deps = deps;
+    this.#pending = new PendingBlobs(deps.clock);
   }
 
   /** Treats recently used blobs as pending, because a push may continue across a restart of the agent. */
   async start(): Promise<void> {
-    const { blobs, clock } = this.#parts;
-    const sinceMs = clock.nowMs() - UNNAMED_KEPT_MS;
+    const { blobs, clock } = this.#deps;
+    const sinceMs = clock.nowMs() - PENDING_KEPT_MS;
     const recent = (await blobs.list()).filter(({ isComplete, usedAtMs }) => isComplete && usedAtMs > sinceMs);
-    for (const { digest } of recent) this.#unnamed.found(undefined, digest);
+    for (const { digest } of recent) this.#pending.found(undefined, digest);
   }
 
   async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
-    const actor = this.#parts.actorOf(password);
+    const actor = this.#deps.actorOf(password);
     if (actor === undefined) return undefined;
     if (may(actor, 'image.push', { type: 'mesh' }).ok) return 'push';
     return may(actor, 'image.pull', { type: 'mesh' }).ok ? 'pull' : undefined;
@@ -97,19 +97,19 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async manifest(repository: string, digest: Digest, signal: AbortSignal, reader?: 'engine'): Promise<Uint8Array> {
-    const { blobs, prefetch } = this.#parts;
+    const { blobs, prefetch } = this.#deps;
     const record = await this.#record(repository, digest, signal);
     if (record === undefined)
       throw new ShoalError('not-found', msg('images.manifest-not-found', { repository, digest }));
     this.#remember(record);
-    const left = reader === 'engine' ? prefetch.pulling(digest, signal) : undefined;
-    await this.#bring(record, signal).finally(left);
+    const release = reader === 'engine' ? prefetch.pulling(digest, signal) : undefined;
+    await this.#downloadManifest(record, signal).finally(release);
     try {
       return await blobs.readAll(digest, limits.manifestBytes);
     } catch (error) {
       // The store found the manifest corrupt and removed it, so download it again.
       if (!isNotFound(error)) throw error;
-      await this.#bring(record, signal);
+      await this.#downloadManifest(record, signal);
       return await blobs.readAll(digest, limits.manifestBytes);
     }
   }
@@ -125,18 +125,18 @@ export class MeshRegistry implements RegistryBackend {
     }
     const read = readManifest(bytes, mediaType, digest);
     if (!read.ok) throw new ShoalError('invalid-request', read.message, { fieldErrors: read.fieldErrors });
-    const { blobs, replication } = this.#parts;
+    const { blobs, replication } = this.#deps;
     const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
     // Non-distributable layers are always the base layers of an image.
     const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
     const facts = { ...read.facts, layers };
-    await this.#secureParts(repository, facts);
+    await this.#ensureReferences(repository, facts);
     await blobs.write(bytes);
-    await replication.spread({ digest, sizeBytes: bytes.length });
+    await replication.replicate({ digest, sizeBytes: bytes.length });
     const revision = facts.revision ?? (await this.#revisionOf(facts));
     const manifest = revision === undefined ? facts : { ...facts, revision };
     await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) });
-    this.#unnamed.named(
+    this.#pending.referenced(
       repository,
       blobsOf(manifest).map((blob) => blob.digest),
     );
@@ -152,7 +152,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async tags(repository: string, { count, last }: { count: number; last: string | undefined }) {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     if (!images.has(repository)) return undefined;
     // The distribution spec requires lexical order.
     const after = images
@@ -164,7 +164,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async referrers(repository: string, digest: Digest): Promise<readonly Referrer[]> {
-    return this.#parts.images
+    return this.#deps.images
       .manifests(repository)
       .filter(({ subject }) => subject === digest)
       .map((record) => ({
@@ -177,39 +177,39 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
-    return this.#parts.upstreams.list(repository, path, query, signal);
+    return this.#deps.upstreams.list(repository, path, query, signal);
   }
 
   async repositories({ count, last, access }: { count: number; last: string | undefined; access: RegistryAccess }) {
-    const after = this.#parts.images
+    const after = this.#deps.images
       .repositories()
       .filter((name) => last === undefined || compareText(name, last) > 0)
       .filter((name) => access === 'push' || upstreamOf(name) === undefined);
     return { repositories: after.slice(0, count), hasMore: after.length > count };
   }
 
-  async isNamed(repository: string, digest: Digest): Promise<boolean> {
+  async isReferenced(repository: string, digest: Digest): Promise<boolean> {
     return this.#sizeInRecords(repository, digest) !== undefined;
   }
 
   async blobSize(repository: string, digest: Digest): Promise<number | undefined> {
-    const { holdings, replication, blobs } = this.#parts;
+    const { localIndex, replication, blobs } = this.#deps;
     const isUpstream = upstreamOf(repository) !== undefined;
-    const own = holdings.sizeOf(digest);
+    const own = localIndex.sizeOf(digest);
     if (own !== undefined) {
-      replication.hold(digest);
+      replication.leaseBriefly(digest);
       await blobs.touch([digest]);
     }
     if (isUpstream) return own ?? this.#sizeInRecords(repository, digest);
-    const sizeBytes = own ?? (await replication.promise(digest));
+    const sizeBytes = own ?? (await replication.lease(digest));
     // Track it even if a manifest references it now. That manifest may be deleted before the new one is pushed.
-    if (sizeBytes !== undefined) this.#unnamed.found(repository, digest);
+    if (sizeBytes !== undefined) this.#pending.found(repository, digest);
     return sizeBytes;
   }
 
   async wantBlob(repository: string, digest: Digest, signal: AbortSignal): Promise<number | undefined> {
-    const { holdings, swarm, blobs, replication, prefetch } = this.#parts;
-    const own = holdings.sizeOf(digest);
+    const { localIndex, swarm, blobs, replication, prefetch } = this.#deps;
+    const own = localIndex.sizeOf(digest);
     if (own !== undefined) {
       await blobs.touch([digest]);
       prefetch.reading(repository, digest, signal);
@@ -218,13 +218,13 @@ export class MeshRegistry implements RegistryBackend {
     const origin = upstreamOf(repository) === undefined ? undefined : repository;
     const sizeBytes = this.#sizeInRecords(repository, digest) ?? (await replication.find([digest])).get(digest);
     if (sizeBytes === undefined) return undefined;
-    const { opened } = swarm.want({ digest, sizeBytes, origin }, signal);
-    const left = prefetch.reading(repository, digest, signal);
+    const { opened } = swarm.download({ digest, sizeBytes, origin }, signal);
+    const release = prefetch.reading(repository, digest, signal);
     try {
       await opened;
       return sizeBytes;
     } catch (error) {
-      left();
+      release();
       if (isNotFound(error)) return undefined;
       throw error;
     }
@@ -232,15 +232,15 @@ export class MeshRegistry implements RegistryBackend {
 
   async admitUpload(repository: string, sizeBytes: number): Promise<void> {
     this.#refuseUpstream(repository);
-    this.#renewUnnamed(repository);
+    this.#renewPending(repository);
     if (sizeBytes === 0) return;
-    const { catalog, images, holdings } = this.#parts;
+    const { catalog, images, localIndex } = this.#deps;
     const namespace = namespaceOf(repository);
     const quotaBytes = catalog.get(namespaceRecords.key(namespace))?.value.quotaBytes;
     if (quotaBytes === undefined) return;
-    const usedBytes = sizeOfDifferent([
+    const usedBytes = uniqueSizeBytes([
       ...countedIn(namespace, images.allManifests()).flatMap(blobsOf),
-      ...this.#unnamed.of(namespace).filter(({ digest }) => holdings.sizeOf(digest) !== undefined),
+      ...this.#pending.of(namespace).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined),
     ]);
     if (usedBytes + sizeBytes <= quotaBytes) return;
     const usage = { namespace, used: humanBytes(usedBytes), quota: humanBytes(quotaBytes) };
@@ -252,29 +252,29 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async uploaded(repository: string, digest: Digest, sizeBytes: number): Promise<void> {
-    const { blobs, replication, clock } = this.#parts;
-    this.#unnamed.uploaded(repository, { digest, sizeBytes });
+    const { blobs, replication, clock } = this.#deps;
+    this.#pending.uploaded(repository, { digest, sizeBytes });
     // The worker thread responds after it has sent the `stored` event, so the local index knows the blob after this call.
     await blobs.touch([digest]);
     // The client sends nothing while it waits for replication, so renew its other blobs from here.
-    const stop = clock.every(RENEW_MS, () => this.#renewUnnamed(repository));
+    const stop = clock.every(RENEW_MS, () => this.#renewPending(repository));
     try {
-      await replication.spread({ digest, sizeBytes });
+      await replication.replicate({ digest, sizeBytes });
     } finally {
       stop();
     }
   }
 
   async deleteBlob(_repository: string, digest: Digest): Promise<void> {
-    if (!(await this.#parts.garbage.dropEverywhere(digest))) {
+    if (!(await this.#deps.collector.dropEverywhere(digest))) {
       throw new ShoalError('not-found', msg('images.blob-not-found', { digest }));
     }
   }
 
   /** Touches the blobs of an unfinished push on all their holders, so that they are kept until the manifest arrives. */
-  #renewUnnamed(repository: string): void {
-    const { replication, log } = this.#parts;
-    const digests = this.#unnamed.renew(repository);
+  #renewPending(repository: string): void {
+    const { replication, log } = this.#deps;
+    const digests = this.#pending.renew(repository);
     if (digests.length === 0) return;
     replication
       .find(digests)
@@ -282,39 +282,39 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async #record(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
-    const { upstreams } = this.#parts;
-    if (upstreamOf(repository) === undefined) return upstreams.resolveOwn(repository, reference, signal);
+    const { upstreams } = this.#deps;
+    if (upstreamOf(repository) === undefined) return upstreams.resolvePushed(repository, reference, signal);
     return (await upstreams.resolve(repository, reference, signal))?.record;
   }
 
   /** Downloads a manifest to this host. If no member provides an upstream manifest, it is fetched from the upstream again. */
-  async #bring({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
-    const { holdings, swarm, upstreams, clock } = this.#parts;
-    if (holdings.sizeOf(digest) !== undefined) return;
-    if (upstreamOf(repository) === undefined) return swarm.want({ digest, sizeBytes, holder }, signal).done;
-    const late = new AbortController();
-    const cancel = clock.after(MANIFEST_MS, () =>
-      late.abort(new ShoalError('not-found', msg('images.manifest-unavailable', { digest }))),
+  async #downloadManifest({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
+    const { localIndex, swarm, upstreams, clock } = this.#deps;
+    if (localIndex.sizeOf(digest) !== undefined) return;
+    if (upstreamOf(repository) === undefined) return swarm.download({ digest, sizeBytes, holder }, signal).done;
+    const timeout = new AbortController();
+    const cancel = clock.after(MANIFEST_TIMEOUT_MS, () =>
+      timeout.abort(new ShoalError('not-found', msg('images.manifest-unavailable', { digest }))),
     );
     try {
-      await swarm.want({ digest, sizeBytes, holder }, AbortSignal.any([signal, late.signal])).done;
+      await swarm.download({ digest, sizeBytes, holder }, AbortSignal.any([signal, timeout.signal])).done;
     } catch (error) {
       if (!isNotFound(error)) throw error;
       const again = await upstreams.resolve(repository, digest, signal, true);
       if (again === undefined) throw error;
-      if (holdings.sizeOf(digest) !== undefined) return;
-      await swarm.want({ digest, sizeBytes, holder: again.holder }, signal).done;
+      if (localIndex.sizeOf(digest) !== undefined) return;
+      await swarm.download({ digest, sizeBytes, holder: again.holder }, signal).done;
     } finally {
       cancel();
     }
   }
 
   /** Ensures that everything a manifest references exists and is replicated, before the manifest is stored. */
-  async #secureParts(repository: string, facts: ManifestFacts) {
-    const { images, replication } = this.#parts;
+  async #ensureReferences(repository: string, facts: ManifestFacts) {
+    const { images, replication } = this.#deps;
     const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
-    const lost = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
-    const missing = [...lost.map(({ digest }) => digest), ...(await replication.secure(blobs))];
+    const missingManifests = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
+    const missing = [...missingManifests.map(({ digest }) => digest), ...(await replication.ensureReplicated(blobs))];
     if (missing.length === 0) return;
     const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: msg('images.field-blob-missing') }));
     throw new ShoalError('blob-unknown', msg('images.manifest-references-missing', { digests: missing }), {
@@ -324,8 +324,8 @@ export class MeshRegistry implements RegistryBackend {
 
   /** Reads the git commit from the label that builders put in the image config. This host usually has the config blob. */
   async #revisionOf({ config }: ManifestFacts): Promise<string | undefined> {
-    const { holdings, blobs, log } = this.#parts;
-    if (config === undefined || config.sizeBytes > CONFIG_BYTES_MAX || holdings.sizeOf(config.digest) === undefined) {
+    const { localIndex, blobs, log } = this.#deps;
+    if (config === undefined || config.sizeBytes > CONFIG_BYTES_MAX || localIndex.sizeOf(config.digest) === undefined) {
       return undefined;
     }
     try {
@@ -338,19 +338,19 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   #sizeInRecords(repository: string, digest: Digest): number | undefined {
-    const known = this.#parts.images.sizeOf(repository, digest);
+    const known = this.#deps.images.sizeOf(repository, digest);
     if (known !== undefined) return known;
-    const given = [...this.#given.values()].filter((record) => record.repository === repository);
-    return given.flatMap(blobsOf).find((blob) => blob.digest === digest)?.sizeBytes;
+    const served = [...this.#served.values()].filter((record) => record.repository === repository);
+    return served.flatMap(blobsOf).find((blob) => blob.digest === digest)?.sizeBytes;
   }
 
   #remember(record: ManifestRecord): void {
-    this.#parts.prefetch.told(record);
+    this.#deps.prefetch.manifestServed(record);
     const key = `${record.repository} ${record.digest}`;
-    this.#given.delete(key);
-    this.#given.set(key, record);
-    const [oldest] = this.#given.size > GIVEN_MAX ? this.#given.keys() : [];
-    if (oldest !== undefined) this.#given.delete(oldest);
+    this.#served.delete(key);
+    this.#served.set(key, record);
+    const [oldest] = this.#served.size > SERVED_MAX ? this.#served.keys() : [];
+    if (oldest !== undefined) this.#served.delete(oldest);
   }
 
   #refuseUpstream(repository: string): void {
@@ -359,9 +359,9 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>): Promise<void> {
-    const { commands, commandTable, events } = this.#parts;
-    await commands.run(command, { actor: LOCAL, signal: deadlineAfter(limits.apiCommandMs) });
-    events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: LOCAL.id });
+    const { commands, commandTable, events } = this.#deps;
+    await commands.run(command, { actor: REGISTRY_ACTOR, signal: deadlineAfter(limits.apiCommandMs) });
+    events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: REGISTRY_ACTOR.id });
   }
 }
 

@@ -71,7 +71,7 @@ export interface RegistryBackend {
   }): Promise<{ readonly repositories: readonly string[]; readonly hasMore: boolean }>;
 
   /** Whether an image in the repository references the blob. The other methods serve a blob under any repository name, which pushes rely on. */
-  isNamed(repository: string, digest: Digest): Promise<boolean>;
+  isReferenced(repository: string, digest: Digest): Promise<boolean>;
   /** Returns the size of a blob if the mesh has it, without downloading it. Leases the blob, because a manifest may be about to reference it. */
   blobSize(repository: string, digest: Digest): Promise<number | undefined>;
   /**

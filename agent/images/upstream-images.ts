@@ -10,37 +10,37 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { Blobs } from './blobs.ts';
-import type { ImageCalls, RequestOf } from './calls.ts';
-import { isToRenew } from './core/reachable.ts';
+import { isRenewalDue } from './core/reachable.ts';
+import type { ImageCalls, RequestOf } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
-import { readManifest } from './manifest-bytes.ts';
+import { readManifest } from './read-manifest.ts';
 import { repositoryRecords } from './records.ts';
-import type { Origins } from './swarm/origins.ts';
+import type { UpstreamConfigs } from './swarm/upstream-configs.ts';
 import type { ListPath, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
 
 /** How long a resolved tag is cached before the upstream is asked again. */
-const FRESH_MS = 5_000;
+const TAG_CACHE_MS = 5_000;
 /** How long "not found" and "unavailable" are cached. Docker sends a GET immediately after a failed HEAD. */
-const SILENT_MS = 1_000;
+const NEGATIVE_CACHE_MS = 1_000;
 /** After an upstream fails, its tags resolve to their last known digests for this long without another request. */
 const DOWN_MS = 30_000;
 /** The timeout for a steward to resolve an upstream reference, which takes two upstream requests and a catalog write. */
 const RESOLVE_CALL_MS = 45_000;
 /** The timeout for a call that the steward can serve from local state. */
-const ANSWER_MS = 2_000;
+const QUICK_CALL_MS = 2_000;
 /** How many stewards are tried before this member asks the upstream itself. */
 const STEWARDS = 2;
 /** Errors that are specific to one steward, so another member may succeed. */
-const ownTroubles: readonly ErrorCode[] = ['host-unreachable', 'not-stored'];
+const HOST_SPECIFIC_ERRORS: readonly ErrorCode[] = ['host-unreachable', 'not-stored'];
 const RESOLVED_MAX = 1_024;
 /** Errors that mean the upstream is temporarily unavailable. The last known digest is used instead. */
-const passing: readonly ErrorCode[] = ['upstream-unavailable', 'timeout'];
+const TRANSIENT_ERRORS: readonly ErrorCode[] = ['upstream-unavailable', 'timeout'];
 
-export interface UpstreamImagesParts {
+export interface UpstreamImagesDeps {
   readonly blobs: Blobs;
   readonly images: ImageCatalog;
-  readonly origins: Origins;
+  readonly upstreamConfigs: UpstreamConfigs;
   readonly peers: ImagePeers;
   readonly calls: ImageCalls;
   readonly commands: Pick<CommandService, 'run'>;
@@ -58,17 +58,17 @@ interface Resolved {
  * the result in the catalog. The upstream therefore sees a single client, and known images still resolve while it is down.
  */
 export class UpstreamImages {
-  readonly #parts: UpstreamImagesParts;
+  readonly #deps: UpstreamImagesDeps;
   /** Cached and in-flight lookups, oldest first. */
   readonly #resolved = new Map<string, Resolved>();
   /** Upstreams that are down, with the monotonic time until which they are not asked again. */
   readonly #downUntilMs = new Map<string, number>();
 
-  constructor(parts: UpstreamImagesParts) {
-    this.#parts = parts;
-    parts.calls.handle('images.resolve', async (_from, { repository, reference, refetch }, signal) => {
+  constructor(deps: UpstreamImagesDeps) {
+    this.#deps = deps;
+    deps.calls.handle('images.resolve', async (_from, { repository, reference, refetch }, signal) => {
       if (upstreamOf(repository) === undefined) return { record: this.#known(repository, reference) ?? null };
-      return { record: (await this.#once(repository, reference, refetch, signal)) ?? null };
+      return { record: (await this.#resolveCached(repository, reference, refetch, signal)) ?? null };
     });
   }
 
@@ -84,7 +84,7 @@ export class UpstreamImages {
     signal: AbortSignal,
     refetch = false,
   ): Promise<{ readonly record: ManifestRecord; readonly holder: ManifestRecord['pushedTo'] } | undefined> {
-    const { peers, images, log } = this.#parts;
+    const { peers, images, log } = this.#deps;
     const known = isDigest(reference) && !refetch ? images.manifest(repository, reference) : undefined;
     if (known !== undefined) return { record: known, holder: known.pushedTo };
     // If a steward is unreachable or cannot store the manifest, try the next live member in rank.
@@ -98,12 +98,12 @@ export class UpstreamImages {
         const { record } = await this.#askSteward(steward, { repository, reference, refetch }, signal);
         return record === null ? undefined : { record, holder: steward };
       } catch (error) {
-        const isItsOwn = error instanceof ShoalError && ownTroubles.includes(error.code);
-        if (!isItsOwn || signal.aborted) throw error;
+        const isHostSpecific = error instanceof ShoalError && HOST_SPECIFIC_ERRORS.includes(error.code);
+        if (!isHostSpecific || signal.aborted) throw error;
         log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       }
     }
-    const record = await this.#once(repository, reference, refetch, signal);
+    const record = await this.#resolveCached(repository, reference, refetch, signal);
     return record === undefined ? undefined : { record, holder: peers.hostId };
   }
 
@@ -111,14 +111,19 @@ export class UpstreamImages {
    * Resolves a tag or digest of a pushed image. It asks the repository's steward, which also knows about a push that has just
    * gone through another host. If the steward is unreachable, it uses the local catalog.
    */
-  async resolveOwn(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
-    const { peers, calls, log } = this.#parts;
+  async resolvePushed(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
+    const { peers, calls, log } = this.#deps;
     const own = this.#known(repository, reference);
     if (own !== undefined && isDigest(reference)) return own;
     const steward = stewardOf(repositoryRecords.key(repository), peers.alive()) ?? peers.hostId;
     try {
-      const bounds = { timeoutMs: ANSWER_MS, signal };
-      const { record } = await calls.call(steward, 'images.resolve', { repository, reference, refetch: false }, bounds);
+      const options = { timeoutMs: QUICK_CALL_MS, signal };
+      const { record } = await calls.call(
+        steward,
+        'images.resolve',
+        { repository, reference, refetch: false },
+        options,
+      );
       return record ?? own;
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
@@ -129,8 +134,8 @@ export class UpstreamImages {
 
   /** Lists tags or referrers directly from the upstream, because the catalog has only what was pulled. This is rare, so it bypasses the steward. */
   async list(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
-    const { blobs, origins } = this.#parts;
-    const { access, name } = origins.of(repository);
+    const { blobs, upstreamConfigs } = this.#deps;
+    const { access, name } = upstreamConfigs.of(repository);
     return blobs.upstream.list(access, name.repository, path, query, signal);
   }
 
@@ -139,16 +144,18 @@ export class UpstreamImages {
    * pings, a steward that lost power or was partitioned would not be noticed before a deploy times out.
    */
   async #askSteward(steward: HostId, request: RequestOf<'images.resolve'>, signal: AbortSignal) {
-    const { calls, clock } = this.#parts;
-    const silence = new AbortController();
-    const stopProbing = clock.every(ANSWER_MS, () => {
-      calls.call(steward, 'images.locate', { digests: [] }, { timeoutMs: ANSWER_MS }).catch(() => silence.abort());
+    const { calls, clock } = this.#deps;
+    const unresponsive = new AbortController();
+    const stopProbing = clock.every(QUICK_CALL_MS, () => {
+      calls
+        .call(steward, 'images.locate', { digests: [] }, { timeoutMs: QUICK_CALL_MS })
+        .catch(() => unresponsive.abort());
     });
     try {
-      const bounds = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, silence.signal]) };
-      return await calls.call(steward, 'images.resolve', request, bounds);
+      const options = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, unresponsive.signal]) };
+      return await calls.call(steward, 'images.resolve', request, options);
     } catch (cause) {
-      if (!silence.signal.aborted) throw cause;
+      if (!unresponsive.signal.aborted) throw cause;
       throw new ShoalError('host-unreachable', msg('images.host-not-responding'), { cause });
     } finally {
       stopProbing();
@@ -156,25 +163,25 @@ export class UpstreamImages {
   }
 
   #known(repository: string, reference: string): ManifestRecord | undefined {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     const digest = isDigest(reference) ? reference : images.tag(repository, reference)?.digest;
     return digest === undefined ? undefined : images.manifest(repository, digest);
   }
 
   /** Shares one upstream request among concurrent callers, and caches its result briefly. */
-  #once(
+  #resolveCached(
     repository: string,
     reference: string,
     refetch: boolean,
     signal: AbortSignal,
   ): Promise<ManifestRecord | undefined> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const key = `${repository} ${reference}`;
     const known = this.#resolved.get(key);
     if (known !== undefined && !refetch && known.untilMs > clock.monotonicMs()) return known.record;
-    this.#forgetOldAnswers();
+    this.#evictExpired();
     // The caller's signal is not passed on, because other callers may share this request. The upstream client has its own timeout.
-    const record = this.#ask(repository, reference, refetch);
+    const record = this.#resolveUpstream(repository, reference, refetch);
     const entry = { record, untilMs: Number.POSITIVE_INFINITY };
     this.#resolved.delete(key);
     this.#resolved.set(key, entry);
@@ -182,22 +189,22 @@ export class UpstreamImages {
       entry.untilMs = clock.monotonicMs() + forMs;
     };
     record.then(
-      (found) => keep(found === undefined ? SILENT_MS : FRESH_MS),
-      (error: unknown) => keep(isPassing(error) ? SILENT_MS : 0),
+      (found) => keep(found === undefined ? NEGATIVE_CACHE_MS : TAG_CACHE_MS),
+      (error: unknown) => keep(isTransient(error) ? NEGATIVE_CACHE_MS : 0),
     );
     return abortable(record, signal);
   }
 
-  #forgetOldAnswers(): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+  #evictExpired(): void {
+    const nowMs = this.#deps.clock.monotonicMs();
     for (const [key, { untilMs }] of this.#resolved) {
       if (untilMs > nowMs && this.#resolved.size < RESOLVED_MAX) return;
       this.#resolved.delete(key);
     }
   }
 
-  async #ask(repository: string, reference: string, refetch: boolean): Promise<ManifestRecord | undefined> {
-    const { images, clock } = this.#parts;
+  async #resolveUpstream(repository: string, reference: string, refetch: boolean): Promise<ManifestRecord | undefined> {
+    const { images, clock } = this.#deps;
     const host = upstreamOf(repository)?.host ?? '';
     const isDown = (this.#downUntilMs.get(host) ?? 0) > clock.monotonicMs();
     const last = isDown && !refetch ? this.#known(repository, reference) : undefined;
@@ -207,33 +214,33 @@ export class UpstreamImages {
       const known = images.manifest(repository, digest);
       const tag = isDigest(reference) ? undefined : reference;
       if (known !== undefined && !refetch) {
-        if (tag !== undefined) await this.#keepTag(known, tag);
+        if (tag !== undefined) await this.#recordTag(known, tag);
         return known;
       }
       return await this.#fetch(repository, digest, tag);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       if (error.code === 'not-found') return undefined;
-      if (!isPassing(error) || isDigest(reference)) throw error;
+      if (!isTransient(error) || isDigest(reference)) throw error;
       return await this.#lastKnown(repository, reference, error);
     }
   }
 
   async #digestOf(repository: string, tag: string): Promise<Digest> {
-    const { blobs, origins, clock } = this.#parts;
-    const { access, name } = origins.of(repository);
+    const { blobs, upstreamConfigs, clock } = this.#deps;
+    const { access, name } = upstreamConfigs.of(repository);
     try {
       return await blobs.upstream.resolve(access, name.repository, tag, new AbortController().signal);
     } catch (error) {
-      const isOfUse = this.#known(repository, tag) !== undefined;
-      if (isPassing(error) && isOfUse) this.#downUntilMs.set(name.host, clock.monotonicMs() + DOWN_MS);
+      const hasFallback = this.#known(repository, tag) !== undefined;
+      if (isTransient(error) && hasFallback) this.#downUntilMs.set(name.host, clock.monotonicMs() + DOWN_MS);
       throw error;
     }
   }
 
   async #fetch(repository: string, digest: Digest, tag: string | undefined): Promise<ManifestRecord> {
-    const { blobs, origins, peers, clock } = this.#parts;
-    const { access, name } = origins.of(repository);
+    const { blobs, upstreamConfigs, peers, clock } = this.#deps;
+    const { access, name } = upstreamConfigs.of(repository);
     const manifest = await blobs.upstream.manifest(access, name.repository, digest, new AbortController().signal);
     const facts = factsOf(manifest, repository);
     await blobs.write(manifest.bytes);
@@ -250,31 +257,31 @@ export class UpstreamImages {
 
   async #write(record: ManifestRecord, tag: string | undefined): Promise<void> {
     const { repository, pushedAt: _at, pushedBy, pushedTo: _to, unneededSince: _since, ...manifest } = record;
-    await this.#parts.commands.run(
+    await this.#deps.commands.run(
       { kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) },
       { actor: { id: pushedBy, role: 'admin' }, signal: new AbortController().signal },
     );
   }
 
   /** Writes the tag to the catalog if its digest changed, or if its last-use time is due for renewal. */
-  async #keepTag(record: ManifestRecord, tag: string): Promise<void> {
-    const { images, clock } = this.#parts;
+  async #recordTag(record: ManifestRecord, tag: string): Promise<void> {
+    const { images, clock } = this.#deps;
     const before = images.tag(record.repository, tag);
-    if (before?.digest !== record.digest || isToRenew(before, clock.nowMs())) await this.#write(record, tag);
+    if (before?.digest !== record.digest || isRenewalDue(before, clock.nowMs())) await this.#write(record, tag);
   }
 
   async #lastKnown(repository: string, tag: string, cause: ShoalError): Promise<ManifestRecord> {
-    const { images, log } = this.#parts;
+    const { images, log } = this.#deps;
     const digest = images.tag(repository, tag)?.digest;
     const record = digest === undefined ? undefined : images.manifest(repository, digest);
     if (record === undefined) throw cause;
     log.warn({ repository, digest }, 'the upstream registry is unavailable; using the last known digest of the tag');
-    await this.#keepTag(record, tag);
+    await this.#recordTag(record, tag);
     return record;
   }
 }
 
-const isPassing = (error: unknown): boolean => error instanceof ShoalError && passing.includes(error.code);
+const isTransient = (error: unknown): boolean => error instanceof ShoalError && TRANSIENT_ERRORS.includes(error.code);
 
 function factsOf(manifest: UpstreamManifest, repository: string) {
   const read = readManifest(manifest.bytes, manifest.mediaType, manifest.digest);

@@ -12,7 +12,7 @@ import type { Topic } from '../../agent/catalog/core/topics.ts';
 import type { Platform } from '../../agent/daemon/platform.ts';
 import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.ts';
 import { tokenView } from '../../agent/hosts/core/tokens.ts';
-import { composeImageOperation, type SeenHost } from '../../agent/images/core/image-operation-view.ts';
+import { composeImageOperation, type ObservedHost } from '../../agent/images/core/image-operation-view.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -37,7 +37,7 @@ import {
 } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
-import { FakeImages } from './fake-images.ts';
+import { FakeImages } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
 
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
@@ -208,7 +208,7 @@ export class FakePlatform implements Platform {
   }
 
   /** Returns a host without its record, because the API's `Host` has no image tasks. */
-  #seen(hostId: HostId): SeenHost | undefined {
+  #seen(hostId: HostId): ObservedHost | undefined {
     const host = this.allHosts.find(({ id }) => id === hostId);
     return host === undefined ? undefined : { name: host.name, status: host.status, record: undefined };
   }

@@ -45,7 +45,7 @@ export function chooseEvictions(
   nowMs: number,
 ): readonly Digest[] | undefined {
   if (shortage.shouldFreeBytes <= 0) return [];
-  const candidates = [...blobs].filter((blob) => mayGo(blob, nowMs)).sort(byWorth);
+  const candidates = [...blobs].filter((blob) => canEvict(blob, nowMs)).sort(byEvictionOrder);
   const chosen: Digest[] = [];
   let freedBytes = 0;
   for (const blob of candidates) {
@@ -68,8 +68,8 @@ export const willBeFree = (blobs: Iterable<Evictable>, shortage: Shortage, nowMs
 /** A blob that was used within this time is evicted only if the write would not fit otherwise. It may have just been created. */
 const RECENT_MS = 60_000;
 
-const mayGo = (blob: Evictable, nowMs: number): boolean =>
+const canEvict = (blob: Evictable, nowMs: number): boolean =>
   !blob.isPinned && !blob.isBeingRead && (blob.isComplete || nowMs - blob.usedAtMs > PARTIAL_WANTED_MS);
 
-const byWorth = (a: Evictable, b: Evictable): number =>
+const byEvictionOrder = (a: Evictable, b: Evictable): number =>
   Number(b.isComplete) - Number(a.isComplete) || a.usedAtMs - b.usedAtMs || compareText(a.digest, b.digest);

@@ -32,15 +32,15 @@ export function holdersOf(
  * Whether a host may release its replica because enough others remain. Replicas on the `wanted` hosts are kept first, and then
  * others in rendezvous hash order. All hosts compute the same order, so they never release too many.
  */
-export function isSpare(
+export function isSurplus(
   digest: Digest,
   hostId: HostId,
   wanted: readonly HostId[],
-  keepers: readonly HostId[],
+  pinnedHosts: readonly HostId[],
 ): boolean {
-  const others = keepers.filter((keeper) => !wanted.includes(keeper));
+  const others = pinnedHosts.filter((hostId) => !wanted.includes(hostId));
   const staying = [
-    ...wanted.filter((one) => keepers.includes(one)),
+    ...wanted.filter((one) => pinnedHosts.includes(one)),
     ...rank(rendezvousKey(digest), others, others.length),
   ].slice(0, wanted.length);
   return staying.length === wanted.length && !staying.includes(hostId);

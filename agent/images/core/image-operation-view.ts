@@ -9,7 +9,7 @@ import type {
 } from '../../../protocol/schemas/operation.ts';
 
 /** A host in this member's view. */
-export interface SeenHost {
+export interface ObservedHost {
   readonly name: string;
   readonly status: Liveness;
   readonly record: Pick<HostRecord, 'tasks'> | undefined;
@@ -27,7 +27,7 @@ export const taskOf = (record: Pick<HostRecord, 'tasks'> | undefined, operationI
  */
 export function composeImageOperation(
   record: ImageOperationRecord,
-  hostOf: (hostId: HostId) => SeenHost | undefined,
+  hostOf: (hostId: HostId) => ObservedHost | undefined,
   steward?: HostId,
 ): ImageOperation {
   const results = new Map(record.results.map((result) => [result.hostId, result]));
@@ -37,7 +37,11 @@ export function composeImageOperation(
     const result = results.get(hostId);
     if (result !== undefined) return { hostId, hostName, ...ended(result) };
     const isOver = record.state !== 'running';
-    return { hostId, hostName, ...(isOver ? nothing('failed') : underWay(host, taskOf(host?.record, record.id))) };
+    return {
+      hostId,
+      hostName,
+      ...(isOver ? withoutProgress('failed') : inProgress(host, taskOf(host?.record, record.id))),
+    };
   });
   const done = steps.filter(({ step }) => step === 'done').length;
   return { ...record, ...(steward === undefined ? {} : { steward }), steps, done, total: steps.length };
@@ -45,7 +49,7 @@ export function composeImageOperation(
 
 type Progress = Omit<ImageOperationStep, 'hostId' | 'hostName'>;
 
-const nothing = (step: ImageOperationStep['step']): Progress => ({ step, bytes: 0, totalBytes: 0, peers: 0 });
+const withoutProgress = (step: ImageOperationStep['step']): Progress => ({ step, bytes: 0, totalBytes: 0, peers: 0 });
 
 const ended = ({ ok, bytes, ...result }: HostResult): Progress => ({
   step: ok ? 'done' : 'failed',
@@ -56,10 +60,10 @@ const ended = ({ ok, bytes, ...result }: HostResult): Progress => ({
 });
 
 /** A finished task keeps its state even if the host is lost afterwards. */
-function underWay(host: SeenHost | undefined, task: HostTask | undefined): Progress {
-  const isHere = host?.status === 'alive' || host?.status === 'suspect';
-  if (task === undefined) return nothing(isHere ? 'waiting' : 'lost');
+function inProgress(host: ObservedHost | undefined, task: HostTask | undefined): Progress {
+  const isUp = host?.status === 'alive' || host?.status === 'suspect';
+  if (task === undefined) return withoutProgress(isUp ? 'waiting' : 'lost');
   const { state, bytes, totalBytes, peers, detail } = task;
-  const step = state === 'running' && !isHere ? 'lost' : state;
+  const step = state === 'running' && !isUp ? 'lost' : state;
   return { step, bytes, totalBytes, peers: step === 'running' ? peers : 0, ...(detail === '' ? {} : copyDetail(task)) };
 }

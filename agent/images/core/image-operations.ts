@@ -45,19 +45,19 @@ export function cancelImageOperation(command: CommandOf<'image-operation.cancel'
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }
 
-type Asked = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
+type OperationRequest = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
 
 /** Creates an operation. If an identical one is already running, returns that one and writes nothing. */
-function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict {
-  const hosts = [...new Set(wish.hosts)].sort(compareText);
+function start(request: OperationRequest, view: CatalogView, context: DecideContext): Verdict {
+  const hosts = [...new Set(request.hosts)].sort(compareText);
   for (const hostId of hosts) {
     const member = activeMember(view, hostId);
     if (!member.ok)
       return { ...member, fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-not-a-member', { hostId }) }] };
   }
-  const asked = { ...wish, hosts };
+  const requested = { ...request, hosts };
   const running = runningImageOperations(view);
-  const same = running.find((operation) => isSame(operation, asked));
+  const same = running.find((operation) => isSame(operation, requested));
   if (same !== undefined) {
     return { ok: true, writes: [], body: same, primaryKey: operationRecords.key(same.id), operation: same };
   }
@@ -65,7 +65,7 @@ function start(wish: Asked, view: CatalogView, context: DecideContext): Verdict 
     return refuse('in-progress', msg('images.too-many-operations', { count: running.length }));
   }
   const operation: ImageOperationRecord = {
-    ...asked,
+    ...requested,
     id: newId<OperationId>('operation', context.nowMs, context.rng),
     state: 'running',
     results: [],
@@ -83,13 +83,13 @@ export const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonl
     .list(operationRecords.prefix())
     .flatMap(({ value }) => (isImageOperation(value) && value.state === 'running' ? [value] : []));
 
-const isSame = (running: ImageOperationRecord, asked: Asked): boolean =>
+const isSame = (running: ImageOperationRecord, requested: OperationRequest): boolean =>
   running.cancelRequested !== true &&
-  running.kind === asked.kind &&
-  running.image?.repository === asked.image?.repository &&
-  running.image?.digest === asked.image?.digest &&
-  running.graceMs === asked.graceMs &&
-  isSameList(running.hosts, asked.hosts);
+  running.kind === requested.kind &&
+  running.image?.repository === requested.image?.repository &&
+  running.image?.digest === requested.image?.digest &&
+  running.graceMs === requested.graceMs &&
+  isSameList(running.hosts, requested.hosts);
 
 const isSameList = (a: readonly HostId[], b: readonly HostId[]): boolean =>
   a.length === b.length && a.every((hostId, index) => hostId === b[index]);

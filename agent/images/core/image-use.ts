@@ -40,7 +40,7 @@ const versionsOf = ({ version, rollout, reached = [] }: Deployment): readonly nu
 ];
 
 /** Maps each digest of a repository that an app version uses to a description of that version. If several use it, the last one wins. */
-export function usersOf(view: CatalogView, repository: string): ReadonlyMap<Digest, Message> {
+export function versionsUsing(view: CatalogView, repository: string): ReadonlyMap<Digest, Message> {
   const users = new Map<Digest, Message>();
   for (const { value } of view.list(versionRecords.prefix())) {
     const digest = digestUsed(value, repository);
@@ -54,18 +54,18 @@ function digestUsed({ spec, resolvedImage }: Version, repository: string): Diges
   const resolved = resolvedImage === undefined ? undefined : parseResolvedImage(resolvedImage);
   if (resolved !== undefined) return resolved.repository === repository ? resolved.digest : undefined;
   const written = parseImageReference(spec.image);
-  return written !== undefined && isNamed(written.name, repository) ? written.digest : undefined;
+  return written !== undefined && refersTo(written.name, repository) ? written.digest : undefined;
 }
 
 /** Whether an image name refers to this repository: exactly, after Docker's default prefixes are added, or after a registry address. */
-const isNamed = (name: string, repository: string): boolean =>
+const refersTo = (name: string, repository: string): boolean =>
   name === repository || fullName(name) === repository || name.endsWith(`/${repository}`);
 
 /**
  * Describes what prevents a manifest from being deleted: an app version that uses it, or an index that lists it and is itself
  * tagged or in use. The manifest's own tags do not count. Returns undefined if nothing depends on it.
  */
-export function needOf(
+export function findDependent(
   digest: Digest,
   manifests: readonly ManifestRecord[],
   tags: readonly TagRecord[],

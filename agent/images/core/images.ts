@@ -10,8 +10,8 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { manifestRecords, tagRecords } from '../records.ts';
-import { needOf, usersOf } from './image-use.ts';
-import { quotaFault } from './quotas.ts';
+import { findDependent, versionsUsing } from './image-use.ts';
+import { checkQuota } from './quotas.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { subjectOf } from './retention.ts';
 import { setTag } from './tags.ts';
@@ -28,8 +28,8 @@ export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, c
   const key = manifestRecords.key(repository, facts.digest);
   const before = view.get(key);
   const isCounted = before !== undefined && before.unneededSince === undefined;
-  const fault = isCounted ? undefined : quotaFault(repository, facts, view);
-  if (fault !== undefined) return fault;
+  const refusal = isCounted ? undefined : checkQuota(repository, facts, view);
+  if (refusal !== undefined) return refusal;
   const manifest = before === undefined ? newManifest(command, context) : renewed(before, context);
   const writes: Write[] = manifest === before ? [] : [{ key, value: manifest }];
   if (tag === undefined) return { ok: true, writes, body: {}, primaryKey: key };
@@ -63,7 +63,9 @@ export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogVie
   }
   const tags = tagsOf(view, repository);
   const dependent =
-    command.force === true ? undefined : needOf(digest, manifestsOf(view, repository), tags, usersOf(view, repository));
+    command.force === true
+      ? undefined
+      : findDependent(digest, manifestsOf(view, repository), tags, versionsUsing(view, repository));
   if (dependent !== undefined) {
     return refuse('conflict', msg('images.image-in-use', { repository, digest, dependent }));
   }

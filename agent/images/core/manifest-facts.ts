@@ -30,7 +30,7 @@ const ANNOTATION_LENGTH_MAX = 2_048;
 const ANNOTATIONS_LENGTH_MAX = 16_384;
 const REVISION_LENGTH_MAX = 128;
 const PLATFORM_LENGTH_MAX = 128;
-const FAULTS_MAX = 16;
+const ERRORS_MAX = 16;
 const REVISION_KEY = 'org.opencontainers.image.revision';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -79,20 +79,20 @@ class Reader {
   readonly optionalLayers: Descriptor[] = [];
 
   manifest(value: unknown, sentType: string | undefined): Omit<ManifestFacts, 'digest' | 'sizeBytes'> | undefined {
-    if (!isObject(value)) return this.#fault('', msg('images.field-not-object'));
+    if (!isObject(value)) return this.#invalid('', msg('images.field-not-object'));
     const mediaType = this.#mediaType(value, sentType);
     if (mediaType === undefined) return undefined;
     const isIndex = kindOfManifest(mediaType) === 'index';
     if (isIndex ? isSet(value.layers) || isSet(value.config) : isSet(value.manifests)) {
       // A document that clients could read as either an image or an index has two meanings under one digest (CVE-2021-41190).
-      return this.#fault(isIndex ? '/layers' : '/manifests', msg('images.field-not-allowed', { mediaType }));
+      return this.#invalid(isIndex ? '/layers' : '/manifests', msg('images.field-not-allowed', { mediaType }));
     }
     const config = isIndex ? undefined : this.#descriptor(value.config, '/config');
     const layers = this.#list(value.layers, '/layers', limits.layersPerManifest, (item, at) => this.#layer(item, at));
     const { manifests, blobs } = this.#listed(value.manifests, '/manifests');
     const subject = isSet(value.subject) ? this.#descriptor(value.subject, '/subject')?.digest : undefined;
     const artifactType = this.#artifactType(value.artifactType, config);
-    const annotations = boundedAnnotations(value.annotations);
+    const annotations = limitAnnotations(value.annotations);
     const revision = isObject(value.annotations) ? revisionOf(value.annotations[REVISION_KEY]) : undefined;
     return {
       mediaType,
@@ -110,9 +110,10 @@ class Reader {
   #mediaType(value: Json, sentType: string | undefined): string | undefined {
     const sent = bare(sentType);
     const own = isSet(value.mediaType) ? value.mediaType : undefined;
-    if (own !== undefined && typeof own !== 'string') return this.#fault('/mediaType', msg('images.field-not-string'));
+    if (own !== undefined && typeof own !== 'string')
+      return this.#invalid('/mediaType', msg('images.field-not-string'));
     if (own !== undefined && sent !== undefined && own !== sent) {
-      return this.#fault(
+      return this.#invalid(
         '/mediaType',
         msg('images.field-media-type-mismatch', { mediaType: own.slice(0, MEDIA_TYPE_LENGTH_MAX), sent }),
       );
@@ -120,23 +121,23 @@ class Reader {
     const mediaType = own ?? sent ?? guessed(value);
     const kind = kindOfManifest(mediaType);
     if (kind === 'schema1' || value.schemaVersion === 1) {
-      return this.#fault('/schemaVersion', msg('images.field-schema-1'));
+      return this.#invalid('/schemaVersion', msg('images.field-schema-1'));
     }
     if (kind === undefined) {
-      return this.#fault(
+      return this.#invalid(
         '/mediaType',
         msg('images.field-unsupported-media-type', { mediaType: mediaType.slice(0, MEDIA_TYPE_LENGTH_MAX) }),
       );
     }
-    return value.schemaVersion === 2 ? mediaType : this.#fault('/schemaVersion', msg('images.field-schema-version'));
+    return value.schemaVersion === 2 ? mediaType : this.#invalid('/schemaVersion', msg('images.field-schema-version'));
   }
 
   #list<T>(value: unknown, pointer: string, max: number, read: (item: unknown, at: string) => T | undefined): T[] {
     // Go clients encode an empty list as null.
     if (!isSet(value)) return [];
-    if (!Array.isArray(value)) return this.#fault(pointer, msg('images.field-not-array')) ?? [];
+    if (!Array.isArray(value)) return this.#invalid(pointer, msg('images.field-not-array')) ?? [];
     if (value.length > max)
-      return this.#fault(pointer, msg('images.field-too-many-items', { count: value.length, max })) ?? [];
+      return this.#invalid(pointer, msg('images.field-too-many-items', { count: value.length, max })) ?? [];
     return value.flatMap((item: unknown, index) => read(item, `${pointer}/${index}`) ?? []);
   }
 
@@ -149,7 +150,7 @@ class Reader {
     const manifests = all.filter(({ mediaType }) => kindOfManifest(mediaType) !== undefined);
     const blobs = all.filter(({ mediaType }) => kindOfManifest(mediaType) === undefined);
     if (manifests.length > manifestsPerIndex || blobs.length > layersPerManifest) {
-      this.#fault(
+      this.#invalid(
         pointer,
         msg('images.field-index-too-large', { maxManifests: manifestsPerIndex, maxBlobs: layersPerManifest }),
       );
@@ -173,16 +174,16 @@ class Reader {
   }
 
   #descriptor(value: unknown, pointer: string): Descriptor | undefined {
-    if (!isSet(value)) return this.#fault(pointer, msg('images.field-required'));
-    if (!isObject(value)) return this.#fault(pointer, msg('images.field-not-descriptor'));
+    if (!isSet(value)) return this.#invalid(pointer, msg('images.field-required'));
+    if (!isObject(value)) return this.#invalid(pointer, msg('images.field-not-descriptor'));
     const { digest, size, mediaType } = value;
     if (typeof digest !== 'string' || !isDigest(digest)) {
-      return this.#fault(`${pointer}/digest`, msg('images.field-not-digest'));
+      return this.#invalid(`${pointer}/digest`, msg('images.field-not-digest'));
     }
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0 || size > limits.blobBytes) {
-      return this.#fault(`${pointer}/size`, msg('images.field-size-range', { max: limits.blobBytes }));
+      return this.#invalid(`${pointer}/size`, msg('images.field-size-range', { max: limits.blobBytes }));
     }
-    if (!isMediaType(mediaType)) return this.#fault(`${pointer}/mediaType`, msg('images.field-not-media-type'));
+    if (!isMediaType(mediaType)) return this.#invalid(`${pointer}/mediaType`, msg('images.field-not-media-type'));
     return { digest, sizeBytes: size, mediaType };
   }
 
@@ -191,11 +192,11 @@ class Reader {
     if (!isSet(value) || value === '') {
       return config === undefined || isImageConfig(config.mediaType) ? undefined : config.mediaType;
     }
-    return isMediaType(value) ? value : this.#fault('/artifactType', msg('images.field-not-media-type'));
+    return isMediaType(value) ? value : this.#invalid('/artifactType', msg('images.field-not-media-type'));
   }
 
-  #fault(pointer: string, detail: Message): undefined {
-    if (this.fieldErrors.length < FAULTS_MAX) this.fieldErrors.push({ pointer, detail });
+  #invalid(pointer: string, detail: Message): undefined {
+    if (this.fieldErrors.length < ERRORS_MAX) this.fieldErrors.push({ pointer, detail });
   }
 }
 
@@ -225,16 +226,16 @@ function platformText(value: unknown): string | undefined {
 }
 
 /** Returns the first annotations that fit within the limits. */
-function boundedAnnotations(value: unknown): Record<string, string> | undefined {
+function limitAnnotations(value: unknown): Record<string, string> | undefined {
   if (!isObject(value)) return undefined;
   const kept: [string, string][] = [];
-  let room = ANNOTATIONS_LENGTH_MAX;
+  let remaining = ANNOTATIONS_LENGTH_MAX;
   for (const [key, text] of Object.entries(value)) {
     if (kept.length >= ANNOTATIONS_MAX) break;
     if (typeof text !== 'string' || key.length > ANNOTATION_KEY_LENGTH_MAX || text.length > ANNOTATION_LENGTH_MAX)
       continue;
-    if (key.length + text.length > room) continue;
-    room -= key.length + text.length;
+    if (key.length + text.length > remaining) continue;
+    remaining -= key.length + text.length;
     kept.push([key, text]);
   }
   return kept.length === 0 ? undefined : Object.fromEntries(kept);

@@ -12,7 +12,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { humanBytes } from '../../lib/core/format.ts';
 import { manifestRecords, namespaceRecords } from '../records.ts';
-import { blobsOf, sizeOfDifferent } from './sizes.ts';
+import { blobsOf, uniqueSizeBytes } from './sizes.ts';
 
 const NAMESPACES_MAX = 1_000;
 
@@ -49,15 +49,15 @@ export const countedIn = (namespace: string, manifests: readonly ManifestRecord[
  * always accepted. Repositories have separate stewards, so concurrent pushes can exceed the quota. Upstream images have no
  * quota, because they are only a cache.
  */
-export function quotaFault(repository: string, manifest: ManifestFacts, view: CatalogView): Refused | undefined {
+export function checkQuota(repository: string, manifest: ManifestFacts, view: CatalogView): Refused | undefined {
   if (upstreamOf(repository) !== undefined) return undefined;
   const namespace = namespaceOf(repository);
   const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;
   if (quotaBytes === undefined) return undefined;
   const manifests = view.list(manifestRecords.prefix()).map(({ value }) => value);
   const blobs = countedIn(namespace, manifests).flatMap(blobsOf);
-  const beforeBytes = sizeOfDifferent(blobs);
-  const afterBytes = sizeOfDifferent([...blobs, ...blobsOf(manifest)]);
+  const beforeBytes = uniqueSizeBytes(blobs);
+  const afterBytes = uniqueSizeBytes([...blobs, ...blobsOf(manifest)]);
   if (afterBytes <= quotaBytes || afterBytes <= beforeBytes) return undefined;
   const sizes = { quota: humanBytes(quotaBytes), used: humanBytes(beforeBytes), after: humanBytes(afterBytes) };
   return refuse('quota-exceeded', msg('images.quota-image-too-large', { namespace, ...sizes }));

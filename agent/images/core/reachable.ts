@@ -75,7 +75,7 @@ const ageMs = ({ repository, pushedAt }: Dated, nowMs: number): number =>
 export const isExpired = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_KEPT_MS;
 
 /** Whether the record of an upstream tag should be rewritten to mark it as still in use. */
-export const isToRenew = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_RENEWED_MS;
+export const isRenewalDue = (tag: Dated, nowMs: number): boolean => ageMs(tag, nowMs) > UPSTREAM_TAG_RENEWED_MS;
 
 /** The reference graph of the manifests in all repositories. */
 class Graph {

@@ -3,7 +3,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
-import { usersOf } from './image-use.ts';
+import { versionsUsing } from './image-use.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 
 const REPOSITORIES_MAX = 10_000;
@@ -51,7 +51,7 @@ export function deleteRepository(command: CommandOf<'repository.delete'>, view: 
   if (found.reduce((chars, deleted) => chars + deleted.length, 0) > DELETED_CHARS_MAX) {
     return refuse('too-large', msg('images.repository-too-large', { repository: name, count: found.length }));
   }
-  const users = command.force === true ? undefined : usersOf(view, name);
+  const users = command.force === true ? undefined : versionsUsing(view, name);
   const [dependent] = manifests.flatMap(({ digest }) => users?.get(digest) ?? []);
   if (dependent !== undefined)
     return refuse('conflict', msg('images.repository-in-use', { repository: name, dependent }));

@@ -10,7 +10,7 @@ export const blobsOf = (
 ): readonly SizedBlob[] => [manifest, ...(manifest.config === undefined ? [] : [manifest.config]), ...manifest.layers];
 
 /** Returns the total size of the blobs, counting each digest once. */
-export function sizeOfDifferent(blobs: Iterable<SizedBlob>): number {
+export function uniqueSizeBytes(blobs: Iterable<SizedBlob>): number {
   const sizes = new Map<Digest, number>();
   for (const { digest, sizeBytes } of blobs) sizes.set(digest, sizeBytes);
   let sumBytes = 0;

@@ -14,7 +14,7 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { manifestRecords, tagRecords } from '../records.ts';
-import { isToRenew } from './reachable.ts';
+import { isRenewalDue } from './reachable.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { reachedFrom } from './sizes.ts';
 
@@ -34,8 +34,8 @@ export function setTag(
   const before = view.get(key);
   const push = { pushedAt: timestamp(context), pushedBy: context.actorId, pushedTo: context.acceptedBy };
   if (before?.digest === digest) {
-    const isNews = upstreamOf(repository) === undefined || isToRenew(before, context.nowMs);
-    return { ok: true, writes: isNews ? [{ key, value: { ...before, ...push } }] : [] };
+    const isWriteDue = upstreamOf(repository) === undefined || isRenewalDue(before, context.nowMs);
+    return { ok: true, writes: isWriteDue ? [{ key, value: { ...before, ...push } }] : [] };
   }
   if (before === undefined && tagsOf(view, repository).length >= limits.tagsPerRepository) {
     const message = msg('images.too-many-tags', { repository, max: limits.tagsPerRepository });
@@ -49,8 +49,8 @@ export function setTag(
     history: before === undefined ? [] : historyAfter(before),
   };
   const others = [digest, ...manifest.manifests.map((child) => child.digest)];
-  const abandoned = before === undefined ? [] : abandon(names, before.digest, others, view, context);
-  return { ok: true, writes: [{ key, value: record }, ...abandoned] };
+  const unneeded = before === undefined ? [] : markUnneeded(names, before.digest, others, view, context);
+  return { ok: true, writes: [{ key, value: record }, ...unneeded] };
 }
 
 const historyAfter = ({ digest, pushedAt, pushedBy, history }: TagRecord): TagRecord['history'] =>
@@ -68,7 +68,7 @@ export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView,
       fieldErrors,
     );
   }
-  const writes = [{ key, value: undefined }, ...abandon(command, digest, [], view, context)];
+  const writes = [{ key, value: undefined }, ...markUnneeded(command, digest, [], view, context)];
   return { ok: true, writes, body: {}, primaryKey: key };
 }
 
@@ -78,7 +78,7 @@ export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView,
  *
  * @param others the manifests that the tag references from now on
  */
-function abandon(
+function markUnneeded(
   { repository, tag }: { readonly repository: string; readonly tag: string },
   digest: Digest,
   others: readonly Digest[],

@@ -108,7 +108,7 @@ async function checkPull(context: RequestContext, { route }: Target, backend: Re
   if ('name' in route && upstreamOf(route.name.repository) !== undefined) {
     throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling images that were pushed to the mesh.');
   }
-  if (route.kind === 'blob' && !(await backend.isNamed(route.name.repository, route.digest))) {
+  if (route.kind === 'blob' && !(await backend.isReferenced(route.name.repository, route.digest))) {
     throw new RegistryError(404, 'BLOB_UNKNOWN', 'No image in this repository references this blob.');
   }
 }

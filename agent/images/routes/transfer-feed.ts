@@ -2,7 +2,7 @@ import type { Transfer } from '../../../protocol/schemas/image.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 /** Hosts do not push transfer progress, so they are polled at this interval while a client is watching. */
-const ASK_MS = 1_000;
+const POLL_MS = 1_000;
 
 interface Watcher {
   readonly next: (transfers: readonly Transfer[]) => void;
@@ -14,7 +14,7 @@ export class TransferFeed {
   readonly #platform: ImagesPlatform;
   readonly #watchers = new Set<Watcher>();
   #timer: NodeJS.Timeout | undefined;
-  #isAsking = false;
+  #isPolling = false;
 
   constructor(platform: ImagesPlatform) {
     this.#platform = platform;
@@ -23,7 +23,7 @@ export class TransferFeed {
   /** Calls `next` immediately and then about once a second, and `end` if polling fails. Returns a function that unsubscribes. */
   watch(watcher: Watcher): () => void {
     this.#watchers.add(watcher);
-    void this.#ask();
+    void this.#poll();
     return () => {
       this.#watchers.delete(watcher);
       if (this.#watchers.size === 0) clearTimeout(this.#timer);
@@ -31,9 +31,9 @@ export class TransferFeed {
   }
 
   /** Runs one poll at a time. The next one is scheduled after this one has finished. */
-  async #ask(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async #poll(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     clearTimeout(this.#timer);
     try {
       const transfers = await this.#platform.images.transfers();
@@ -43,7 +43,7 @@ export class TransferFeed {
       for (const watcher of [...this.#watchers]) watcher.end();
       this.#watchers.clear();
     }
-    this.#isAsking = false;
-    if (this.#watchers.size > 0) this.#timer = setTimeout(() => void this.#ask(), ASK_MS);
+    this.#isPolling = false;
+    if (this.#watchers.size > 0) this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
   }
 }

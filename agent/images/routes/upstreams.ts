@@ -46,8 +46,13 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
     async (request, reply) => {
       const { host } = request.params;
       const { password, ...change } = request.body;
-      const sealed = password === undefined ? {} : { sealedPassword: sealOrNull(password, host) };
-      const { body, isNew } = await run(platform, request, reply, { kind: 'upstream.put', host, ...change, ...sealed });
+      const encrypted = password === undefined ? {} : { sealedPassword: encryptOrNull(password, host) };
+      const { body, isNew } = await run(platform, request, reply, {
+        kind: 'upstream.put',
+        host,
+        ...change,
+        ...encrypted,
+      });
       return reply.code(isNew ? 201 : 200).send(body);
     },
   );
@@ -70,6 +75,6 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
     },
   );
 
-  const sealOrNull = (password: string | null, host: string): string | null =>
+  const encryptOrNull = (password: string | null, host: string): string | null =>
     password === null ? null : platform.images.encrypt(password, host);
 };

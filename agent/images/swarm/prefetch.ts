@@ -5,7 +5,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestRecord } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
-import type { Holdings } from '../replication/holdings.ts';
+import type { LocalBlobIndex } from '../replication/local-blob-index.ts';
 import type { Swarm } from './swarm.ts';
 
 const MiB = 1024 * 1024;
@@ -19,43 +19,43 @@ const AHEAD = 16;
  * the base layer, which Docker must unpack first. A limit below `maxBytes` leaves the link idle between layers. The window
  * grows as pieces arrive, like TCP slow start, because layers that start together get their first pieces late and finish together.
  */
-const WINDOW = { firstBytes: 4 * MiB, bytesPerPiece: MiB / 2, mostBytes: 16 * MiB };
+const WINDOW = { initialBytes: 4 * MiB, bytesPerPiece: MiB / 2, maxBytes: 16 * MiB };
 /** Prefetching stops when the client has made no request for this long. */
 const IDLE_MS = 5_000;
 /** How many recently requested images are remembered. */
 const IMAGES_MAX = 64;
 
-type Part = Pick<Descriptor, 'digest' | 'sizeBytes'>;
+type Layer = Pick<Descriptor, 'digest' | 'sizeBytes'>;
 
 interface Served {
   readonly repository: string;
   readonly config: Digest;
   /** The layers, base layer first. */
-  readonly layers: readonly Part[];
-  readonly coming: Map<Digest, AbortController>;
+  readonly layers: readonly Layer[];
+  readonly downloads: Map<Digest, AbortController>;
   /** Layers that are queued for prefetching, lowest first. */
-  ahead: Part[];
+  ahead: Layer[];
   windowBytes: number;
   /** One release function for each active request for this image. */
   readonly readers: Set<() => void>;
   cancelIdle: (() => void) | undefined;
 }
 
-export interface PrefetchParts {
-  readonly swarm: Pick<Swarm, 'want' | 'progressOf'>;
-  readonly holdings: Pick<Holdings, 'sizeOf'>;
+export interface PrefetchDeps {
+  readonly swarm: Pick<Swarm, 'download' | 'progressOf'>;
+  readonly localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /** Downloads the next layers of an image while a client is still reading the earlier ones. */
 export class Prefetch {
-  readonly #parts: PrefetchParts;
+  readonly #deps: PrefetchDeps;
   /** Keyed by manifest digest, least recently requested first. */
   readonly #served = new Map<Digest, Served>();
 
-  constructor(parts: PrefetchParts) {
-    this.#parts = parts;
+  constructor(deps: PrefetchDeps) {
+    this.#deps = deps;
   }
 
   stop(): void {
@@ -64,7 +64,7 @@ export class Prefetch {
   }
 
   /** Remembers the layers of a manifest that was served to a client. */
-  told({ digest, repository, config, layers }: ManifestRecord): void {
+  manifestServed({ digest, repository, config, layers }: ManifestRecord): void {
     // A build cache is an index, and clients read only a few of its layers.
     if (config === undefined || layers.length === 0) return;
     const known = this.#served.get(digest);
@@ -73,9 +73,9 @@ export class Prefetch {
       repository,
       config: config.digest,
       layers,
-      coming: new Map(),
+      downloads: new Map(),
       ahead: [],
-      windowBytes: WINDOW.firstBytes,
+      windowBytes: WINDOW.initialBytes,
       readers: new Set(),
       cancelIdle: undefined,
     };
@@ -94,84 +94,84 @@ export class Prefetch {
   pulling(manifest: Digest, signal: AbortSignal): () => void {
     const image = this.#served.get(manifest);
     if (image === undefined || signal.aborted) return () => {};
-    const firstNew = image.layers.findIndex(({ digest }) => this.#parts.holdings.sizeOf(digest) === undefined);
-    return firstNew > 0 ? this.#beginAt(image, firstNew, signal) : () => {};
+    const firstNew = image.layers.findIndex(({ digest }) => this.#deps.localIndex.sizeOf(digest) === undefined);
+    return firstNew > 0 ? this.#prefetchFrom(image, firstNew, signal) : () => {};
   }
 
   /** Called when a client reads a blob. Prefetches the layers above it until the signal aborts or the returned function is called. */
   reading(repository: string, digest: Digest, signal: AbortSignal): () => void {
     const image = [...this.#served.values()].findLast(
-      ({ repository: of, layers }) => of === repository && layers.some((part) => part.digest === digest),
+      ({ repository: of, layers }) => of === repository && layers.some((layer) => layer.digest === digest),
     );
     // Docker reads the config first even if it has all layers, so that request starts nothing.
     if (image === undefined || signal.aborted || image.config === digest) return () => {};
-    return this.#beginAt(image, image.layers.findIndex((part) => part.digest === digest) + 1, signal);
+    return this.#prefetchFrom(image, image.layers.findIndex((layer) => layer.digest === digest) + 1, signal);
   }
 
   /** Called when a piece of any blob arrives. Grows the window and starts more layers. */
   progressed(): void {
     for (const image of this.#served.values()) {
       if (image.readers.size > 0)
-        image.windowBytes = Math.min(WINDOW.mostBytes, image.windowBytes + WINDOW.bytesPerPiece);
+        image.windowBytes = Math.min(WINDOW.maxBytes, image.windowBytes + WINDOW.bytesPerPiece);
       this.#advance(image);
     }
   }
 
   /** Prefetches the layers from index `next` on behalf of a request. Returns the function that releases the request. */
-  #beginAt(image: Served, next: number, signal: AbortSignal): () => void {
+  #prefetchFrom(image: Served, next: number, signal: AbortSignal): () => void {
     image.cancelIdle?.();
-    const left = () => {
-      signal.removeEventListener('abort', left);
-      if (image.readers.delete(left) && image.readers.size === 0) this.#endWhenIdle(image);
+    const release = () => {
+      signal.removeEventListener('abort', release);
+      if (image.readers.delete(release) && image.readers.size === 0) this.#endWhenIdle(image);
     };
-    image.readers.add(left);
-    signal.addEventListener('abort', left);
+    image.readers.add(release);
+    signal.addEventListener('abort', release);
     image.ahead = image.layers.slice(next, next + AHEAD);
     this.#advance(image);
-    return left;
+    return release;
   }
 
   #endWhenIdle(image: Served): void {
-    image.cancelIdle = this.#parts.clock.after(IDLE_MS, () => this.#end(image));
+    image.cancelIdle = this.#deps.clock.after(IDLE_MS, () => this.#end(image));
   }
 
   #advance(image: Served): void {
-    for (const part of [...image.ahead]) {
-      if (this.#comingBytes(image) >= image.windowBytes) return;
+    for (const layer of [...image.ahead]) {
+      if (this.#outstandingBytes(image) >= image.windowBytes) return;
       image.ahead.shift();
-      this.#bring(image, part);
+      this.#prefetch(image, layer);
     }
   }
 
-  #comingBytes({ layers }: Served): number {
+  #outstandingBytes({ layers }: Served): number {
     return layers
-      .flatMap(({ digest }) => this.#parts.swarm.progressOf(digest) ?? [])
+      .flatMap(({ digest }) => this.#deps.swarm.progressOf(digest) ?? [])
       .reduce((sum, { sizeBytes, doneBytes }) => sum + sizeBytes - doneBytes, 0);
   }
 
-  #bring(image: Served, { digest, sizeBytes }: Part): void {
-    const { swarm, holdings, log } = this.#parts;
-    if (image.coming.has(digest) || holdings.sizeOf(digest) !== undefined) return;
+  #prefetch(image: Served, { digest, sizeBytes }: Layer): void {
+    const { swarm, localIndex, log } = this.#deps;
+    if (image.downloads.has(digest) || localIndex.sizeOf(digest) !== undefined) return;
     const origin = upstreamOf(image.repository) === undefined ? undefined : image.repository;
     const cancel = new AbortController();
-    image.coming.set(digest, cancel);
+    image.downloads.set(digest, cancel);
     try {
-      const { done } = swarm.want({ digest, sizeBytes, origin }, cancel.signal);
+      const { done } = swarm.download({ digest, sizeBytes, origin }, cancel.signal);
       // The client gets the error when it requests the layer itself.
       done.catch((error: unknown) => log.debug({ digest, error }, 'could not prefetch a layer'));
-      done.finally(() => image.coming.delete(digest)).catch(() => undefined);
+      done.finally(() => image.downloads.delete(digest)).catch(() => undefined);
     } catch (error) {
-      image.coming.delete(digest);
+      image.downloads.delete(digest);
       if (!(error instanceof ShoalError)) throw error;
     }
   }
 
   #end(image: Served): void {
     image.cancelIdle?.();
-    for (const cancel of image.coming.values())
+    for (const cancel of image.downloads.values())
       cancel.abort(new ShoalError('cancelled', msg('images.download-cancelled')));
-    image.coming.clear();
+    image.downloads.clear();
     image.ahead = [];
-    image.windowBytes = WINDOW.firstBytes;
+    image.windowBytes = WINDOW.initialBytes;
   }
 }

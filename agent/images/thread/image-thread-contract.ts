@@ -82,7 +82,7 @@ export const backendMethods = [
   'referrers',
   'upstreamList',
   'repositories',
-  'isNamed',
+  'isReferenced',
   'blobSize',
   'wantBlob',
   'admitUpload',

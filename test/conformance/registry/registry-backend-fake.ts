@@ -140,8 +140,8 @@ export class FakeRegistryBackend implements RegistryBackend {
     return { repositories: items, hasMore };
   }
 
-  async isNamed(repository: string, digest: Digest): Promise<boolean> {
-    await this.#enter('isNamed', repository);
+  async isReferenced(repository: string, digest: Digest): Promise<boolean> {
+    await this.#enter('isReferenced', repository);
     const manifests = [...(this.#repositories.get(repository)?.manifests.values() ?? [])];
     return manifests.some((manifest) => manifest.digest === digest || namedBlobs(manifest.bytes).includes(digest));
   }

@@ -72,7 +72,7 @@ function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
     referrers: async () => [],
     upstreamList: refuse,
     repositories: async () => ({ repositories: [], hasMore: false }),
-    isNamed: async () => false,
+    isReferenced: async () => false,
     blobSize: unknown,
     wantBlob: unknown,
     admitUpload: refuse,

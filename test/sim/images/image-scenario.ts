@@ -124,7 +124,7 @@ export const holdersOf = (mesh: MemoryMesh, image: TestImage): number[] =>
     .map(({ number }) => number);
 
 /** Returns how many hosts have a pinned replica of a blob. */
-export const keepersOf = (mesh: MemoryMesh, digest: Digest): number =>
+export const replicaCountOf = (mesh: MemoryMesh, digest: Digest): number =>
   mesh.hosts.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned).length;
 
 export const blobsOf = ({ manifest, config, layers }: TestImage): Digest[] => [manifest, config, ...layers].map(sha256);

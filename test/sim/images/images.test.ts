@@ -82,10 +82,10 @@ describe('a pushed image', () => {
         small.layers.setQuota(3 * MiB);
         const images = Array.from({ length: 8 }, (_, index) => testImage(`app ${index}`, MiB));
         for (const [index, pushed] of images.entries()) await push(mesh, 1, pushed, 'team/app', `${index}`);
-        const keepers = (digest: Digest, hosts = mesh.hosts) =>
+        const replicas = (digest: Digest, hosts = mesh.hosts) =>
           hosts.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned).length;
         const blobs = images.flatMap(blobsOf);
-        await mesh.until('three copies of each', () => blobs.every((digest) => keepers(digest) === 3), 120_000);
+        await mesh.until('three copies of each', () => blobs.every((digest) => replicas(digest) === 3), 120_000);
         const other = testImage('other', MiB / 4);
         putUpstream(mesh, other, 'library/other', '1');
         await mesh.settle(pulling(small, 'registry.test/library/other', '1'));
@@ -94,7 +94,7 @@ describe('a pushed image', () => {
         const { operationId = '' } = await mesh.run(1, { kind: 'host.drain', hostId, moves: [] });
         expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'succeeded' });
         const staying = mesh.hosts.filter((host) => host.id !== hostId);
-        expect(blobs.filter((digest) => keepers(digest, staying) < 3)).toEqual([]);
+        expect(blobs.filter((digest) => replicas(digest, staying) < 3)).toEqual([]);
       });
     },
   );
@@ -296,8 +296,8 @@ describe('an upstream image', () => {
       await mesh.settle(pulling(mesh.host(1), name, '1'));
       const { registry } = mesh.host(1).services;
       const [layer = new Uint8Array()] = image.layers;
-      expect(await registry.isNamed(name, sha256(layer))).toBe(true);
-      expect(await registry.isNamed('team/app', sha256(layer))).toBe(false);
+      expect(await registry.isReferenced(name, sha256(layer))).toBe(true);
+      expect(await registry.isReferenced('team/app', sha256(layer))).toBe(false);
       const { signal } = new AbortController();
       const list = await mesh.settle(registry.upstreamList(name, 'tags/list', '', signal));
       expect(JSON.parse(new TextDecoder().decode(list.bytes))).toMatchObject({ tags: ['1', '2'] });

@@ -4,13 +4,13 @@ import { MiB, onMesh } from '../framework/agent-scenario.ts';
 import {
   blobsOf,
   descriptorOf,
-  keepersOf,
   MANIFEST_TYPE,
   namedBy,
   pulling,
   push,
   pushingBlob,
   putUpstream,
+  replicaCountOf,
   sha256,
   type TestImage,
   testImage,
@@ -23,7 +23,7 @@ const SLOW = { hosts: 3, linkBytesPerS: MiB / 8 } as const;
 const minutes = (count: number): number => count * 60_000;
 
 const isSafe = (mesh: MemoryMesh, image: TestImage): boolean =>
-  blobsOf(image).every((digest) => keepersOf(mesh, digest) >= 2);
+  blobsOf(image).every((digest) => replicaCountOf(mesh, digest) >= 2);
 
 /** Advances the clock until a task that takes many minutes has finished. */
 async function ended(mesh: MemoryMesh, task: Promise<unknown>): Promise<void> {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { artifactTypeOf, readManifestFacts, revisionOfConfig } from '../../../agent/images/core/manifest-facts.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import { digestOf } from './fixtures.ts';
 
 const OCI = 'application/vnd.oci.image.manifest.v1+json';
@@ -23,7 +24,7 @@ const read = (value: unknown, mediaType?: string) =>
   readManifestFacts(value, { digest: digestOf(9), sizeBytes: 500, mediaType });
 function factsOf(value: unknown, mediaType?: string) {
   const result = read(value, mediaType);
-  if (!result.ok) throw new Error(result.detail);
+  if (!result.ok) throw new Error(formatMessage(result.message));
   return result.facts;
 }
 

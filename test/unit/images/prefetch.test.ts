@@ -17,17 +17,17 @@ function hostWith(...held: readonly number[]) {
   const never = new Promise<void>(() => {});
   const prefetch = new Prefetch({
     swarm: {
-      want: ({ digest }, signal) => {
+      download: ({ digest }, signal) => {
         wanted.set(digest, signal);
         return { opened: never, done: never };
       },
       progressOf: () => undefined,
     },
-    holdings: { sizeOf: (digest) => (held.map(layer).includes(digest) ? 1 : undefined) },
+    localIndex: { sizeOf: (digest) => (held.map(layer).includes(digest) ? 1 : undefined) },
     clock,
     log: silentLog,
   });
-  prefetch.told(record);
+  prefetch.manifestServed(record);
   return { prefetch, clock, coming: () => LAYERS.filter((number) => wanted.get(layer(number))?.aborted === false) };
 }
 

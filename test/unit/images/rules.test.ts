@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { holdersOf, isSpare } from '../../../agent/images/core/holders.ts';
+import { holdersOf, isSurplus } from '../../../agent/images/core/holders.ts';
 import { manifestsOf, tagsOf } from '../../../agent/images/core/repository-contents.ts';
 import { matchesGlob, tagsToDelete } from '../../../agent/images/core/retention.ts';
-import { blobsOf, reachedFrom, sizeOfDifferent } from '../../../agent/images/core/sizes.ts';
+import { blobsOf, reachedFrom, uniqueSizeBytes } from '../../../agent/images/core/sizes.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Retention } from '../../../protocol/schemas/image.ts';
 import { World } from '../../framework/model-world.ts';
@@ -41,19 +41,19 @@ describe('a replica of a blob', () => {
   const wanted = [a, b, c];
 
   it.each([
-    { name: 'is released once all assigned holders have the blob', keepers: [a, b, c, d, e], spare: [d, e] },
-    { name: 'is released by all but one of the substitutes for a missing holder', keepers: [a, b, d, e], spare: 1 },
-    { name: 'is kept when it is needed', keepers: [a, b, d], spare: [] },
-    { name: 'is kept when there are too few replicas', keepers: [d, e], spare: [] },
-  ])('$name', ({ keepers, spare }) => {
-    const gone = keepers.filter((hostId) => isSpare(digestOf(1), hostId, wanted, keepers));
+    { name: 'is released once all assigned holders have the blob', pinnedHosts: [a, b, c, d, e], spare: [d, e] },
+    { name: 'is released by all but one of the substitutes for a missing holder', pinnedHosts: [a, b, d, e], spare: 1 },
+    { name: 'is kept when it is needed', pinnedHosts: [a, b, d], spare: [] },
+    { name: 'is kept when there are too few replicas', pinnedHosts: [d, e], spare: [] },
+  ])('$name', ({ pinnedHosts, spare }) => {
+    const gone = pinnedHosts.filter((hostId) => isSurplus(digestOf(1), hostId, wanted, pinnedHosts));
     if (typeof spare === 'number') expect(gone).toHaveLength(spare);
     else expect(gone).toEqual(spare);
   });
 
   it('is released by a draining host, which does not count, once enough others have the blob', () => {
-    expect(isSpare(digestOf(1), e, wanted, [a, b, d])).toBe(true);
-    expect(isSpare(digestOf(1), e, wanted, [a, b])).toBe(false);
+    expect(isSurplus(digestOf(1), e, wanted, [a, b, d])).toBe(true);
+    expect(isSurplus(digestOf(1), e, wanted, [a, b])).toBe(false);
   });
 });
 
@@ -108,7 +108,7 @@ it('sizes count each unique blob once', () => {
   const known = new Map([one, two, index].map((facts) => [facts.digest, facts]));
   const reached = reachedFrom(index, (digest) => known.get(digest));
   expect(reached).toEqual([index, one, two]);
-  expect(sizeOfDifferent(reached.flatMap(blobsOf))).toBe(3 * 100 + 2 * 100 + 1_010);
+  expect(uniqueSizeBytes(reached.flatMap(blobsOf))).toBe(3 * 100 + 2 * 100 + 1_010);
 });
 
 it('an index that lists itself is read once', () => {

@@ -186,8 +186,8 @@ describe('bad input', () => {
       ['DELETE', ''],
       ['DELETE', '/images/v1'],
     ] as const) {
-      const answer = await ask({ method, url: `/v1/repositories/${text}${path}` });
-      expect([answer.statusCode, answer.json().errors?.[0]?.pointer]).toEqual([400, '/repository']);
+      const response = await ask({ method, url: `/v1/repositories/${text}${path}` });
+      expect([response.statusCode, response.json().errors?.[0]?.pointer]).toEqual([400, '/repository']);
     }
     expect(platform.commands).toEqual([]);
   });
@@ -240,19 +240,19 @@ describe('bad input', () => {
   it.each(rows)('%s', async (_name, request, status, pointer) => {
     const { ask, platform } = await openWithImages();
     const before = [...platform.world.records];
-    const answer = await ask(request);
-    expect(answer.statusCode).toBe(status);
-    expect(answer.headers['content-type']).toContain('application/problem+json');
-    const pointers = answer.json().errors?.map((fault: { pointer: string }) => fault.pointer);
+    const response = await ask(request);
+    expect(response.statusCode).toBe(status);
+    expect(response.headers['content-type']).toContain('application/problem+json');
+    const pointers = response.json().errors?.map((error: { pointer: string }) => error.pointer);
     expect(pointers).toEqual(pointer === undefined ? undefined : [pointer]);
     expect([...platform.world.records]).toEqual(before);
   });
 
   it('a rejected password is not echoed in the error', async () => {
     const { ask } = await openApi();
-    const answer = await ask(upstream({ username: 'a', password: 'hunter2'.repeat(1_000) }));
-    expect(answer.statusCode).toBe(400);
-    expect(answer.body).not.toContain('hunter2');
-    expect(answer.body.length).toBeLessThan(limits.apiUrlBytes);
+    const response = await ask(upstream({ username: 'a', password: 'hunter2'.repeat(1_000) }));
+    expect(response.statusCode).toBe(400);
+    expect(response.body).not.toContain('hunter2');
+    expect(response.body.length).toBeLessThan(limits.apiUrlBytes);
   });
 });

@@ -34,10 +34,10 @@ describe('transfers', () => {
     const { app, ask, platform } = await openApi();
     const { allTransfers } = platform.images;
     for (let number = 1; number <= 201; number++) allTransfers.push(transferOf(number));
-    const answer = await ask({ url: '/v1/transfers/events', payloadAsStream: true });
-    expect(answer.headers['content-type']).toBe('text/event-stream');
+    const response = await ask({ url: '/v1/transfers/events', payloadAsStream: true });
+    expect(response.headers['content-type']).toBe('text/event-stream');
     let text = '';
-    answer.stream().on('data', (chunk: Buffer) => {
+    response.stream().on('data', (chunk: Buffer) => {
       text += chunk.toString();
     });
     const sent = () => [...text.matchAll(/^event: transfers\ndata: (.*)$/gm)].map(([, data]) => JSON.parse(data ?? ''));
@@ -62,37 +62,37 @@ describe('the feed', () => {
     const [first, second] = [watcher(), watcher()];
     const unwatch = [feed.watch(first), feed.watch(second)];
     await vi.advanceTimersByTimeAsync(0);
-    expect(images.timesAskedForTransfers).toBe(1);
+    expect(images.transferPolls).toBe(1);
     await vi.advanceTimersByTimeAsync(3_000);
-    expect(images.timesAskedForTransfers).toBe(4);
+    expect(images.transferPolls).toBe(4);
     expect(first.next).toHaveBeenCalledTimes(4);
     expect(second.next).toHaveBeenCalledTimes(4);
     for (const stop of unwatch) stop();
     expect(vi.getTimerCount()).toBe(0);
     await vi.advanceTimersByTimeAsync(3_000);
-    expect(images.timesAskedForTransfers).toBe(4);
+    expect(images.transferPolls).toBe(4);
   });
 
   it('waits for a slow response before it polls again', async () => {
     vi.useFakeTimers();
     const platform = new FakePlatform();
     let asked = 0;
-    let answer = () => {};
+    let response = () => {};
     platform.images.transfers = () => {
       asked++;
       return new Promise((resolve) => {
-        answer = () => resolve([]);
+        response = () => resolve([]);
       });
     };
     const one = watcher();
     const unwatch = new TransferFeed(platform).watch(one);
     await vi.advanceTimersByTimeAsync(5_000);
     expect(asked).toBe(1);
-    answer();
+    response();
     await vi.advanceTimersByTimeAsync(1_000);
     expect([asked, one.next.mock.calls.length]).toEqual([2, 1]);
     unwatch();
-    answer();
+    response();
     await vi.advanceTimersByTimeAsync(5_000);
     expect(asked).toBe(2);
   });

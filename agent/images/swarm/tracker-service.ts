@@ -6,55 +6,55 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { Limiter } from '../../runtime/limiter.ts';
 import type { Blobs } from '../blobs.ts';
-import type { ImageCalls, ReplyOf, RequestOf } from '../calls.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from '../core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { createTracker, isTrackerIdle, stepTracker } from '../core/swarm/tracker.ts';
+import type { ImageCalls, ReplyOf, RequestOf } from '../image-calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
-import type { Origins } from './origins.ts';
-import { FALSE_ORIGIN, type Swarm } from './swarm.ts';
-import { Ticks } from './ticks.ts';
+import { type Swarm, UPSTREAM_MISMATCH } from './swarm.ts';
+import { Ticker } from './ticker.ts';
+import type { UpstreamConfigs } from './upstream-configs.ts';
 
 /** The maximum number of concurrent upstream downloads on this host. Further ones are queued. */
 const FETCHES_MAX = 16;
 /** Single-piece downloads have their own queue, because Docker needs an image's config before anything else. */
 const SMALL_FETCHES_MAX = 8;
 
-export interface TrackingParts {
+export interface TrackerServiceDeps {
   readonly blobs: Blobs;
   readonly peers: ImagePeers;
   readonly calls: ImageCalls;
-  readonly origins: Origins;
-  readonly swarm: Pick<Swarm, 'want' | 'originPiece'>;
+  readonly upstreamConfigs: UpstreamConfigs;
+  readonly swarm: Pick<Swarm, 'download' | 'originPiece'>;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /** Acts as the tracker for the blobs that this member is the steward of, and downloads them from the upstream for the whole mesh. */
-export class Tracking {
-  readonly #parts: TrackingParts;
+export class TrackerService {
+  readonly #deps: TrackerServiceDeps;
   readonly #tracker;
   readonly #fetching = new Limiter(FETCHES_MAX);
   readonly #fetchingSmall = new Limiter(SMALL_FETCHES_MAX);
-  readonly #leases = new Map<Digest, AbortController>();
-  readonly #ticks: Ticks;
+  readonly #originFetches = new Map<Digest, AbortController>();
+  readonly #ticker: Ticker;
 
-  constructor(parts: TrackingParts) {
-    this.#parts = parts;
-    this.#tracker = createTracker({ self: parts.peers.hostId });
-    const { calls } = parts;
+  constructor(deps: TrackerServiceDeps) {
+    this.#deps = deps;
+    this.#tracker = createTracker({ self: deps.peers.hostId });
+    const { calls } = deps;
     calls.handle('images.join', async (from, request) => this.#join(from, request));
     calls.handle('images.leave', async (from, { digest }) => {
       this.#step({ type: 'leave', from, digest });
       return {};
     });
     calls.handle('images.announce', async (from, { held, dropped, isAll }) => {
-      this.#step({ type: 'announced', from, zone: parts.peers.zoneOf(from), held, dropped, isAll });
+      this.#step({ type: 'announced', from, zone: deps.peers.zoneOf(from), held, dropped, isAll });
       return {};
     });
     calls.handle('images.locate', async (_from, { digests }) => ({ blobs: digests.flatMap((d) => this.#locate(d)) }));
-    this.#ticks = new Ticks({
-      clock: parts.clock,
+    this.#ticker = new Ticker({
+      clock: deps.clock,
       periodMs: SWARM_TICK_MS,
       isActive: () => !isTrackerIdle(this.#tracker),
       onTick: () => this.#step({ type: 'tick' }),
@@ -62,9 +62,10 @@ export class Tracking {
   }
 
   stop(): void {
-    this.#ticks.stop();
-    for (const lease of this.#leases.values()) lease.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
-    this.#leases.clear();
+    this.#ticker.stop();
+    for (const cancel of this.#originFetches.values())
+      cancel.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
+    this.#originFetches.clear();
   }
 
   gone(peer: HostId): void {
@@ -85,7 +86,7 @@ export class Tracking {
 
   #join(from: HostId, request: RequestOf<'images.join'>): ReplyOf<'images.join'> {
     const { digest, sizeBytes, have, origin, passedOver } = request;
-    const { peers } = this.#parts;
+    const { peers } = this.#deps;
     const zone = peers.zoneOf(from);
     const inCharge = passedOver === undefined ? peers.hostId : peers.trackerOf(digest, passedOver);
     const effects = this.#step({
@@ -105,45 +106,45 @@ export class Tracking {
   }
 
   #step(event: TrackerEvent): readonly TrackerEffect[] {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const effects = stepTracker(this.#tracker, event, { nowMs: clock.monotonicMs(), rng: () => clock.random() });
-    this.#ticks.wake();
+    this.#ticker.wake();
     for (const effect of effects) {
       if (effect.type === 'fetch-origin') void this.#fetchOrigin(effect);
-      if (effect.type === 'cancel-origin') this.#leases.get(effect.digest)?.abort(unwanted());
+      if (effect.type === 'cancel-origin') this.#originFetches.get(effect.digest)?.abort(cancelled());
     }
     return effects;
   }
 
   async #fetchOrigin(effect: Extract<TrackerEffect, { type: 'fetch-origin' }>): Promise<void> {
     const { digest } = effect;
-    const lease = new AbortController();
-    this.#leases.set(digest, lease);
+    const cancel = new AbortController();
+    this.#originFetches.set(digest, cancel);
     try {
-      const { whole } = await this.#bringFromOrigin(effect, lease.signal);
+      const { completed } = await this.#downloadFromOrigin(effect, cancel.signal);
       this.#step({ type: 'origin-ended', digest, failure: undefined });
       // Keep the blob open until it is complete, because peers need the pieces that only this host has.
-      await whole;
+      await completed;
     } catch (error) {
       // The tracker cancelled this fetch and expects no result. It may have started another one since.
-      if (lease.signal.aborted) return;
+      if (cancel.signal.aborted) return;
       const failure = this.#failureOf(digest, error);
-      this.#step({ type: failure.code === FALSE_ORIGIN ? 'origin-mismatch' : 'origin-ended', digest, failure });
+      this.#step({ type: failure.code === UPSTREAM_MISMATCH ? 'origin-mismatch' : 'origin-ended', digest, failure });
     } finally {
-      if (this.#leases.get(digest) === lease) this.#leases.delete(digest);
-      lease.abort(unwanted());
+      if (this.#originFetches.get(digest) === cancel) this.#originFetches.delete(digest);
+      cancel.abort(cancelled());
     }
   }
 
   /** Resolves when the upstream has sent the requested pieces. `completed` resolves when the whole blob is on this host. */
-  async #bringFromOrigin(
+  async #downloadFromOrigin(
     { digest, sizeBytes, origin, pieces }: Extract<TrackerEffect, { type: 'fetch-origin' }>,
     signal: AbortSignal,
-  ): Promise<{ readonly whole: Promise<void> }> {
-    const { blobs, origins, swarm } = this.#parts;
-    const { access, name } = origins.of(origin);
-    const fetching = swarm.want({ digest, sizeBytes, isLease: true }, signal);
-    await fetching.opened;
+  ): Promise<{ readonly completed: Promise<void> }> {
+    const { blobs, upstreamConfigs, swarm } = this.#deps;
+    const { access, name } = upstreamConfigs.of(origin);
+    const download = swarm.download({ digest, sizeBytes, isForOthers: true }, signal);
+    await download.opened;
     const onPiece = (piece: number, sha256: string) => {
       swarm.originPiece(digest, piece, sha256);
       this.#step({ type: 'origin-piece', digest, piece });
@@ -154,14 +155,14 @@ export class Tracking {
       signal.throwIfAborted();
       await blobs.fetchOrigin(request, onPiece, signal);
     });
-    return { whole: fetching.done };
+    return { completed: download.done };
   }
 
   #failureOf(digest: Digest, error: unknown): OriginFailure {
     if (!(error instanceof ShoalError)) throw error;
-    this.#parts.log.debug({ digest, error }, 'could not fetch a blob from the upstream registry');
+    this.#deps.log.debug({ digest, error }, 'could not fetch a blob from the upstream registry');
     return { code: error.code, ...toDetail(error.codedMessage, 2_048) };
   }
 }
 
-const unwanted = (): ShoalError => new ShoalError('cancelled', msg('images.download-cancelled'));
+const cancelled = (): ShoalError => new ShoalError('cancelled', msg('images.download-cancelled'));

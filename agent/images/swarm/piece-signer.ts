@@ -11,7 +11,7 @@ interface Signed {
 }
 
 /** Signs piece hashes with this host's key. Signatures are cached, because each piece is offered to several peers. */
-export class Proofs {
+export class PieceSigner {
   readonly #identity: Identity;
   readonly #signed = new Map<Digest, Map<number, Signed>>();
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { RequestOf } from '../../../agent/images/calls.ts';
-import { Holdings } from '../../../agent/images/replication/holdings.ts';
+import type { RequestOf } from '../../../agent/images/image-calls.ts';
+import { LocalBlobIndex } from '../../../agent/images/replication/local-blob-index.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
@@ -12,16 +12,16 @@ const [digest, tracker] = [`sha256:${'a'.repeat(64)}` as Digest, 'tracker' as Ho
 /** Creates an index with a single tracker. `respond` finishes the call that is in flight. */
 function world() {
   const clock = new FakeClock();
-  const told: RequestOf<'images.announce'>[] = [];
-  let answer = Promise.withResolvers<unknown>();
-  const holdings = new Holdings({
+  const announcements: RequestOf<'images.announce'>[] = [];
+  let respond = Promise.withResolvers<unknown>();
+  const localIndex = new LocalBlobIndex({
     blobs: { list: async () => [] },
     peers: { alive: () => [tracker], isAlive: () => true, trackersOf: () => [tracker] },
     calls: {
       call: async (_to, _method, request) => {
-        told.push(request as RequestOf<'images.announce'>);
-        answer = Promise.withResolvers();
-        return (await answer.promise) as never;
+        announcements.push(request as RequestOf<'images.announce'>);
+        respond = Promise.withResolvers();
+        return (await respond.promise) as never;
       },
     },
     clock,
@@ -29,7 +29,7 @@ function world() {
   });
   const held = () => {
     const known = new Set<Digest>();
-    for (const { held: came, dropped } of told) {
+    for (const { held: came, dropped } of announcements) {
       for (const blob of came) known.add(blob.digest);
       for (const gone of dropped) known.delete(gone);
     }
@@ -37,10 +37,10 @@ function world() {
   };
   return {
     clock,
-    holdings,
-    told,
+    localIndex,
+    announcements,
     held,
-    answer: (error?: Error) => (error ? answer.reject(error) : answer.resolve({})),
+    respond: (error?: Error) => (error ? respond.reject(error) : respond.resolve({})),
   };
 }
 
@@ -48,45 +48,45 @@ describe('LocalBlobIndex', () => {
   it.each([undefined, new ShoalError('timeout', 'The response was lost.')])(
     'announces the removal of a blob that was removed while its announcement was in flight (%s)',
     async (error) => {
-      const { clock, holdings, told, held, answer } = world();
-      holdings.stored(digest, 5);
+      const { clock, localIndex, announcements, held, respond } = world();
+      localIndex.stored(digest, 5);
       await clock.advance(100);
       expect(held()).toEqual([digest]);
-      holdings.removed(digest);
-      answer(error);
+      localIndex.removed(digest);
+      respond(error);
       await clock.advance(2_000);
-      expect(told).toHaveLength(2);
+      expect(announcements).toHaveLength(2);
       expect(held()).toEqual([]);
     },
   );
 
   it('repeats an empty full list only after the tracker has received blobs', async () => {
-    const { clock, holdings, told, answer } = world();
+    const { clock, localIndex, announcements, respond } = world();
     const repeat = async () => {
-      holdings.tellAll();
+      localIndex.announceAll();
       await clock.advance(100);
-      answer();
+      respond();
       await clock.advance(100);
-      return told.splice(0).map(({ held, isAll }) => ({ blobs: held.length, isAll }));
+      return announcements.splice(0).map(({ held, isAll }) => ({ blobs: held.length, isAll }));
     };
     expect(await repeat()).toEqual([{ blobs: 0, isAll: true }]);
     expect(await repeat()).toEqual([]);
-    holdings.stored(digest, 5);
+    localIndex.stored(digest, 5);
     await clock.advance(100);
-    answer();
+    respond();
     await clock.advance(100);
-    expect(told.splice(0)).toHaveLength(1);
+    expect(announcements.splice(0)).toHaveLength(1);
     expect(await repeat()).toEqual([{ blobs: 1, isAll: true }]);
-    holdings.removed(digest);
+    localIndex.removed(digest);
     expect(await repeat()).toEqual([{ blobs: 0, isAll: true }]);
     expect(await repeat()).toEqual([]);
   });
 
   it('does not add a removed blob again when it is pinned', () => {
-    const { holdings } = world();
-    holdings.stored(digest, 5);
-    holdings.removed(digest);
-    holdings.pinned(digest, true);
-    expect(holdings.sizeOf(digest)).toBeUndefined();
+    const { localIndex } = world();
+    localIndex.stored(digest, 5);
+    localIndex.removed(digest);
+    localIndex.pinned(digest, true);
+    expect(localIndex.sizeOf(digest)).toBeUndefined();
   });
 });

@@ -32,18 +32,18 @@ async function openWithHosts() {
 describe('image operations', () => {
   it('a preheat resolves the image and starts an operation on the hosts that are up', async () => {
     const { post, ask, platform } = await openWithHosts();
-    const answer = await post('preheat', { image: 'team/app:v1' });
-    expect(answer.statusCode).toBe(202);
-    const { id } = answer.json();
-    expect(answer.headers.location).toBe(`/v1/operations/${id}`);
-    expect(answer.json()).toMatchObject({
+    const response = await post('preheat', { image: 'team/app:v1' });
+    expect(response.statusCode).toBe(202);
+    const { id } = response.json();
+    expect(response.headers.location).toBe(`/v1/operations/${id}`);
+    expect(response.json()).toMatchObject({
       kind: 'preheat',
       image: { reference: 'team/app:v1', repository: 'team/app', digest: digestOf(1) },
       hosts: [hostA, hostB],
       steps: [{ hostName: 'h1' }, { hostName: 'h2' }],
     });
     expect(platform.commands[0]?.command).toMatchObject({ kind: 'image.preheat', hosts: [hostA, hostB] });
-    expect((await ask({ url: String(answer.headers.location) })).json()).toMatchObject({ id });
+    expect((await ask({ url: String(response.headers.location) })).json()).toMatchObject({ id });
   });
 
   it('hosts can be selected by name, id or cluster, and duplicates are removed', async () => {
@@ -81,8 +81,8 @@ describe('image operations', () => {
   it.each(rows)('%s is refused', async (_name, work, payload, status, code, pointer) => {
     const { post, platform } = await openWithHosts();
     const image = work === 'preheat' ? { image: 'team/app:v1' } : {};
-    const answer = await post(work, { ...image, ...payload });
-    expect(answer.json()).toMatchObject({ status, code, errors: [{ pointer }] });
+    const response = await post(work, { ...image, ...payload });
+    expect(response.json()).toMatchObject({ status, code, errors: [{ pointer }] });
     expect(platform.commands).toEqual([]);
   });
 

@@ -6,9 +6,9 @@ import type { Blobs } from '../blobs.ts';
 
 const STEP_BYTES = 16 * 1024 ** 2;
 /** While usage keeps changing, it is published every 12 to 24 samples. The jitter spreads out hosts that pull the same layer. */
-const RESTLESS_LOOKS = 12;
+const BUSY_SAMPLES = 12;
 
-interface ReportedUsageParts {
+interface UsageReporterDeps {
   readonly blobs: Pick<Blobs, 'usage' | 'piecePort'>;
   /** Called when there is a new value to publish. */
   readonly changed: () => void;
@@ -20,42 +20,42 @@ interface ReportedUsageParts {
  * Provides the blob store's disk usage for the host record. Every member has to verify each new host record, so most
  * intermediate values are skipped while layers download.
  */
-export class ReportedUsage {
-  readonly #parts: ReportedUsageParts;
-  #told: HostBlobs | undefined;
-  #seen = '';
-  #looksSinceTold = 0;
+export class UsageReporter {
+  readonly #deps: UsageReporterDeps;
+  #published: HostBlobs | undefined;
+  #lastSample = '';
+  #samplesSincePublished = 0;
 
-  constructor(parts: ReportedUsageParts) {
-    this.#parts = parts;
+  constructor(deps: UsageReporterDeps) {
+    this.#deps = deps;
   }
 
   /** The last published usage. Undefined before the first sample. */
-  get told(): HostBlobs | undefined {
-    return this.#told;
+  get published(): HostBlobs | undefined {
+    return this.#published;
   }
 
   /** Samples the usage. Call it every few seconds. With `force`, a change is published even if the previous one was recent. */
-  async look({ isAwaited = false } = {}): Promise<void> {
+  async sample({ force = false } = {}): Promise<void> {
     try {
       const usage = await this.#read();
       const text = JSON.stringify(usage);
-      const isRestless = text !== this.#seen;
-      this.#seen = text;
-      this.#looksSinceTold += 1;
-      const isTooSoon = this.#told !== undefined && isRestless && this.#looksSinceTold < RESTLESS_LOOKS;
-      if ((isTooSoon && !isAwaited) || text === JSON.stringify(this.#told)) return;
-      this.#looksSinceTold = -Math.floor(this.#parts.clock.random() * RESTLESS_LOOKS);
-      this.#told = usage;
-      this.#parts.changed();
+      const isChanging = text !== this.#lastSample;
+      this.#lastSample = text;
+      this.#samplesSincePublished += 1;
+      const isTooSoon = this.#published !== undefined && isChanging && this.#samplesSincePublished < BUSY_SAMPLES;
+      if ((isTooSoon && !force) || text === JSON.stringify(this.#published)) return;
+      this.#samplesSincePublished = -Math.floor(this.#deps.clock.random() * BUSY_SAMPLES);
+      this.#published = usage;
+      this.#deps.changed();
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
-      this.#parts.log.warn({ error }, 'could not read the disk usage of the blob store');
+      this.#deps.log.warn({ error }, 'could not read the disk usage of the blob store');
     }
   }
 
   async #read(): Promise<HostBlobs> {
-    const { blobs } = this.#parts;
+    const { blobs } = this.#deps;
     const { usedBytes, pinnedBytes, quotaBytes, diskFreeBytes } = await blobs.usage();
     return {
       port: blobs.piecePort,

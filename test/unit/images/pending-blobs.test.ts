@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { UnnamedBlobs } from '../../../agent/images/replication/unnamed-blobs.ts';
+import { PendingBlobs } from '../../../agent/images/replication/pending-blobs.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { digestOf } from './fixtures.ts';
 
@@ -7,22 +7,22 @@ const MINUTE_MS = 60_000;
 const layer = { digest: digestOf(1), sizeBytes: 7 };
 
 let clock: FakeClock;
-let blobs: UnnamedBlobs;
+let blobs: PendingBlobs;
 beforeEach(() => {
   clock = new FakeClock({ startMs: 0 });
-  blobs = new UnnamedBlobs(clock);
+  blobs = new PendingBlobs(clock);
 });
 
 const bytesOf = (namespace: string) => blobs.of(namespace).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 
 /** Simulates a push that lasts this many minutes. Returns how often blobs were due for renewal. */
 async function pushFor(minutes: number, repository: string): Promise<number> {
-  let told = 0;
+  let renewals = 0;
   for (let minute = 0; minute < minutes; minute++) {
     await clock.advance(MINUTE_MS);
-    told += Math.sign(blobs.renew(repository).length);
+    renewals += Math.sign(blobs.renew(repository).length);
   }
-  return told;
+  return renewals;
 }
 
 describe('a pending blob', () => {
@@ -30,7 +30,7 @@ describe('a pending blob', () => {
     blobs.uploaded('team/app', layer);
     blobs.uploaded('team/other', { digest: digestOf(2), sizeBytes: 1 });
     expect([bytesOf('team'), bytesOf('others')]).toEqual([8, 0]);
-    blobs.named('team/app', [layer.digest]);
+    blobs.referenced('team/app', [layer.digest]);
     expect(bytesOf('team')).toBe(1);
     await clock.advance(10 * MINUTE_MS);
     expect(bytesOf('team')).toBe(0);

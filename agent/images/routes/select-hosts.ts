@@ -7,7 +7,7 @@ import { compareText } from '../../lib/core/order.ts';
 import type { ImagesPlatform } from '../api.ts';
 
 /** The hosts that a request targets. If neither field is set, it targets all hosts. */
-export interface HostChoice {
+export interface HostSelection {
   /** Host names or ids. */
   readonly hosts?: readonly string[];
   readonly cluster?: string;
@@ -19,13 +19,13 @@ export interface HostChoice {
  *
  * @throws ShoalError invalid-request, not-found or conflict, with a field error
  */
-export function chosenHosts(platform: ImagesPlatform, { hosts, cluster }: HostChoice): HostId[] {
+export function selectHosts(platform: ImagesPlatform, { hosts, cluster }: HostSelection): HostId[] {
   if (hosts !== undefined && cluster !== undefined) {
     throw new ShoalError('invalid-request', msg('images.hosts-and-cluster'), {
       fieldErrors: [{ pointer: '/cluster', detail: msg('images.field-conflicts-with-hosts') }],
     });
   }
-  const found = hosts === undefined ? hostsHere(platform, cluster) : namedHosts(platform, hosts);
+  const found = hosts === undefined ? upHosts(platform, cluster) : namedHosts(platform, hosts);
   return [...new Set(found.map(({ id }) => id))].sort(compareText);
 }
 
@@ -36,9 +36,9 @@ function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] 
     const fieldErrors = [{ pointer: `/hosts/${index}`, detail: msg('images.field-host-not-found') }];
     throw new ShoalError('not-found', msg('images.host-not-found', { name }), { fieldErrors });
   });
-  const away = found.filter((host) => !isHere(host));
-  if (away.length === 0) return found;
-  const hosts = [...new Map(away.map((host) => [host.id, host])).values()].map(({ name, status }) =>
+  const down = found.filter((host) => !isUp(host));
+  if (down.length === 0) return found;
+  const hosts = [...new Map(down.map((host) => [host.id, host])).values()].map(({ name, status }) =>
     status === 'left' ? msg('images.host-left', { name }) : msg('images.host-dead', { name }),
   );
   throw new ShoalError('conflict', msg('images.hosts-down', { hosts }), {
@@ -46,9 +46,9 @@ function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] 
   });
 }
 
-function hostsHere(platform: ImagesPlatform, cluster: string | undefined): Host[] {
+function upHosts(platform: ImagesPlatform, cluster: string | undefined): Host[] {
   const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, cluster);
-  const found = platform.hosts().filter((host) => isHere(host) && match(host.labels, selector).ok);
+  const found = platform.hosts().filter((host) => isUp(host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
   const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';
@@ -66,4 +66,4 @@ function selectorOf(platform: ImagesPlatform, name: string) {
 }
 
 /** A suspect host counts as up, because it is probably just slow. */
-const isHere = ({ status }: Host): boolean => status === 'alive' || status === 'suspect';
+const isUp = ({ status }: Host): boolean => status === 'alive' || status === 'suspect';

@@ -8,7 +8,7 @@ import { REJOIN_MS } from '../core/swarm/limits.ts';
 const PEERS_SHOWN = 64;
 
 /** A request to download a blob to this host. */
-export interface WantedBlob {
+export interface DownloadRequest {
   readonly digest: Digest;
   readonly sizeBytes: number;
   /** The upstream repository that the mesh may fetch the blob from. */
@@ -16,11 +16,11 @@ export interface WantedBlob {
   /** A member that is known to have the complete blob. */
   readonly holder?: HostId | undefined;
   /** Set when this host downloads the blob only as its tracker, on behalf of other hosts. */
-  readonly isLease?: boolean;
+  readonly isForOthers?: boolean;
 }
 
 /** A caller's handle on a running download. */
-export interface Fetching {
+export interface DownloadHandle {
   /** Resolves when the blob can be streamed: it is open in the store, and the tracker did not immediately report it as unavailable. */
   readonly opened: Promise<void>;
   /** Resolves when the blob is complete. Rejects with a ShoalError if it is unavailable. */
@@ -38,8 +38,8 @@ export interface TransferProgress {
 }
 
 /** The state of one blob download, for a local client or on behalf of other hosts. */
-export class Want {
-  readonly blob: WantedBlob;
+export class Download {
+  readonly blob: DownloadRequest;
   readonly have: PieceSet;
   readonly opened = Promise.withResolvers<void>();
   readonly done = Promise.withResolvers<void>();
@@ -68,7 +68,7 @@ export class Want {
   /** The part of `#doneBytes` that was downloaded, rather than resumed from disk. */
   #movedBytes = 0;
 
-  constructor(blob: WantedBlob, nowMs: number) {
+  constructor(blob: DownloadRequest, nowMs: number) {
     this.blob = blob;
     this.have = new PieceSet(pieceCountOf(blob.sizeBytes));
     this.#startedMs = nowMs;

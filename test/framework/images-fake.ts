@@ -1,7 +1,7 @@
 import type { ResolvedImage } from '../../agent/apps/api.ts';
 import type { ImagePlatform } from '../../agent/images/api.ts';
 import { manifestsOf, tagsOf } from '../../agent/images/core/repository-contents.ts';
-import { blobsOf, sizeOfDifferent } from '../../agent/images/core/sizes.ts';
+import { blobsOf, uniqueSizeBytes } from '../../agent/images/core/sizes.ts';
 import { upstreamView } from '../../agent/images/core/upstreams.ts';
 import {
   imageSettingsRecord,
@@ -37,7 +37,7 @@ export class FakeImages implements ImagePlatform {
   readonly allUsage: HostImageUsage[] = [];
   /** The result or error of resolving each image. Any other image counts as a local Docker image. */
   readonly known = new Map<string, ResolvedImage | ShoalError>();
-  timesAskedForTransfers = 0;
+  transferPolls = 0;
   readonly #world: World;
 
   constructor(world: World) {
@@ -62,7 +62,7 @@ export class FakeImages implements ImagePlatform {
       origin: upstreamOf(name)?.host ?? 'mesh',
       tags: tagsOf(this.#world, name).length,
       manifests: manifests.length,
-      sizeBytes: sizeOfDifferent(manifests.flatMap(blobsOf)),
+      sizeBytes: uniqueSizeBytes(manifests.flatMap(blobsOf)),
     };
   }
 
@@ -85,7 +85,7 @@ export class FakeImages implements ImagePlatform {
   }
 
   async transfers(): Promise<readonly Transfer[]> {
-    this.timesAskedForTransfers++;
+    this.transferPolls++;
     return [...this.allTransfers];
   }
 
@@ -131,7 +131,7 @@ export class FakeImages implements ImagePlatform {
       tags: tags.map(({ tag }) => tag),
       digest,
       mediaType,
-      sizeBytes: sizeOfDifferent(blobsOf(manifest)),
+      sizeBytes: uniqueSizeBytes(blobsOf(manifest)),
       platforms: [],
       layers: layers.length,
       pushedAt,

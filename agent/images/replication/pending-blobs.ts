@@ -4,14 +4,14 @@ import type { Clock } from '../../lib/clock.ts';
 import type { SizedBlob } from './replication.ts';
 
 /** How long an unreferenced blob is kept after its last use, so that an interrupted push can resume. */
-export const UNNAMED_KEPT_MS = 10 * 60_000;
+export const PENDING_KEPT_MS = 10 * 60_000;
 /** Short enough that one missed renewal does no harm. */
 const RENEWED_AFTER_MS = 2 * 60_000;
 /** The longest that a push may take. Without a limit, other pushes to a busy repository would renew abandoned blobs forever. */
 const PUSH_MS = 6 * 3_600_000;
 const REMEMBERED_MAX = 4_096;
 
-interface Unnamed {
+interface PendingBlob {
   /** Undefined for blobs that were in the store when the agent started, because their repository is unknown. */
   readonly repository: string | undefined;
   readonly digest: Digest;
@@ -23,10 +23,10 @@ interface Unnamed {
 }
 
 /** Tracks the blobs of unfinished pushes through this host: those that clients uploaded or skipped, and that no manifest references yet. */
-export class UnnamedBlobs {
+export class PendingBlobs {
   readonly #clock: Clock;
   /** Keyed by repository and digest, least recently renewed first. */
-  readonly #blobs = new Map<string, Unnamed>();
+  readonly #blobs = new Map<string, PendingBlob>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -42,7 +42,7 @@ export class UnnamedBlobs {
   }
 
   /** Stops tracking blobs, because a manifest in the repository now references them. */
-  named(repository: string, digests: readonly Digest[]): void {
+  referenced(repository: string, digests: readonly Digest[]): void {
     for (const digest of digests) this.#blobs.delete(keyOf(repository, digest));
   }
 
@@ -66,8 +66,8 @@ export class UnnamedBlobs {
     );
   }
 
-  #kept(): readonly Unnamed[] {
-    const sinceMs = this.#clock.monotonicMs() - UNNAMED_KEPT_MS;
+  #kept(): readonly PendingBlob[] {
+    const sinceMs = this.#clock.monotonicMs() - PENDING_KEPT_MS;
     return [...this.#blobs.values()].filter(({ renewedMs }) => renewedMs > sinceMs);
   }
 
@@ -76,7 +76,7 @@ export class UnnamedBlobs {
     this.#set({ repository, digest, sizeBytes, sinceMs: nowMs, renewedMs: nowMs });
   }
 
-  #set(blob: Unnamed): void {
+  #set(blob: PendingBlob): void {
     const key = keyOf(blob.repository, blob.digest);
     this.#blobs.delete(key);
     this.#blobs.set(key, blob);

@@ -3,13 +3,13 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { BlobPieces } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
-import type { Want } from './want.ts';
+import type { Download } from './download.ts';
 
 /** How long to wait for disk space that other blobs are using. It is shorter than the registry's timeout for the first byte. */
-const ROOM_MS = 45_000;
-const ROOM_LOOK_MS = 500;
+const SPACE_TIMEOUT_MS = 45_000;
+const SPACE_POLL_MS = 500;
 
-interface OpeningParts {
+interface OpenBlobDeps {
   readonly blobs: Pick<Blobs, 'open' | 'remove'>;
   readonly clock: Clock;
   /** Returns the size of a blob if this host has all of it. */
@@ -21,24 +21,27 @@ interface OpeningParts {
  *
  * @throws ShoalError not-stored; not-ready if no space became free in time; or the error that ended the download in the meantime
  */
-export async function openInTurn(want: Want, parts: OpeningParts): Promise<BlobPieces> {
-  const { clock } = parts;
-  const untilMs = clock.monotonicMs() + ROOM_MS;
+export async function openBlob(download: Download, deps: OpenBlobDeps): Promise<BlobPieces> {
+  const { clock } = deps;
+  const untilMs = clock.monotonicMs() + SPACE_TIMEOUT_MS;
   for (;;) {
     try {
-      return await open(want, parts);
+      return await open(download, deps);
     } catch (error) {
-      const isToCome = error instanceof ShoalError && error.code === 'not-ready';
-      if (!isToCome || clock.monotonicMs() >= untilMs) throw error;
+      const isTemporary = error instanceof ShoalError && error.code === 'not-ready';
+      if (!isTemporary || clock.monotonicMs() >= untilMs) throw error;
     }
     const { promise, resolve } = Promise.withResolvers<void>();
-    const cancel = clock.after(ROOM_LOOK_MS, resolve);
-    await Promise.race([promise, want.done.promise]).finally(cancel);
+    const cancel = clock.after(SPACE_POLL_MS, resolve);
+    await Promise.race([promise, download.done.promise]).finally(cancel);
   }
 }
 
 /** Replaces a partial blob of a different size. A manifest may declare a wrong size, and its failed pull must not block correct ones. */
-async function open({ blob: { digest, sizeBytes } }: Want, { blobs, heldBytes }: OpeningParts): Promise<BlobPieces> {
+async function open(
+  { blob: { digest, sizeBytes } }: Download,
+  { blobs, heldBytes }: OpenBlobDeps,
+): Promise<BlobPieces> {
   try {
     return await blobs.open(digest, sizeBytes);
   } catch (error) {

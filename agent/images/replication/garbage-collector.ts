@@ -13,15 +13,15 @@ import { stewardOf } from '../../mesh/core/rendezvous.ts';
 import type { ImageUse } from '../../runtime/core/image-digests.ts';
 import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
-import type { ImageCalls } from '../calls.ts';
 import { isExpired, type Reachable, reachable } from '../core/reachable.ts';
 import { tagsToDelete } from '../core/retention.ts';
+import type { ImageCalls } from '../image-calls.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
-import type { Holdings } from './holdings.ts';
+import type { LocalBlobIndex } from './local-blob-index.ts';
+import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import type { Replication } from './replication.ts';
-import { UNNAMED_KEPT_MS } from './unnamed-blobs.ts';
 
 /** How long unreferenced images are kept. A new reference may still be replicating, or a user may want the image back. */
 const GRACE_MS = 2 * 3_600_000;
@@ -29,20 +29,20 @@ const SWEEP_EVERY_MS = 10 * 60_000;
 /** How long a partial blob of a referenced image is kept after its last use. */
 const STALE_PARTIAL_MS = 24 * 3_600_000;
 /** How long to wait for one steward's writes to reach the other members. */
-const SPREAD_MS = 2_000;
-const REMOVED_AT_ONCE = 32;
+const GOSSIP_MS = 2_000;
+const REMOVE_BATCH = 32;
 const DROP_CALL_MS = 5_000;
 /** The maximum number of records of one repository that one sweep changes. */
 const WRITES_MAX = 1_000;
 
-export interface GarbageParts {
+export interface GarbageCollectorDeps {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'list'>;
   readonly images: ImageCatalog;
   readonly peers: ImagePeers;
   readonly calls: ImageCalls;
-  readonly holdings: Pick<Holdings, 'sizeOf'>;
-  readonly replication: Pick<Replication, 'locate' | 'isPromised' | 'deleted'>;
+  readonly localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
+  readonly replication: Pick<Replication, 'locate' | 'isLeased' | 'deleted'>;
   readonly steward: Pick<Steward, 'change'>;
   readonly view: Pick<MeshView, 'containers'>;
   readonly clock: Clock;
@@ -64,20 +64,20 @@ export interface Collected {
  * Deletes unreferenced images without blocking pushes or pulls. Each host sweeps its own store using its own copy of the
  * catalog, and each repository's steward applies the retention rules. A host with a stale catalog deletes only its own replicas.
  */
-export class Garbage {
-  readonly #parts: GarbageParts;
+export class GarbageCollector {
+  readonly #deps: GarbageCollectorDeps;
   #cancelSweeps = () => {};
   #sweeping: Promise<unknown> = Promise.resolve();
   #isStopped = false;
 
-  constructor(parts: GarbageParts) {
-    this.#parts = parts;
-    parts.calls.handle('images.drop', async (_from, { digests }) => {
-      const named = parts.images.namedBlobs();
-      parts.replication.deleted(digests);
-      const unneeded = digests.filter((digest) => !named.has(digest));
+  constructor(deps: GarbageCollectorDeps) {
+    this.#deps = deps;
+    deps.calls.handle('images.drop', async (_from, { digests }) => {
+      const referenced = deps.images.referencedBlobs();
+      deps.replication.deleted(digests);
+      const unneeded = digests.filter((digest) => !referenced.has(digest));
       // Leased blobs are not removed now. A later sweep removes them, unless a manifest references them by then.
-      const dropped = unneeded.filter((digest) => parts.holdings.sizeOf(digest) !== undefined);
+      const dropped = unneeded.filter((digest) => deps.localIndex.sizeOf(digest) !== undefined);
       // This also removes blobs that are still downloading.
       await this.#remove(unneeded);
       return { dropped };
@@ -85,7 +85,7 @@ export class Garbage {
   }
 
   start(): void {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     this.#cancelSweeps = clock.every(SWEEP_EVERY_MS, () => {
       this.collect().catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
@@ -109,10 +109,10 @@ export class Garbage {
 
   /** Removes an unreferenced blob from all hosts. Returns false if no host has it. @throws ShoalError conflict */
   async dropEverywhere(digest: Digest): Promise<boolean> {
-    if (this.#parts.images.namedBlobs().has(digest)) {
+    if (this.#deps.images.referencedBlobs().has(digest)) {
       throw new ShoalError('conflict', msg('images.blob-in-use'));
     }
-    const { replication, calls, peers, log } = this.#parts;
+    const { replication, calls, peers, log } = this.#deps;
     const located = (await replication.locate([digest])).get(digest)?.holders ?? [];
     // Also ask the assigned holders, because the tracker does not know about replicas that are new or still downloading.
     const holders = new Set([...located.map(({ hostId }) => hostId), ...peers.holdersOf(digest)]);
@@ -134,39 +134,39 @@ export class Garbage {
   }
 
   async #sweep(graceMs: number): Promise<Collected> {
-    if (!this.#parts.isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
-    const written = this.#parts.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
+    if (!this.#deps.isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
+    const written = this.#deps.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
     // Other stewards may be applying retention rules right now. Wait for their writes, so that this sweep frees those layers too.
-    if (written > 0 || this.#hasRetention()) await this.#pause(SPREAD_MS);
+    if (written > 0 || this.#hasRetention()) await this.#pause(GOSSIP_MS);
     return this.#dropBlobs(graceMs);
   }
 
   #hasRetention(): boolean {
-    const { images } = this.#parts;
+    const { images } = this.#deps;
     return images.repositories().some((repository) => images.settingsOf(repository)?.retention !== undefined);
   }
 
   /** Sweeps the repositories that this member is the steward of. Returns the number of changed records. */
   async #sweepRecords(graceMs: number): Promise<number> {
-    const { images, clock } = this.#parts;
+    const { images, clock } = this.#deps;
     const { unreachable, outdated } = this.#reachable(graceMs);
-    const concerned = new Set([...unreachable, ...outdated].map(({ repository }) => repository));
+    const affected = new Set([...unreachable, ...outdated].map(({ repository }) => repository));
     let written = 0;
     for (const repository of images.repositories().filter((name) => this.#isSteward(name))) {
       if (this.#isStopped) break;
       const settings = images.settingsOf(repository);
       const hasExpired = images.tags(repository).some((tag) => isExpired(tag, clock.nowMs()));
-      if (settings?.retention === undefined && !hasExpired && !concerned.has(repository)) continue;
+      if (settings?.retention === undefined && !hasExpired && !affected.has(repository)) continue;
       written += await this.#change(repository, () => this.#writesFor(repository, graceMs));
     }
     return written;
   }
 
   /** Computes the writes in the repository's command queue, so that an image that was just tagged is not deleted. */
-  async #change(repository: string, draw: () => readonly Write[]): Promise<number> {
+  async #change(repository: string, computeWrites: () => readonly Write[]): Promise<number> {
     let count = 0;
-    await this.#parts.steward.change(repositoryRecords.key(repository), () => {
-      const writes = draw();
+    await this.#deps.steward.change(repositoryRecords.key(repository), () => {
+      const writes = computeWrites();
       count = writes.length;
       return writes;
     });
@@ -174,17 +174,17 @@ export class Garbage {
   }
 
   #writesFor(repository: string, graceMs: number): readonly Write[] {
-    const { images, clock } = this.#parts;
+    const { images, clock } = this.#deps;
     const retention = images.settingsOf(repository)?.retention;
     const manifests = images.manifests(repository);
     const tags = images.tags(repository);
-    const judge = (kept: readonly TagRecord[]) => {
-      const judged = this.#reachable(graceMs, manifests, kept);
-      return { ...judged, gone: new Set(judged.unreachable.map(({ digest }) => digest)) };
+    const evaluate = (kept: readonly TagRecord[]) => {
+      const result = this.#reachable(graceMs, manifests, kept);
+      return { ...result, gone: new Set(result.unreachable.map(({ digest }) => digest)) };
     };
     // Evaluate again without the tags that retention deletes, so that their images are handled in the same sweep.
-    const untagged = new Set(retention === undefined ? [] : tagsToDelete(tags, retention, judge(tags).gone));
-    const { gone, outdated } = judge(tags.filter(({ tag }) => !untagged.has(tag)));
+    const untagged = new Set(retention === undefined ? [] : tagsToDelete(tags, retention, evaluate(tags).gone));
+    const { gone, outdated } = evaluate(tags.filter(({ tag }) => !untagged.has(tag)));
     const deletions = [...gone].map((digest) => ({ key: manifestRecords.key(repository, digest), value: undefined }));
     const dangling = tags.filter(
       (tag) => untagged.has(tag.tag) || gone.has(tag.digest) || isExpired(tag, clock.nowMs()),
@@ -198,7 +198,7 @@ export class Garbage {
   }
 
   async #dropBlobs(graceMs: number): Promise<Collected> {
-    const { blobs, clock } = this.#parts;
+    const { blobs, clock } = this.#deps;
     const stored = await blobs.list();
     // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
     const { blobs: needed } = this.#reachable(graceMs);
@@ -217,13 +217,13 @@ export class Garbage {
    * checked, so no lease can be granted on a blob that is being removed.
    */
   async #remove(digests: readonly Digest[]): Promise<readonly Digest[]> {
-    const { blobs, replication, onRemoved } = this.#parts;
+    const { blobs, replication, onRemoved } = this.#deps;
     const removed: Digest[] = [];
-    for (let at = 0; at < digests.length; at += REMOVED_AT_ONCE) {
-      const part = digests.slice(at, at + REMOVED_AT_ONCE).filter((digest) => !replication.isPromised(digest));
-      for (const digest of part) onRemoved(digest);
-      await blobs.remove(part);
-      removed.push(...part);
+    for (let at = 0; at < digests.length; at += REMOVE_BATCH) {
+      const batch = digests.slice(at, at + REMOVE_BATCH).filter((digest) => !replication.isLeased(digest));
+      for (const digest of batch) onRemoved(digest);
+      await blobs.remove(batch);
+      removed.push(...batch);
     }
     return removed;
   }
@@ -231,32 +231,32 @@ export class Garbage {
   /** Marks all repositories, or a single one. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
   #reachable(
     graceMs: number,
-    manifests: readonly ManifestRecord[] = this.#parts.images.allManifests(),
-    tags: readonly TagRecord[] = this.#parts.images.allTags(),
+    manifests: readonly ManifestRecord[] = this.#deps.images.allManifests(),
+    tags: readonly TagRecord[] = this.#deps.images.allTags(),
   ): Reachable {
-    const { images, clock } = this.#parts;
-    const input = { manifests, tags: [...tags, ...images.lostTags()], uses: this.#uses() };
+    const { images, clock } = this.#deps;
+    const input = { manifests, tags: [...tags, ...images.conflictingTags()], uses: this.#uses() };
     return reachable({ ...input, nowMs: clock.nowMs(), graceMs });
   }
 
   #uses(): ImageUse[] {
-    const { catalog, view } = this.#parts;
+    const { catalog, view } = this.#deps;
     const versions = catalog.list(versionRecords.prefix()).map(({ value }) => ({ ...value, image: value.spec.image }));
     return [...versions, ...view.containers()];
   }
 
   #isSteward(repository: string): boolean {
-    const { peers } = this.#parts;
+    const { peers } = this.#deps;
     return stewardOf(repositoryRecords.key(repository), peers.alive()) === peers.hostId;
   }
 
   #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#parts.clock.after(delayMs, resolve));
+    return new Promise((resolve) => this.#deps.clock.after(delayMs, resolve));
   }
 }
 
 /** Returns how long a blob is kept after its last use. */
 function keptMs({ isComplete }: StoredBlob, isNeeded: boolean, graceMs: number): number {
   if (isNeeded) return isComplete ? Number.POSITIVE_INFINITY : STALE_PARTIAL_MS;
-  return isComplete ? Math.min(graceMs, UNNAMED_KEPT_MS) : UNNAMED_KEPT_MS;
+  return isComplete ? Math.min(graceMs, PENDING_KEPT_MS) : PENDING_KEPT_MS;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ImageCatalog } from '../../../agent/images/image-catalog.ts';
-import { Garbage, type GarbageParts } from '../../../agent/images/replication/garbage.ts';
+import { GarbageCollector, type GarbageCollectorDeps } from '../../../agent/images/replication/garbage-collector.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { TagRecord } from '../../../protocol/schemas/image.ts';
@@ -26,7 +26,7 @@ function collecting(nowMs: number) {
     images: new ImageCatalog(catalog as never),
     peers: { hostId: hostA, alive: () => [hostA] },
     calls: { handle: () => {} },
-    replication: { isPromised: () => false },
+    replication: { isLeased: () => false },
     steward: {
       change: async (_key: string, draw: () => Parameters<typeof world.apply>[0]) => world.apply(draw()),
     },
@@ -36,11 +36,11 @@ function collecting(nowMs: number) {
     onRemoved: () => {},
     isReady: () => true,
     isInMajority: () => true,
-  } as unknown as GarbageParts;
-  const garbage = new Garbage(parts);
+  } as unknown as GarbageCollectorDeps;
+  const collector = new GarbageCollector(parts);
   /** Runs a sweep and returns the remaining image records. */
   const sweep = async (): Promise<string[]> => {
-    const swept = garbage.collect();
+    const swept = collector.collect();
     await clock.advance(60_000);
     await swept;
     return [...world.list('tags/'), ...world.list('manifests/')].map(({ key }) => key.replace(/sha256:0*/, '')).sort();

@@ -17,7 +17,7 @@ export const ANNOUNCED_MAX = 8_192;
 export const LOCATED_MAX = 1_024;
 const HOLDERS_MAX = limits.members;
 /** How many trackers a download may skip because their disks are full. */
-export const PASSED_OVER_MAX = 8;
+export const SKIPPED_TRACKERS_MAX = 8;
 
 const size = Bytes;
 const Failure = Type.Object({
@@ -39,7 +39,7 @@ const bodies = {
       have: bits,
       origin: Type.Optional(RepositoryName),
       /** Trackers to skip because they cannot store the blob. The next member in rank takes over. Older agents omit this. */
-      passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: PASSED_OVER_MAX })),
+      passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: SKIPPED_TRACKERS_MAX })),
     }),
     reply: Type.Object({
       peers: Type.Array(HostIdSchema, { maxItems: 64 }),
@@ -140,7 +140,7 @@ const compiled = Object.fromEntries(
 const check = (method: ImageMethod, side: 'request' | 'reply') => (value: unknown) =>
   compiled[method]?.[side].Check(value) ?? false;
 
-export interface CallBounds {
+export interface CallOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
@@ -155,7 +155,7 @@ export type ImageHandler<M extends ImageMethod> = (
 export class ImageCalls {
   readonly #transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
   readonly #clock: Clock;
-  readonly #own = new Map<ImageMethod, (request: unknown, signal: AbortSignal) => Promise<unknown>>();
+  readonly #localHandlers = new Map<ImageMethod, (request: unknown, signal: AbortSignal) => Promise<unknown>>();
 
   constructor(transport: Pick<Transport, 'hostId' | 'call' | 'handle'>, clock: Clock) {
     this.#transport = transport;
@@ -164,7 +164,7 @@ export class ImageCalls {
 
   handle<M extends ImageMethod>(method: M, handler: ImageHandler<M>): void {
     const { hostId } = this.#transport;
-    this.#own.set(method, (request, signal) => handler(hostId, request as RequestOf<M>, signal));
+    this.#localHandlers.set(method, (request, signal) => handler(hostId, request as RequestOf<M>, signal));
     this.#transport.handle(method, async (from, body, signal) => {
       const request = decodeJson<RequestOf<M>>(body, check(method, 'request'), method);
       return encodeJson(await handler(from, request, signal));
@@ -176,21 +176,22 @@ export class ImageCalls {
     to: HostId,
     method: M,
     request: RequestOf<M>,
-    bounds: CallBounds,
+    options: CallOptions,
   ): Promise<ReplyOf<M>> {
-    const own = to === this.#transport.hostId ? this.#own.get(method) : undefined;
-    if (own !== undefined) return (await this.#inTime(bounds, (signal) => own(request, signal))) as ReplyOf<M>;
-    const reply = await this.#transport.call(to, method, encodeJson(request), bounds);
+    const local = to === this.#transport.hostId ? this.#localHandlers.get(method) : undefined;
+    if (local !== undefined)
+      return (await this.#withTimeout(options, (signal) => local(request, signal))) as ReplyOf<M>;
+    const reply = await this.#transport.call(to, method, encodeJson(request), options);
     return decodeJson<ReplyOf<M>>(reply, check(method, 'reply'), method);
   }
 
-  async #inTime<T>({ timeoutMs, signal }: CallBounds, task: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const late = new AbortController();
+  async #withTimeout<T>({ timeoutMs, signal }: CallOptions, task: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const timeout = new AbortController();
     const cancel = this.#clock.after(timeoutMs, () =>
-      late.abort(new ShoalError('timeout', msg('images.local-call-timeout', { seconds: timeoutMs / 1_000 }))),
+      timeout.abort(new ShoalError('timeout', msg('images.local-call-timeout', { seconds: timeoutMs / 1_000 }))),
     );
     try {
-      return await task(signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]));
+      return await task(signal === undefined ? timeout.signal : AbortSignal.any([signal, timeout.signal]));
     } finally {
       cancel();
     }

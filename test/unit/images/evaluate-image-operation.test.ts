@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { evaluateImageOperation, type TaskHost } from '../../../agent/images/core/evaluate-image-operation.ts';
 import { composeImageOperation } from '../../../agent/images/core/image-operation-view.ts';
-import { judgeImageOperation, type WatchedHost } from '../../../agent/images/core/task-progress.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { HostTask, Liveness } from '../../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { hostA, hostB, hostC, validateRecord } from '../../framework/model-world.ts';
@@ -35,12 +36,12 @@ type Seen = { status?: Liveness; lostMs?: number; task?: HostTask };
 /** Returns the view of two hosts this many seconds after the operation started. */
 function at(seconds: number, a: Seen | 'gone', b: Seen | 'gone') {
   const nowMs = startMs + seconds * 1_000;
-  const host = (name: string, seen: Seen | 'gone'): WatchedHost | undefined => {
+  const host = (name: string, seen: Seen | 'gone'): TaskHost | undefined => {
     if (seen === 'gone') return undefined;
     const { status = 'alive', lostMs = 0, task: own } = seen;
     return { name, status, sinceMs: nowMs - lostMs, record: { tasks: own === undefined ? [] : [own] } };
   };
-  const hosts = new Map<HostId, WatchedHost | undefined>([
+  const hosts = new Map<HostId, TaskHost | undefined>([
     [hostA, host('h1', a)],
     [hostB, host('h2', b)],
   ]);
@@ -53,8 +54,8 @@ describe('an image operation keeps running', () => {
     ['while a task is running', at(0, { task: task('running') }, {}), 3_600_000],
     ['while a host has been down for less than a minute', at(100, { status: 'dead', lostMs: 59_000 }, {}), 1_000],
   ];
-  it.each(rows)('%s', (_name, watch, againInMs) => {
-    expect(judgeImageOperation(record(), watch)).toEqual({ state: 'running', againInMs });
+  it.each(rows)('%s', (_name, observation, againInMs) => {
+    expect(evaluateImageOperation(record(), observation)).toEqual({ state: 'running', againInMs });
   });
 });
 
@@ -62,78 +63,90 @@ describe('an image operation', () => {
   const done = { task: task('done', { bytes: 100 }) };
   const rows: {
     name: string;
-    watch: ReturnType<typeof at>;
+    observation: ReturnType<typeof at>;
     change?: Partial<ImageOperationRecord>;
     state: string;
     code?: string;
-    says?: string;
+    contains?: string;
   }[] = [
-    { name: 'succeeds when every host is done', watch: at(5, done, done), state: 'succeeded' },
+    { name: 'succeeds when every host is done', observation: at(5, done, done), state: 'succeeded' },
     {
       name: 'succeeds when a host is lost after it was done',
-      watch: at(5, done, { ...done, status: 'dead', lostMs: 1e6 }),
+      observation: at(5, done, { ...done, status: 'dead', lostMs: 1e6 }),
       state: 'succeeded',
     },
     {
       name: 'fails when a task failed',
-      watch: at(5, done, { task: task('failed', { detail: 'disk full' }) }),
+      observation: at(5, done, { task: task('failed', { detail: 'disk full' }) }),
       state: 'failed',
       code: 'image-not-found',
-      says: 'h2: disk full',
+      contains: 'h2: disk full',
     },
     {
       name: 'fails when a host has been dead for a minute',
-      watch: at(99, done, { status: 'dead', lostMs: 60_000 }),
+      observation: at(99, done, { status: 'dead', lostMs: 60_000 }),
       state: 'failed',
       code: 'host-unreachable',
-      says: 'h2: is dead',
+      contains: 'h2: is dead',
     },
     {
       name: 'fails when a host has left',
-      watch: at(99, done, { status: 'left', lostMs: 60_000 }),
+      observation: at(99, done, { status: 'left', lostMs: 60_000 }),
       state: 'failed',
       code: 'host-unreachable',
-      says: 'has left',
+      contains: 'has left',
     },
     {
       name: 'fails when a host was evicted',
-      watch: at(1, done, 'gone'),
+      observation: at(1, done, 'gone'),
       state: 'failed',
       code: 'host-unreachable',
-      says: hostB,
+      contains: hostB,
     },
     {
       name: 'fails after an hour',
-      watch: at(3_600, done, { task: task('running') }),
+      observation: at(3_600, done, { task: task('running') }),
       state: 'failed',
       code: 'timeout',
-      says: '60 minutes',
+      contains: '60 minutes',
     },
     {
       name: 'ends immediately when it is cancelled',
-      watch: at(1, done, {}),
+      observation: at(1, done, {}),
       change: { cancelRequested: true },
       state: 'cancelled',
       code: 'cancelled',
     },
     {
       name: 'succeeds when it is cancelled too late',
-      watch: at(1, done, done),
+      observation: at(1, done, done),
       change: { cancelRequested: true },
       state: 'succeeded',
     },
   ];
-  it.each(rows)('$name', ({ watch, change, state, code, says }) => {
-    const judgement = judgeImageOperation(record(change), watch);
-    if (judgement.state !== 'ended') throw new Error('it goes on');
-    const { record: ended } = judgement;
+  it.each(rows)('$name', ({ observation, change, state, code, contains }) => {
+    const evaluation = evaluateImageOperation(record(change), observation);
+    if (evaluation.state !== 'ended') throw new Error('the operation is still running');
+    const { record: ended } = evaluation;
     expect(ended.state).toBe(state);
     expect(ended.problem?.code).toBe(code);
-    if (says !== undefined) expect(ended.problem?.detail).toContain(says);
+    if (contains !== undefined) expect(ended.problem?.detail).toContain(contains);
     expect(ended.results).toHaveLength(2);
     expect(ended.results[0]).toEqual({ hostId: hostA, ok: true, detail: '', bytes: 100 });
-    expect(ended.finishedAt).toBe(new Date(watch.nowMs).toISOString());
+    expect(ended.finishedAt).toBe(new Date(observation.nowMs).toISOString());
     expect(validateRecord(`operations/${id}`, ended)).toBeUndefined();
+  });
+
+  it('keeps the coded error of a task in its result, its step and the summary', () => {
+    const message = msg('images.registry-disabled');
+    const observation = at(5, done, { task: task('failed', toDetail(message)) });
+    const evaluation = evaluateImageOperation(record(), observation);
+    if (evaluation.state !== 'ended') throw new Error('the operation is still running');
+    expect(evaluation.record.results[1]?.codedDetail).toEqual(message);
+    expect(JSON.stringify(evaluation.record.problem?.codedDetail)).toContain(message.code);
+    for (const operation of [record(), evaluation.record]) {
+      expect(composeImageOperation(operation, observation.hostOf).steps[1]?.codedDetail).toEqual(message);
+    }
   });
 
   it('ends with a record that fits in the catalog, even if a thousand hosts report long errors', () => {
@@ -141,17 +154,17 @@ describe('an image operation', () => {
       { length: 1_000 },
       (_, at) => `${'1'.repeat(48)}${String(1_000 + at).replaceAll('0', 'a')}` as HostId,
     );
-    const failed = task('failed', { detail: '\u0000'.repeat(1_024) });
+    const failed = task('failed', toDetail(msg('images.blobs-lost', { digests: '\u0000'.repeat(1_024) }), 1_024));
     const hostOf = () => ({ name: 'x', status: 'alive' as const, sinceMs: 0, record: { tasks: [failed] } });
-    const judgement = judgeImageOperation(record({ hosts }), { hostOf, nowMs: startMs });
-    if (judgement.state !== 'ended') throw new Error('it goes on');
-    expect(Buffer.byteLength(JSON.stringify(judgement.record))).toBeLessThan(256 * 1024);
+    const evaluation = evaluateImageOperation(record({ hosts }), { hostOf, nowMs: startMs });
+    if (evaluation.state !== 'ended') throw new Error('the operation is still running');
+    expect(Buffer.byteLength(JSON.stringify(evaluation.record))).toBeLessThan(256 * 1024);
   });
 });
 
 describe("the API's view of an image operation", () => {
-  const steps = (operation: ImageOperationRecord, watch: ReturnType<typeof at>) =>
-    composeImageOperation(operation, watch.hostOf, hostC).steps.map(
+  const steps = (operation: ImageOperationRecord, observation: ReturnType<typeof at>) =>
+    composeImageOperation(operation, observation.hostOf, hostC).steps.map(
       ({ hostName, step, bytes, peers }) => `${hostName} ${step} ${bytes} ${peers}`,
     );
 

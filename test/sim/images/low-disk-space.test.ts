@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
-import { blobsOf, keepersOf, pulling, push, putUpstream, testImage } from './image-scenario.ts';
+import { blobsOf, pulling, push, putUpstream, replicaCountOf, testImage } from './image-scenario.ts';
 
 const minutes = (count: number): number => count * 60_000;
 
@@ -10,7 +10,7 @@ it.each(seeds(3))(
     await onMesh({ hosts: 5, seed }, async (mesh) => {
       const images = Array.from({ length: 8 }, (_, index) => testImage(`app ${index}`, MiB));
       for (const [index, pushed] of images.entries()) await push(mesh, 1, pushed, 'team/app', `${index}`);
-      const areKept = () => images.flatMap(blobsOf).every((digest) => keepersOf(mesh, digest) === 3);
+      const areKept = () => images.flatMap(blobsOf).every((digest) => replicaCountOf(mesh, digest) === 3);
       await mesh.until('three copies of each', areKept, minutes(2));
       const small = mesh.hosts.toSorted((a, b) => b.layers.list().length - a.layers.list().length)[0] ?? mesh.host(5);
       small.layers.setQuota(3 * MiB);

@@ -8,12 +8,12 @@ import type { Routes } from '../../http/route-context.ts';
 import { ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { ImagesPlatform } from '../api.ts';
-import { chosenHosts } from './chosen-hosts.ts';
+import { selectHosts } from './select-hosts.ts';
 
 const tags = ['images'];
 
 /** Routes that start image operations, in which each selected host runs a task. */
-export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
+export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.post(
     '/v1/images/preheat',
     {
@@ -28,7 +28,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
     },
     async (request, reply) => {
       const { image } = request.body;
-      const hosts = chosenHosts(platform, request.body);
+      const hosts = selectHosts(platform, request.body);
       const found = await resolveImage(platform, image, '/image', request.signal);
       if (found === undefined) {
         throw new ShoalError('image-not-found', msg('images.local-only', { image }), {
@@ -53,7 +53,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       },
     },
     (request, reply) => {
-      const hosts = chosenHosts(platform, request.body);
+      const hosts = selectHosts(platform, request.body);
       return runOperation(platform, request, reply, { kind: 'image.verify', hosts });
     },
   );
@@ -71,7 +71,7 @@ export const imageWorkRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
     },
     (request, reply) => {
       const { graceMs } = request.body;
-      const hosts = chosenHosts(platform, request.body);
+      const hosts = selectHosts(platform, request.body);
       const grace = graceMs === undefined ? {} : { graceMs };
       return runOperation(platform, request, reply, { kind: 'image.gc', hosts, ...grace });
     },

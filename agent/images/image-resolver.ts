@@ -8,11 +8,11 @@ import type { UpstreamImages } from './upstream-images.ts';
 
 const DEFAULT_TAG = 'latest';
 /** The upstream does not have the image or cannot be reached. A local Docker image of that name is then used instead. */
-const unknown: readonly ErrorCode[] = ['image-not-found', 'upstream-unavailable', 'timeout'];
+const FALLBACK_ERRORS: readonly ErrorCode[] = ['image-not-found', 'upstream-unavailable', 'timeout'];
 
-export interface ResolverParts {
+export interface ImageResolverDeps {
   readonly images: ImageCatalog;
-  readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolveOwn'>;
+  readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolvePushed'>;
   readonly view: Pick<MeshView, 'hosts'>;
   /** The addresses that users may write for this mesh's registry, such as `127.0.0.1:5000`. */
   readonly ownHosts: readonly string[];
@@ -22,10 +22,10 @@ export interface ResolverParts {
 
 /** Resolves an image reference to a digest when a request is made, so that every host runs the same image. */
 export class ImageResolver {
-  readonly #parts: ResolverParts;
+  readonly #deps: ImageResolverDeps;
 
-  constructor(parts: ResolverParts) {
-    this.#parts = parts;
+  constructor(deps: ImageResolverDeps) {
+    this.#deps = deps;
   }
 
   /** Implements `ImagePlatform.resolve`. */
@@ -38,9 +38,9 @@ export class ImageResolver {
     }
     const name = this.#withoutOwnHost(parsed.name);
     const tag = parsed.tag ?? DEFAULT_TAG;
-    const { images, upstreams } = this.#parts;
+    const { images, upstreams } = this.#deps;
     if (upstreamOf(name) === undefined) {
-      const own = await upstreams.resolveOwn(name, parsed.digest ?? tag, signal);
+      const own = await upstreams.resolvePushed(name, parsed.digest ?? tag, signal);
       if (own !== undefined) return { repository: name, digest: own.digest };
     }
     if (upstreamOf(name) === undefined && (images.has(name) || name !== parsed.name)) {
@@ -52,10 +52,10 @@ export class ImageResolver {
     try {
       return await this.#upstream(image, repository, parsed.digest ?? tag, signal);
     } catch (error) {
-      if (!isUnknown(error, repository) || parsed.digest !== undefined) throw error;
+      if (!canFallBack(error, repository) || parsed.digest !== undefined) throw error;
       const written = `${parsed.name}:${tag}`;
       // Host records list new images with a delay, so also ask this host's engine about an image that was just built or loaded.
-      if (this.#isOnEngine(written) || (await this.#parts.isOnOwnEngine(written, signal))) return undefined;
+      if (this.#isOnEngine(written) || (await this.#deps.isOnOwnEngine(written, signal))) return undefined;
       // The user may have meant a pushed image. Docker Hub's error alone would be confusing.
       if (!isBare) throw error;
       throw new ShoalError(
@@ -67,14 +67,14 @@ export class ImageResolver {
   }
 
   async #upstream(image: string, repository: string, reference: string, signal: AbortSignal): Promise<ResolvedImage> {
-    const found = await this.#parts.upstreams.resolve(repository, reference, signal);
+    const found = await this.#deps.upstreams.resolve(repository, reference, signal);
     if (found !== undefined) return { repository, digest: found.record.digest };
     const host = upstreamOf(repository)?.host ?? '';
     throw notFound(msg('images.not-in-upstream', { image, host, repository, reference }));
   }
 
   #withoutOwnHost(name: string): string {
-    const host = this.#parts.ownHosts.find((own) => name.startsWith(`${own}/`));
+    const host = this.#deps.ownHosts.find((own) => name.startsWith(`${own}/`));
     return host === undefined ? name : name.slice(host.length + 1);
   }
 
@@ -91,14 +91,15 @@ export class ImageResolver {
   }
 
   #engineImages(): readonly string[] {
-    return this.#parts.view.hosts().flatMap(({ record }) => record?.images ?? []);
+    return this.#deps.view.hosts().flatMap(({ record }) => record?.images ?? []);
   }
 }
 
 /** Docker Hub returns "denied" for an image that does not exist. From other registries, "denied" means that the login was rejected. */
-const isUnknown = (error: unknown, repository: string): error is ShoalError =>
+const canFallBack = (error: unknown, repository: string): error is ShoalError =>
   error instanceof ShoalError &&
-  (unknown.includes(error.code) || (error.code === 'upstream-denied' && upstreamOf(repository)?.host === DOCKER_HUB));
+  (FALLBACK_ERRORS.includes(error.code) ||
+    (error.code === 'upstream-denied' && upstreamOf(repository)?.host === DOCKER_HUB));
 
 const notFound = (message: Message): ShoalError =>
   new ShoalError('image-not-found', message, {

@@ -10,7 +10,7 @@ import {
 import { problemOf } from '../../../protocol/problem.ts';
 import type { HostTask } from '../../../protocol/schemas/host.ts';
 import type { HostResult, ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type SeenHost, taskOf } from './image-operation-view.ts';
+import { type ObservedHost, taskOf } from './image-operation-view.ts';
 
 /** A host's task fails when the host has been down for this long. */
 const HOST_AWAY_MS = 60_000;
@@ -23,18 +23,18 @@ const SUMMARY_LENGTH_MAX = 200;
 /** The limit for the JSON size of all result details together. A catalog record may be at most 256 KiB. */
 const DETAILS_BYTES_MAX = 64 * 1024;
 
-export interface WatchedHost extends SeenHost {
+export interface TaskHost extends ObservedHost {
   /** When the host's status last changed, in milliseconds since the epoch. */
   readonly sinceMs: number;
 }
 
-export interface Watch {
+export interface Observation {
   /** Returns undefined for a host that is no longer a member. */
-  readonly hostOf: (hostId: HostId) => WatchedHost | undefined;
+  readonly hostOf: (hostId: HostId) => TaskHost | undefined;
   readonly nowMs: number;
 }
 
-export type Judgement =
+export type Evaluation =
   /** The operation is still running. Evaluate it again after `againInMs`, or sooner if a host reports a change. */
   | { readonly state: 'running'; readonly againInMs: number }
   /** The operation has finished. `record` is its final state, to be written to the catalog. */
@@ -46,15 +46,15 @@ type Outcome = HostResult & { readonly why?: 'away' | 'late' | 'failed' };
  * Decides from the hosts' reports whether a running image operation has finished. It succeeds when every task succeeds. A task
  * fails if its host is down for a minute or it is not done after an hour. A cancelled operation finishes immediately.
  */
-export function judgeImageOperation(record: ImageOperationRecord, watch: Watch): Judgement {
-  const ageMs = watch.nowMs - Date.parse(record.createdAt);
+export function evaluateImageOperation(record: ImageOperationRecord, observation: Observation): Evaluation {
+  const ageMs = observation.nowMs - Date.parse(record.createdAt);
   const outcomes: Outcome[] = [];
   let againInMs = Math.max(0, IMAGE_OPERATION_MS - ageMs);
   let open = 0;
   for (const hostId of record.hosts) {
-    const host = watch.hostOf(hostId);
+    const host = observation.hostOf(hostId);
     const task = taskOf(host?.record, record.id);
-    const outcome = outcomeOf(hostId, host, task, watch.nowMs, ageMs);
+    const outcome = outcomeOf(hostId, host, task, observation.nowMs, ageMs);
     if ('waitMs' in outcome) {
       open += 1;
       againInMs = Math.min(againInMs, outcome.waitMs);
@@ -62,13 +62,13 @@ export function judgeImageOperation(record: ImageOperationRecord, watch: Watch):
     } else outcomes.push(outcome);
   }
   if (open > 0 && record.cancelRequested !== true) return { state: 'running', againInMs };
-  return { state: 'ended', record: concluded(record, outcomes, watch) };
+  return { state: 'ended', record: finishedRecord(record, outcomes, observation) };
 }
 
 /** A finished task keeps its result even if the host is lost afterwards. */
 function outcomeOf(
   hostId: HostId,
-  host: WatchedHost | undefined,
+  host: TaskHost | undefined,
   task: HostTask | undefined,
   nowMs: number,
   ageMs: number,
@@ -92,22 +92,26 @@ function outcomeOf(
   return failure('away', host.status === 'left' ? msg('images.task-host-left') : msg('images.task-host-dead'));
 }
 
-function concluded(record: ImageOperationRecord, outcomes: readonly Outcome[], watch: Watch): ImageOperationRecord {
+function finishedRecord(
+  record: ImageOperationRecord,
+  outcomes: readonly Outcome[],
+  observation: Observation,
+): ImageOperationRecord {
   const failed = outcomes.filter(({ ok }) => !ok);
   const isCancelled = record.cancelRequested === true && failed.length > 0;
   const state = isCancelled ? 'cancelled' : failed.length > 0 ? 'failed' : 'succeeded';
-  const detail = isCancelled ? msg('images.cancelled-on-request') : summarize(failed, outcomes.length, watch);
+  const detail = isCancelled ? msg('images.cancelled-on-request') : summarize(failed, outcomes.length, observation);
   const code = isCancelled ? 'cancelled' : codeOf(record, failed);
   return {
     ...record,
     state,
-    results: bounded(outcomes),
-    finishedAt: new Date(watch.nowMs).toISOString(),
+    results: limitResults(outcomes),
+    finishedAt: new Date(observation.nowMs).toISOString(),
     ...(failed.length === 0 ? {} : { problem: problemOf(code, detail, record.id) }),
   };
 }
 
-function summarize(failed: readonly Outcome[], total: number, { hostOf }: Watch): Message {
+function summarize(failed: readonly Outcome[], total: number, { hostOf }: Observation): Message {
   const lines = failed.slice(0, HOSTS_NAMED_MAX).map((outcome) =>
     msg('common.labelled', {
       label: hostOf(outcome.hostId)?.name ?? outcome.hostId,
@@ -131,7 +135,7 @@ function codeOf({ kind }: ImageOperationRecord, failed: readonly Outcome[]): str
 const utf8 = new TextEncoder();
 
 /** Returns the results with as many details as fit. Failures come before successes, and English texts before their coded forms. */
-function bounded(outcomes: readonly Outcome[]): HostResult[] {
+function limitResults(outcomes: readonly Outcome[]): HostResult[] {
   let freeBytes = DETAILS_BYTES_MAX;
   const reserve = (value: unknown): boolean => {
     const sizeBytes = utf8.encode(JSON.stringify(value)).length;

@@ -10,7 +10,7 @@ import type { UpstreamAccess } from '../upstream/upstream.ts';
 const HUB_URL = 'https://registry-1.docker.io';
 
 /** Looks up the URL and login of upstream registries. Passwords are decrypted only here, on the host that makes the request. */
-export class Origins {
+export class UpstreamConfigs {
   readonly #catalog: Pick<Catalog, 'get'>;
   readonly #cipher: SecretCipher;
 

@@ -2,11 +2,11 @@
 const PERIOD_MS = 5 * 60_000;
 
 /** Caches computed values in two generations. Entries that are no longer read expire, so callers never have to delete them. */
-export class RecentAnswers<K, V> {
+export class MemoCache<K, V> {
   readonly #monotonicMs: () => number;
   readonly #max: number;
-  #now = new Map<K, V>();
-  #before: ReadonlyMap<K, V> = new Map();
+  #current = new Map<K, V>();
+  #previous: ReadonlyMap<K, V> = new Map();
   #sinceMs = Number.NEGATIVE_INFINITY;
 
   /** @param max the size limit of one generation. When it is reached, the next period starts early. */
@@ -16,22 +16,22 @@ export class RecentAnswers<K, V> {
   }
 
   /** Returns the cached value, or calls `compute` and caches its result. */
-  of(key: K, answer: () => V): V {
+  get(key: K, compute: () => V): V {
     const nowMs = this.#monotonicMs();
-    if (nowMs - this.#sinceMs >= PERIOD_MS || this.#now.size >= this.#max) {
-      this.#before = this.#now;
-      this.#now = new Map();
+    if (nowMs - this.#sinceMs >= PERIOD_MS || this.#current.size >= this.#max) {
+      this.#previous = this.#current;
+      this.#current = new Map();
       this.#sinceMs = nowMs;
     }
-    const known = this.#now.get(key);
+    const known = this.#current.get(key);
     if (known !== undefined) return known;
-    const given = this.#before.get(key) ?? answer();
-    this.#now.set(key, given);
-    return given;
+    const value = this.#previous.get(key) ?? compute();
+    this.#current.set(key, value);
+    return value;
   }
 
   clear(): void {
-    this.#now.clear();
-    this.#before = new Map();
+    this.#current.clear();
+    this.#previous = new Map();
   }
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../lib/clock.ts';
 
 /** Calls `onTick` at a fixed interval while there is work. The timer stops otherwise, so that an idle agent does not wake up. */
-export class Ticks {
+export class Ticker {
   readonly #clock: Clock;
   readonly #periodMs: number;
   readonly #isActive: () => boolean;
