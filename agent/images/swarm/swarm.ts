@@ -372,7 +372,7 @@ const asShoalError = (error: unknown): ShoalError => {
   throw error;
 };
 
-/** The error code for corrupt data from the upstream. No member is at fault, and a retry would get the same data. */
+/** The error code for corrupt data from the upstream. No member caused it, and a retry would get the same data. */
 export const UPSTREAM_MISMATCH = 'image-not-found';
 
 const upstreamMismatch = (digest: Digest): ShoalError =>

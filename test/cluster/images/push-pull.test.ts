@@ -65,7 +65,7 @@ describe('docker', () => {
     await makeImage(h1, `${MESH_REGISTRY}/small/app:1`, 8 * MB);
     const { exitCode, err } = await docker(cluster, h1, 'push', `${MESH_REGISTRY}/small/app:1`);
     expect(exitCode).not.toBe(0);
-    expect(err).toMatch(/Namespace "small" uses 0 B of its quota of 3\.8 MiB; [\d.]+ MiB more do not fit/);
+    expect(err).toMatch(/Namespace "small" uses 0 B of its 3\.8 MiB quota, so another [\d.]+ MiB does not fit/);
     expect(await tagOn(h1, 'small/app', '1')).toBeUndefined();
   });
 

@@ -179,7 +179,7 @@ describe('a faulty upstream registry', () => {
     const pulls = await Promise.all(all.map((host) => docker(cluster, host, 'pull', name)));
     for (const { exitCode, err } of pulls) {
       expect(exitCode).not.toBe(0);
-      expect(err).toMatch(/sends something else than sha256:/);
+      expect(err).toMatch(/upstream registry does not match the digest sha256:/);
     }
     expect(registry?.gets(layer.digest)).toBe(1);
   });

@@ -20,7 +20,7 @@ function collecting(nowMs: number) {
     list: <T>(prefix: string) => world.list<T>(prefix).map(({ key, value }) => ({ key, value })),
     onChange: () => () => {},
   };
-  const parts = {
+  const deps = {
     blobs: { list: async () => [], remove: async () => {} },
     catalog,
     images: new ImageCatalog(catalog as never),
@@ -37,7 +37,7 @@ function collecting(nowMs: number) {
     isReady: () => true,
     isInMajority: () => true,
   } as unknown as GarbageCollectorDeps;
-  const collector = new GarbageCollector(parts);
+  const collector = new GarbageCollector(deps);
   /** Runs a sweep and returns the remaining image records. */
   const sweep = async (): Promise<string[]> => {
     const swept = collector.collect();

@@ -82,7 +82,7 @@ describe('images of a repository', () => {
     }
     expect((await ask({ url: `${one}/images/none` })).json()).toMatchObject({
       status: 404,
-      detail: 'There is no image "team/app:none".',
+      detail: 'Image "team/app:none" does not exist.',
     });
   });
 
