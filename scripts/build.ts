@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { build as buildPage } from 'vite';
 
-// Bundles the console into console/dist, and the client, the agent and the agent's image thread into dist/. Code splitting keeps them apart: the client's chunk
-// does not pull in the agent's, so that `shoal ps` starts fast, and the thread loads little. bin/shoal runs the bundle unless a
-// source is newer than dist/build.json.
+// Bundles the console into console/dist, and the CLI, the agent and its image thread into dist/. With code splitting, the CLI does not
+// load the agent's code, so `shoal ps` starts fast, and the image thread loads only what it needs. bin/shoal runs the bundle unless a
+// source file is newer than dist/build.json.
 
 const ROOT = dirname(import.meta.dirname);
 
@@ -18,17 +18,17 @@ function commit(): string {
       stdio: ['ignore', 'pipe', 'ignore'],
     }).trim();
   } catch {
-    return 'unknown'; // a tarball has no history
+    return 'unknown'; // A source tarball has no git history.
   }
 }
 
-/** Not bundled: a native addon, which scripts/package.ts installs beside dist/. */
+/** Packages with a native addon. They are not bundled: scripts/package.ts installs them next to dist/. */
 const EXTERNAL = ['level'];
 /** Native addons that ssh2, a dependency of dockerode, tries to load and can do without. They are neither bundled nor installed. */
 const OPTIONAL_ADDONS = ['cpu-features', '*.node'];
 
 async function bundle(): Promise<void> {
-  // Files have finer times: by this millisecond the folder that the console was just put into could count as newer.
+  // File times are more precise than 1 ms. Without the extra millisecond, the console folder that was just written could count as newer.
   const startedAt = new Date(Date.now() + 1);
   const draft = join(ROOT, `dist.${process.pid}`);
   rmSync(draft, { recursive: true, force: true });
@@ -46,13 +46,13 @@ async function bundle(): Promise<void> {
       platform: 'node',
       target: 'node24',
       format: 'esm',
-      // V8 keeps the text of what it runs. Names and lines stay, for stack traces.
+      // V8 keeps the source text in memory, so a smaller bundle saves memory. Identifiers are not minified, to keep stack traces readable.
       minifySyntax: true,
       minifyWhitespace: true,
       lineLimit: 200,
       legalComments: 'none',
       external: [...EXTERNAL, ...OPTIONAL_ADDONS],
-      // CommonJS packages inside the bundle ask for `require` and `__dirname`.
+      // Bundled CommonJS packages need `require` and `__dirname`.
       banner: {
         js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);const __filename=import.meta.filename,__dirname=import.meta.dirname;",
       },
@@ -60,7 +60,7 @@ async function bundle(): Promise<void> {
     });
     const stamp = join(draft, 'build.json');
     writeFileSync(stamp, `${JSON.stringify({ commit: commit() })}\n`);
-    utimesSync(stamp, startedAt, startedAt); // what was edited meanwhile counts as newer
+    utimesSync(stamp, startedAt, startedAt); // Files that were edited during the build count as newer.
     writeFileSync(join(draft, 'package.json'), '{"type":"module"}\n');
     replaceDirectory(draft, join(ROOT, 'dist'));
   } finally {
@@ -68,14 +68,14 @@ async function bundle(): Promise<void> {
   }
 }
 
-/** The console, for browsers. An agent reads it when it starts. */
+/** Builds the web console. The agent reads the result when it starts. */
 async function bundleConsole(): Promise<void> {
   const target = join(ROOT, 'console/dist');
   const draft = `${target}.${process.pid}`;
   try {
     await buildPage({
       configFile: join(ROOT, 'console/vite.config.ts'),
-      configLoader: 'native', // the other ones write into node_modules, which may be read-only
+      configLoader: 'native', // The other loaders write into node_modules, which may be read-only.
       build: { outDir: draft, emptyOutDir: true },
     });
     replaceDirectory(draft, target);
@@ -84,7 +84,7 @@ async function bundleConsole(): Promise<void> {
   }
 }
 
-/** Swaps it in whole: a client that starts meanwhile finds the old build or the new one. */
+/** Replaces a directory by renaming, so that a process that starts during the build never sees a mix of old and new files. */
 function replaceDirectory(draft: string, target: string): void {
   const old = `${target}.old.${process.pid}`;
   try {
@@ -96,6 +96,6 @@ function replaceDirectory(draft: string, target: string): void {
   rmSync(old, { recursive: true, force: true });
 }
 
-// The agent's last: its stamp says that all is current.
+// The agent is bundled last, because its build.json marks the whole build as current.
 await bundleConsole();
 await bundle();

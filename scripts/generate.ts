@@ -1,6 +1,5 @@
 /**
- * Writes everything in the repository that is made from something else. `--check` writes nothing and fails when a file
- * is not what it would write.
+ * Regenerates all generated files in the repository. With `--check`, it writes nothing and fails if a file is out of date.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +7,7 @@ import { cliReference } from './generate/cli-reference.ts';
 import { openApi } from './generate/openapi.ts';
 import { protobuf } from './generate/protobuf.ts';
 
-/** One file to write; `path` is relative to the repository. */
+/** A generated file. `path` is relative to the repository root. */
 export interface Generated {
   readonly path: string;
   readonly text: string;
@@ -29,5 +28,5 @@ for (const generate of generators) {
   }
 }
 
-for (const path of stale) process.stdout.write(`${isCheck ? 'not current' : 'written'}: ${path}\n`);
+for (const path of stale) process.stdout.write(`${isCheck ? 'out of date' : 'written'}: ${path}\n`);
 if (isCheck && stale.length > 0) process.exitCode = 1;

@@ -1,15 +1,15 @@
 import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-// Copies what a host needs to run shoal from a built checkout into a directory: the bundle, the Node.js it was made for,
-// and the packages that cannot be bundled. install.sh calls it; the result may be copied to other hosts as it is.
+// Copies everything that a host needs to run Shoal from a built checkout into a directory: the bundle, the pinned Node.js, and the
+// packages that cannot be bundled. install.sh calls this script. The result can be copied to other hosts unchanged.
 
 const ROOT = dirname(import.meta.dirname);
-/** Packages that the bundle loads when it runs, see EXTERNAL in build.ts; what they depend on comes along. */
+/** Packages that the bundle loads at run time (EXTERNAL in build.ts). Their dependencies are copied too. */
 const ADDONS = ['level'];
 const FILES = ['bin/shoal', 'install.sh', 'scripts/install.d', 'LICENSE', 'package.json'];
 
-/** The packages and all that they depend on. Flat: npm puts each of them at the top level, and a copy elsewhere is refused. */
+/** Returns the packages and their transitive dependencies. Each must be at the top level of node_modules, or this throws. */
 function closure(names: readonly string[]): Set<string> {
   const found = new Set<string>();
   const open = [...names];

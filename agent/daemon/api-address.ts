@@ -5,10 +5,10 @@ import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 const pattern = new RegExp(API_ADDRESS_PATTERN);
 
 /**
- * Where the HTTP API is to be found, `ADDRESS:PORT`. One that listens on all addresses is found where the agent is. Undefined
- * when nothing can be said that others could use, such as an address with a zone: they would refuse the host's record.
+ * Returns the `ADDRESS:PORT` of the HTTP API for the host record. If the API listens on all interfaces, the agent's mesh address is used.
+ * Returns undefined if there is no usable address. For example, other members would reject a record with an IPv6 zone id.
  *
- * @param meshAddresses multiaddrs that the agent tells others
+ * @param meshAddresses the multiaddrs that the agent advertises
  */
 export function apiAddress({ address, port }: ListenAt, meshAddresses: readonly string[]): string | undefined {
   const isAny = address === '0.0.0.0' || address === '::';

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import { Labels } from '../../protocol/schemas/common.ts';
 import { parseBytes } from '../../protocol/units.ts';
 
@@ -11,7 +12,7 @@ interface ListenAddress {
   readonly port: number;
 }
 
-/** Settings of one agent, from the environment and flags. Sizes in bytes, CPU in thousandths of a core. */
+/** The settings of an agent, from environment variables and flags. */
 export interface AgentConfig {
   readonly dataDir: string;
   readonly name: string;
@@ -20,44 +21,44 @@ export interface AgentConfig {
   readonly api: ListenAddress;
   /** Where other agents connect. */
   readonly mesh: ListenAddress;
-  /** The registry of the mesh, the mirror of Docker Hub, and where other hosts take pieces of layers. */
+  /** The mesh's registry, the Docker Hub mirror, and the server from which other hosts download pieces of layers. */
   readonly images: {
     readonly registry: ListenAddress | undefined;
     readonly mirror: ListenAddress | undefined;
-    /** The registry for other machines: TLS, and a login with an API token. Files in PEM. */
+    /** The registry listener for other machines. It uses TLS and requires an API token. The files are in PEM format. */
     readonly secure: (ListenAddress & { readonly certFile: string; readonly keyFile: string }) | undefined;
     readonly pieces: ListenAddress;
-    /** Of all blobs on this host; undefined: a quarter of the disk. */
+    /** The limit for all blobs on this host. The default is a quarter of the disk. */
     readonly quotaBytes: number | undefined;
-    /** By which other registries are reached. */
+    /** The proxies for connections to upstream registries. */
     readonly proxies: Proxies;
   };
-  /** Address told to others; by default the addresses listened on. */
+  /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
-  /** Overrides of what the machine says of itself. */
+  /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
   readonly capacity: { readonly memoryBytes?: number; readonly cpuMilli?: number; readonly reserveBytes?: number };
   readonly labels: Readonly<Record<string, string>>;
   readonly zone: string;
-  /** Host ports that are published automatically. */
+  /** The range from which host ports are assigned automatically. */
   readonly portRange: { readonly first: number; readonly last: number };
   readonly logLevel: string;
 }
 
-/** As `curl` and the engine know them. */
+/** The standard proxy variables, as `curl` and Docker use them. */
 type Proxies = Readonly<Partial<Record<'HTTP_PROXY' | 'HTTPS_PROXY' | 'NO_PROXY', string>>>;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A host's own facts are labels too, and a host record has room for `limits.labels` in all. */
+/** A host record holds at most `limits.labels` labels, including those that the host detects itself. */
 const STARTUP_LABELS_MAX = limits.labels / 2;
 const CORES_MAX = 4_096;
 const ZONE_LENGTH_MAX = 128;
 const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
 /**
- * An empty variable counts as one that is not set, as service managers leave them.
+ * Reads and validates the agent's settings. An empty variable counts as unset, because service managers often pass empty values.
  *
- * @throws ShoalError invalid-request naming the variable at fault
+ * @throws ShoalError invalid-request, naming the invalid variable
  */
 export function readConfig(
   variables: Environment,
@@ -94,12 +95,12 @@ export function readConfig(
 const present = <K extends string>(key: K, value: number | undefined): { readonly [P in K]?: number } =>
   value === undefined ? {} : ({ [key]: value } as { readonly [P in K]?: number });
 
-const wrong = (variable: string, value: string, expected: string): ShoalError =>
-  new ShoalError('invalid-request', `${variable}=${value}: expected ${expected}`, {
-    fieldErrors: [{ pointer: variable, detail: `expected ${expected}` }],
+const invalidSetting = (variable: string, value: string, expected: Message): ShoalError =>
+  new ShoalError('invalid-request', msg('daemon.invalid-setting', { variable, value, expected }), {
+    fieldErrors: [{ pointer: variable, detail: expected }],
   });
 
-/** Host names may have dots and capitals; ours are labels of a DNS name. */
+/** Converts a machine's hostname, which may have dots and capital letters, to a single DNS label. */
 function readName(value: string): string {
   const name =
     value
@@ -109,20 +110,16 @@ function readName(value: string): string {
       .replace(/^-+/, '')
       .slice(0, 63)
       .replace(/-+$/, '') ?? '';
-  if (name === '') throw wrong('SHOAL_NAME', value, 'letters, digits and dashes');
+  if (name === '') throw invalidSetting('SHOAL_NAME', value, msg('daemon.expected-name'));
   return name;
 }
 
-/** `off` turns a listener off. The registry asks nobody who they are, so it stays on the loopback addresses. */
+/** Reads a registry listener, or `off`. These listeners have no authentication, so they must use a loopback address. */
 function readOptionalListen(env: Environment, variable: string, fallback: string): ListenAddress | undefined {
   if (env[variable] === 'off') return undefined;
   const listen = readListen(env, variable, fallback);
   if (!/^(127\.\d+\.\d+\.\d+|::1|localhost)$/.test(listen.address)) {
-    throw wrong(
-      variable,
-      `${listen.address}:${listen.port}`,
-      'a loopback address such as 127.0.0.1:5000, or off; other machines: SHOAL_REGISTRY_TLS_LISTEN',
-    );
+    throw invalidSetting(variable, `${listen.address}:${listen.port}`, msg('daemon.expected-loopback'));
   }
   return listen;
 }
@@ -131,24 +128,21 @@ function readSecureListen(env: Environment): AgentConfig['images']['secure'] {
   const { SHOAL_REGISTRY_TLS_LISTEN: listen, SHOAL_REGISTRY_TLS_CERT: certFile, SHOAL_REGISTRY_TLS_KEY: keyFile } = env;
   if (listen === undefined) return undefined;
   if (certFile === undefined || keyFile === undefined) {
-    throw wrong(
-      'SHOAL_REGISTRY_TLS_LISTEN',
-      listen,
-      'SHOAL_REGISTRY_TLS_CERT and SHOAL_REGISTRY_TLS_KEY beside it, files in PEM',
-    );
+    throw invalidSetting('SHOAL_REGISTRY_TLS_LISTEN', listen, msg('daemon.expected-tls-files'));
   }
   return { ...readListen(env, 'SHOAL_REGISTRY_TLS_LISTEN', listen), certFile, keyFile };
 }
 
-/** In capitals or not, as other programs take them. */
+/** Accepts the variables in upper or lower case, as other programs do. */
 function readProxies(env: Environment): Proxies {
   const proxies: { -readonly [K in keyof Proxies]: Proxies[K] } = {};
   for (const variable of ['HTTP_PROXY', 'HTTPS_PROXY'] as const) {
     const value = env[variable] ?? env[variable.toLowerCase()];
     if (value === undefined) continue;
     const url = URL.parse(value);
-    // It may have a password, so it is not repeated.
-    if (url === null || !/^https?:$/.test(url.protocol)) throw wrong(variable, '…', 'http://HOST:PORT');
+    // The URL may contain a password, so the error does not include it.
+    if (url === null || !/^https?:$/.test(url.protocol))
+      throw invalidSetting(variable, '…', msg('daemon.expected-proxy'));
     proxies[variable] = value;
   }
   const except = env.NO_PROXY ?? env.no_proxy;
@@ -160,7 +154,7 @@ function readListen(env: Environment, variable: string, fallback: string): Liste
   const match = /^(?:\[(.+)\]|([^:]+)):(\d{1,5})$/.exec(value);
   const port = Number(match?.[3]);
   const address = match?.[1] ?? match?.[2];
-  if (address === undefined || port > 65_535) throw wrong(variable, value, 'ADDRESS:PORT');
+  if (address === undefined || port > 65_535) throw invalidSetting(variable, value, msg('daemon.expected-address'));
   return { address, port };
 }
 
@@ -168,7 +162,8 @@ function readSize(env: Environment, variable: string): number | undefined {
   const value = env[variable];
   if (value === undefined) return undefined;
   const bytes = parseBytes(value);
-  if (bytes === undefined || !Number.isSafeInteger(bytes)) throw wrong(variable, value, 'a size such as 512m or 4g');
+  if (bytes === undefined || !Number.isSafeInteger(bytes))
+    throw invalidSetting(variable, value, msg('daemon.expected-size'));
   return bytes;
 }
 
@@ -176,7 +171,7 @@ function readCpu(env: Environment, variable: string): number | undefined {
   const value = env[variable];
   if (value === undefined) return undefined;
   const cores = Number(value);
-  if (!(cores > 0 && cores <= CORES_MAX)) throw wrong(variable, value, 'a number of cores such as 4 or 0.5');
+  if (!(cores > 0 && cores <= CORES_MAX)) throw invalidSetting(variable, value, msg('daemon.expected-cores'));
   return Math.round(cores * 1000);
 }
 
@@ -188,19 +183,21 @@ function readLabels(value: string): Record<string, string> {
       return at < 0 ? ['', pair] : [pair.slice(0, at), pair.slice(at + 1)];
     }),
   );
-  // What other agents would not accept in a host record is refused where a person sees it.
+  // Other agents would silently reject a host record with invalid labels, so fail at startup, where the user sees the error.
   const isValid = Check(Labels, labels) && Object.keys(labels).length <= STARTUP_LABELS_MAX;
-  if (!isValid) throw wrong('SHOAL_LABELS', value, `at most ${STARTUP_LABELS_MAX} key=value pairs separated by commas`);
+  if (!isValid) throw invalidSetting('SHOAL_LABELS', value, msg('daemon.expected-labels', { max: STARTUP_LABELS_MAX }));
   return labels;
 }
 
 function readZone(value: string): string {
-  if (value.length > ZONE_LENGTH_MAX) throw wrong('SHOAL_ZONE', value, `at most ${ZONE_LENGTH_MAX} characters`);
+  if (value.length > ZONE_LENGTH_MAX)
+    throw invalidSetting('SHOAL_ZONE', value, msg('daemon.expected-length', { max: ZONE_LENGTH_MAX }));
   return value;
 }
 
 function readLogLevel(value: string): string {
-  if (!logLevels.includes(value)) throw wrong('SHOAL_LOG_LEVEL', value, `one of ${logLevels.join(', ')}`);
+  if (!logLevels.includes(value))
+    throw invalidSetting('SHOAL_LOG_LEVEL', value, msg('daemon.expected-one-of', { values: logLevels }));
   return value;
 }
 
@@ -210,11 +207,11 @@ function readRange(env: Environment, variable: string, fallback: string): { firs
   const first = Number(match?.[1]);
   const last = Number(match?.[2]);
   if (match === null || first < 1 || last > 65_535 || first > last)
-    throw wrong(variable, value, 'FROM-TO within 1-65535');
+    throw invalidSetting(variable, value, msg('daemon.expected-port-range'));
   return { first, last };
 }
 
-/** `/ip4/10.0.0.1/tcp/7421`; names become `/dns/...`. */
+/** Returns a TCP multiaddr, such as `/ip4/10.0.0.1/tcp/7421`, or `/dns/...` for a host name. */
 export function multiaddrOf(address: string, port: number): string {
   const kind = address.includes(':') ? 'ip6' : /^\d+(\.\d+){3}$/.test(address) ? 'ip4' : 'dns';
   return `/${kind}/${address}/tcp/${port}`;

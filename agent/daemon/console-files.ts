@@ -6,7 +6,7 @@ import type { ConsoleFiles } from '../http/console-routes.ts';
 /** The repository root is two folders above both a bundle chunk and this source file. */
 const LEVELS_MAX = 3;
 
-/** Reads the built console into memory, a few hundred kilobytes. Empty when it was not built: the API goes without. */
+/** Reads the built console (a few hundred kilobytes) into memory. If it was not built, the result is empty and only the API is served. */
 export async function readConsoleFiles(): Promise<ConsoleFiles> {
   const folder = findBuild();
   if (folder === undefined) return new Map();

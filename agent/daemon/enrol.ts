@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { parseJoinToken } from '../../protocol/token.ts';
@@ -22,10 +23,10 @@ import { storeRecords } from '../mesh/mesh-disk.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { dataFiles, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 
-const ANSWER_MS = 15_000;
-const PATIENCE_MS = 30_000;
+const JOIN_TIMEOUT_MS = 15_000;
+const JOIN_RETRY_MS = 30_000;
 
-/** Makes a mesh whose first member is this host. The mesh file comes last: before it, trying again starts over. */
+/** Creates a mesh with this host as its first member. The mesh file is written last, so an interrupted run can be repeated. */
 export async function initMesh(config: AgentConfig): Promise<MeshId> {
   await makePrivateDirectory(config.dataDir);
   const { hostId } = await loadIdentity(dataFiles.identity(config.dataDir));
@@ -53,28 +54,22 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
     hostId,
     systemClock.nowMs(),
   );
-  if (!drafted.ok) throw new Error(`the first records are not valid: ${drafted.reason}`);
+  if (!drafted.ok) throw new Error(`the initial catalog records are invalid: ${drafted.reason}`);
   await writeMeshKey(config.dataDir, randomBytes(MESH_KEY_BYTES));
   await enrol(config, meshId, drafted.records);
   return meshId;
 }
 
 /**
- * Shows the token to one of the members it names and becomes a member.
+ * Joins a mesh by presenting the token to one of the members listed in it.
  *
- * @throws ShoalError token-invalid, evicted, already-exists (name), host-unreachable when no member answers
+ * @throws ShoalError token-invalid, evicted, already-exists if the name is taken, host-unreachable if no member responds
  */
 export async function joinMesh(config: AgentConfig, tokenText: string): Promise<MeshId> {
   const token = parseJoinToken(tokenText);
-  if (token.expiresAtMs <= systemClock.nowMs())
-    throw new ShoalError('token-invalid', 'The token has expired; ask for a new one.');
+  if (token.expiresAtMs <= systemClock.nowMs()) throw new ShoalError('token-invalid', msg('daemon.token-expired'));
   const addresses = advertised(config);
-  if (addresses.length === 0) {
-    throw new ShoalError(
-      'invalid-request',
-      'Say at which address the other members reach this host: --advertise ADDRESS.',
-    );
-  }
+  if (addresses.length === 0) throw new ShoalError('invalid-request', msg('daemon.advertise-required'));
   await makePrivateDirectory(config.dataDir);
   const { privateKey } = await loadIdentity(dataFiles.identity(config.dataDir));
   const request = joinRequestCodec.encode({
@@ -86,14 +81,20 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
     agentVersion: manifest.version,
   });
   const { meshId, addresses: members } = token;
-  const asking = { addresses: members, meshId, privateKey, request, timeoutMs: ANSWER_MS, retryForMs: PATIENCE_MS };
-  const answer = await dialJoin(asking).catch((cause: unknown) => {
+  const options = {
+    addresses: members,
+    meshId,
+    privateKey,
+    request,
+    timeoutMs: JOIN_TIMEOUT_MS,
+    retryForMs: JOIN_RETRY_MS,
+  };
+  const response = await dialJoin(options).catch((cause: unknown) => {
     if (!(cause instanceof ShoalError) || cause.code !== 'host-unreachable') throw cause;
-    const detail = `No member let this host in: ${cause.message} Is the token used up or revoked? "shoal token ls" on a member tells.`;
-    throw new ShoalError('host-unreachable', detail, { cause });
+    throw new ShoalError('host-unreachable', msg('daemon.join-unreachable', { reason: cause.codedMessage }), { cause });
   });
-  const reply = joinReplyCodec.decode(answer);
-  if (reply.meshId !== meshId) throw new ShoalError('conflict', 'The member that answered belongs to another mesh.');
+  const reply = joinReplyCodec.decode(response);
+  if (reply.meshId !== meshId) throw new ShoalError('conflict', msg('daemon.join-wrong-mesh'));
   if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
   await enrol(config, reply.meshId, reply.records);
   return reply.meshId;

@@ -2,7 +2,7 @@ import { silentLog } from '../lib/log.ts';
 import { createApi } from './api.ts';
 import type { Platform } from './platform.ts';
 
-/** The OpenAPI 3.1 document of the API, the same text for the same routes. */
+/** Returns the API's OpenAPI 3.1 document. The same routes always produce the same text. */
 export async function openApiText(): Promise<string> {
   const app = await createApi({ platform: noPlatform, log: silentLog });
   const text = `${JSON.stringify(app.swagger(), null, 2)}\n`;
@@ -10,9 +10,9 @@ export async function openApiText(): Promise<string> {
   return text;
 }
 
-/** Routes touch the platform only to answer, and nobody asks here. */
+/** Routes use the platform only to handle requests, and this server receives none. */
 const noPlatform = new Proxy({} as Platform, {
   get(_target, property): never {
-    throw new Error(`no platform to ask for ${String(property)}`);
+    throw new Error(`a route used platform.${String(property)} outside a request`);
   },
 });

@@ -1,8 +1,9 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { ShoalError } from '../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
 import { memberRecords } from '../hosts/records.ts';
 import type { Api } from '../http/typed.ts';
@@ -35,15 +36,14 @@ import { startWatchdog } from './watchdog.ts';
 /** A running agent. */
 export interface Agent {
   readonly hostId: HostId;
-  /** Stops in reverse order; containers go on. */
+  /** Stops the agent's components in reverse order. Containers keep running. */
   stop(): Promise<void>;
 }
 
 /**
- * The composition root: makes the adapters, hands them to the services, starts everything in order. What was started
- * before a failure is stopped again.
+ * Creates the real adapters, assembles the modules and starts everything in order. If a step fails, the steps before it are undone.
  *
- * @throws ShoalError with the reason why the agent can't start
+ * @throws ShoalError with the reason why the agent cannot start
  */
 export async function startAgent(config: AgentConfig): Promise<Agent> {
   const log = createPinoLog(config.logLevel);
@@ -63,7 +63,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       clock,
     });
     const disk = await loadMesh(store, clock, log, retentionRules);
-    if (disk.catalog.records.get(memberRecords.key(identity.hostId)) === undefined) throw lostOnDisk(config.dataDir);
+    if (disk.catalog.records.get(memberRecords.key(identity.hostId)) === undefined) throw dataLost(config.dataDir);
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
     const services = assemble({
       meshId,
@@ -99,7 +99,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     started.defer(() => api.close());
     await listen(api, config.api);
     started.defer(await startWatchdog());
-    log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'the agent runs');
+    log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {
       hostId: identity.hostId,
       stop: () => started.disposeAsync(),
@@ -110,7 +110,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
   }
 }
 
-/** The thread that handles the bytes of images. */
+/** Starts the worker thread that stores and transfers image data. */
 async function startImages(config: AgentConfig, identity: HostIdentity, log: Log): Promise<ImageThread> {
   const directory = dataFiles.images(config.dataDir);
   await makePrivateDirectory(directory);
@@ -130,9 +130,9 @@ async function startImages(config: AgentConfig, identity: HostIdentity, log: Log
   });
 }
 
-async function withCertificate({ certFile, keyFile, ...place }: NonNullable<AgentConfig['images']['secure']>) {
+async function withCertificate({ certFile, keyFile, ...address }: NonNullable<AgentConfig['images']['secure']>) {
   const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
-  return { ...place, cert, key };
+  return { ...address, cert, key };
 }
 
 async function quarterOfDisk(path: string): Promise<number> {
@@ -142,19 +142,13 @@ async function quarterOfDisk(path: string): Promise<number> {
 
 const hostOf = ({ address, port }: ListenAt): string => `${address.includes(':') ? `[${address}]` : address}:${port}`;
 
-/** It would be a stranger to all others, and they to it. */
-const lostOnDisk = (dataDir: string): ShoalError => {
-  const next = 'Evict the host, remove the directory, and join again.';
-  return new ShoalError('not-found', `${dataDir} has lost the key or the database of this host. ${next}`);
-};
+/** The catalog has no member record for this host's key, so the host and the other members would reject each other. */
+const dataLost = (dataDir: string): ShoalError => new ShoalError('not-found', msg('daemon.data-lost', { dataDir }));
 
 async function listen(api: Api, { address, port }: AgentConfig['api']): Promise<void> {
   try {
     await api.listen({ host: address, port });
   } catch (cause) {
-    const words = cause instanceof Error ? cause.message : String(cause);
-    throw new ShoalError('conflict', `Cannot serve the API: ${words}. SHOAL_API_LISTEN names another address.`, {
-      cause,
-    });
+    throw new ShoalError('conflict', msg('daemon.api-listen-failed', { reason: messageOfError(cause) }), { cause });
   }
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../../protocol/messages/message.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Container, Host, Member } from '../../protocol/schemas/host.ts';
 import type { Token } from '../../protocol/schemas/join-token.ts';
@@ -11,10 +12,12 @@ export interface ContainerFilter {
   readonly host?: string;
 }
 
-/** What routes use of the hosts module. Everything is read from this member's own view of the mesh. */
+/** Whether a member can serve requests and, if it cannot, why. */
+export type ReadinessStatus = { readonly ready: true } | { readonly ready: false; readonly reason: Message };
+
+/** The hosts module's interface for routes. All methods read this member's own view of the mesh. */
 export interface HostsApi extends ServingMember {
-  /** Reports whether this member can serve requests, and why not. */
-  readiness(): { readonly ready: boolean; readonly reason: string };
+  readiness(): ReadinessStatus;
   hosts(): readonly Host[];
   host(idOrName: string): Host | undefined;
   members(): readonly Member[];

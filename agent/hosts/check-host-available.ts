@@ -1,12 +1,18 @@
 import { staleReason } from '../../protocol/container-status.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
+import { hostLostError } from './host-loss.ts';
 
-/** Looks before its host is asked for what only its engine can give. @throws ShoalError host-unreachable, engine-unavailable */
+/**
+ * Fails early if a request that needs a container's Docker engine cannot succeed.
+ *
+ * @throws ShoalError host-unreachable, engine-unavailable
+ */
 export function checkHostAvailable(container: Pick<Container, 'hostStatus' | 'hostEngine' | 'hostName'>): void {
-  const why = staleReason(container);
+  const reason = staleReason(container);
   const { hostStatus, hostName } = container;
-  if (why === 'host-lost') throw new ShoalError('host-unreachable', `Its host ${hostName} is ${hostStatus}.`);
-  if (why === 'engine-silent')
-    throw new ShoalError('engine-unavailable', `The Docker engine of ${hostName} does not answer.`);
+  if (reason === 'host-lost') throw hostLostError(hostName, hostStatus);
+  if (reason === 'engine-silent')
+    throw new ShoalError('engine-unavailable', msg('hosts.engine-unreachable', { host: hostName }));
 }

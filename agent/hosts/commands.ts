@@ -1,4 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type CommandEvent, defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
@@ -44,7 +45,7 @@ export const hostCommands = [
     decide: removeHost,
     event: ({ hostId }, hostName) => ({
       kind: 'host.removed',
-      message: `${hostName(hostId)} was taken out of the mesh`,
+      message: msg('hosts.event-removed', { host: hostName(hostId) }),
       host: hostId,
     }),
   }),
@@ -55,19 +56,23 @@ export const hostCommands = [
     excludedMember: ({ hostId }) => hostId,
     event: ({ hostId }, hostName) => ({
       kind: 'host.evicted',
-      message: `${hostName(hostId)} was evicted`,
+      message: msg('hosts.event-evicted', { host: hostName(hostId) }),
       host: hostId,
     }),
   }),
   defineCommand('member.admit', {
-    // The join token is the proof: it carries the permission of the user who created it.
+    // The join token authorizes this command, with the permission of the user who created the token.
     action: 'token.create',
     resource: meshResource,
     // The token's steward counts its uses.
     stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
     references: (command) => [...onHost.references(command), tokenRecords.key(command.tokenId)],
     decide: decideAdmission,
-    event: ({ hostId, name }) => ({ kind: 'host.joined', message: `${name} joined the mesh`, host: hostId }),
+    event: ({ hostId, name }) => ({
+      kind: 'host.joined',
+      message: msg('hosts.event-joined', { host: name }),
+      host: hostId,
+    }),
   }),
   defineCommand('token.create', {
     action: 'token.create',
@@ -75,7 +80,7 @@ export const hostCommands = [
     stewardKey: () => tokenRecords.key('new'),
     references: () => [],
     decide: createToken,
-    event: ({ maxUses }) => ({ kind: 'token.created', message: `a join token for ${maxUses} hosts was made` }),
+    event: ({ maxUses }) => ({ kind: 'token.created', message: msg('hosts.event-token-created', { count: maxUses }) }),
   }),
   defineCommand('token.revoke', {
     action: 'token.revoke',
@@ -83,18 +88,18 @@ export const hostCommands = [
     stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
     references: ({ tokenId }) => [tokenRecords.key(tokenId)],
     decide: revokeToken,
-    event: ({ tokenId }) => ({ kind: 'token.revoked', message: `join token ${tokenId} was revoked` }),
+    event: ({ tokenId }) => ({ kind: 'token.revoked', message: msg('hosts.event-token-revoked', { id: tokenId }) }),
   }),
   defineCommand('cluster.put', {
     ...onCluster,
     action: 'cluster.put',
     decide: putCluster,
-    event: ({ cluster }) => ({ kind: 'cluster.set', message: `cluster ${cluster} was set` }),
+    event: ({ cluster }) => ({ kind: 'cluster.set', message: msg('hosts.event-cluster-set', { cluster }) }),
   }),
 ];
 
-function hostChangeEvent({ labels, cordoned }: CommandOf<'host.set'>, name: string): CommandEvent {
-  if (cordoned === true) return { kind: 'host.cordoned', message: `${name} gets no new containers` };
-  if (cordoned === false) return { kind: 'host.uncordoned', message: `${name} gets new containers again` };
-  return { kind: 'host.labelled', message: `labels of ${name} were set: ${Object.keys(labels ?? {}).join(', ')}` };
+function hostChangeEvent({ labels, cordoned }: CommandOf<'host.set'>, host: string): CommandEvent {
+  if (cordoned === true) return { kind: 'host.cordoned', message: msg('hosts.event-cordoned', { host }) };
+  if (cordoned === false) return { kind: 'host.uncordoned', message: msg('hosts.event-uncordoned', { host }) };
+  return { kind: 'host.labelled', message: msg('hosts.event-labelled', { host, labels: Object.keys(labels ?? {}) }) };
 }

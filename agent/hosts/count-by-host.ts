@@ -2,7 +2,7 @@ import type { Container } from '../../protocol/schemas/host.ts';
 
 type Counted = Pick<Container, 'hostId' | 'group' | 'app'>;
 
-/** How many containers each host runs of an app, by `group/name`: what required affinities ask for. */
+/** Returns a lookup of how many containers of an app (`group/app`) each host runs. Required affinity rules use it. */
 export function countByHost(containers: readonly Counted[]): (hostId: string) => (app: string) => number {
   const counts = new Map<string, number>();
   for (const { hostId, group, app } of containers) {

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Member } from '../../protocol/schemas/host.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { revisioned } from '../catalog/api.ts';
@@ -60,9 +61,9 @@ export function createHostsApi(deps: HostsApiDeps): HostsApi {
         ),
     container(idOrName) {
       const container = view.container(idOrName);
-      // Clients give up on a shell or a log for good after a 404, so it must not be returned from an incomplete view.
+      // Clients stop reconnecting a shell or a log stream after a 404, so an incomplete view must not return one.
       if (container !== undefined || (mesh.isCaughtUp() && mesh.hasEveryRecord())) return container;
-      throw new ShoalError('not-ready', `${name} has not heard yet what runs on every host.`);
+      throw new ShoalError('not-ready', msg('hosts.view-incomplete', { host: name }));
     },
   };
 }

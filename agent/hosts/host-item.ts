@@ -13,7 +13,7 @@ const unknownCapacity: Capacity = {
   promisedCpuMilli: 0,
 };
 
-/** A host as the API shows it; before its first record has arrived its capacity is zero and its engine unreachable. */
+/** Converts a host to its API form. Until its first host record arrives, its capacity is zero and its engine is unreachable. */
 export function hostItem(host: HostView, self: HostId): Host {
   const { record } = host;
   return {

@@ -1,9 +1,11 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Liveness } from '../../protocol/schemas/host.ts';
 import type { Watchers } from '../catalog/watchers.ts';
 import type { MeshView } from './mesh-view.ts';
 
-/** Tells whoever reads from a host that it is lost: a connection to a host without power just falls silent. */
+/** Notifies readers of a stream when its host is lost. A connection to a host that loses power stalls without an error. */
 export class HostLoss {
   readonly #watchers: Pick<Watchers, 'watch'>;
   readonly #view: Pick<MeshView, 'host'>;
@@ -13,15 +15,24 @@ export class HostLoss {
     this.#view = view;
   }
 
-  /** Calls back once this member knows the host dead, or gone. Returns the unsubscribe function. */
+  /** Calls `onLost` once, when the host is dead, has left or is no longer a member. Returns the unsubscribe function. */
   watch(hostId: HostId, onLost: (error: ShoalError) => void): () => void {
     const unwatch = this.#watchers.watch((topics) => {
       if (!topics.has('hosts')) return;
       const host = this.#view.host(hostId);
       if (host !== undefined && host.status !== 'dead' && host.status !== 'left') return;
       unwatch();
-      onLost(new ShoalError('host-unreachable', `Its host ${host?.name ?? hostId} is ${host?.status ?? 'no member'}.`));
+      onLost(hostLostError(host?.name ?? hostId, host?.status));
     });
     return unwatch;
   }
+}
+
+/** Creates the error for a request to a lost host. `status` is undefined if the host is not a member. */
+export function hostLostError(host: string, status: Liveness | undefined): ShoalError {
+  if (status === undefined) return new ShoalError('host-unreachable', msg('hosts.no-longer-member', { host }));
+  return new ShoalError(
+    'host-unreachable',
+    status === 'left' ? msg('hosts.left', { host }) : msg('hosts.dead', { host }),
+  );
 }

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -41,7 +42,7 @@ export type HostsModuleDeps = MeshModuleDeps &
   EventsServices &
   Omit<HostsApiDeps, 'view' | 'catalog'> & {
     readonly commandTable: CommandTable;
-    /** Handed to hosts that join. */
+    /** The key that encrypts the catalog's secrets. It is sent to hosts that join. */
     readonly meshKey: Uint8Array | undefined;
   };
 
@@ -90,13 +91,10 @@ export function createHostsModule(base: HostsModuleDeps) {
 
 export type HostsServices = ReturnType<typeof createHostsModule>['services'];
 
-/** A drain that hit its deadline may have left images that no other host has. */
+/** Refuses to remove a host that has the only copy of some image data, which can happen if its drain reached the deadline. */
 function checkNoImagesLeft(view: MeshView, { hostId, force }: CommandOf<'host.remove'>): void {
   const host = view.host(hostId);
   const leftBytes = host?.record?.blobs?.leftBytes ?? 0;
   if (force === true || host?.drainedAt === undefined || leftBytes === 0) return;
-  const detail =
-    `${humanBytes(leftBytes)} of images are on ${host.name} alone. They are still being copied to other hosts; ` +
-    'wait for that, or force its removal: they are lost then.';
-  throw new ShoalError('conflict', detail);
+  throw new ShoalError('conflict', msg('hosts.images-not-copied', { host: host.name, size: humanBytes(leftBytes) }));
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../protocol/schemas/admission.ts';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '../../protocol/version.ts';
 import { credentialRecords } from '../access/records.ts';
@@ -28,11 +29,11 @@ export interface JoinServiceDeps {
   readonly events: EventRecorder;
   readonly clock: Clock;
   readonly log: Log;
-  /** Opens secrets of the catalog. */
+  /** The key that encrypts the catalog's secrets. */
   readonly meshKey: Uint8Array | undefined;
 }
 
-/** Lets hosts in that show a valid token. Any member can; the token's steward counts its uses. */
+/** Admits hosts that present a valid join token. Any member can serve a join, and the token's steward counts its uses. */
 export class JoinService {
   readonly #deps: JoinServiceDeps;
 
@@ -41,7 +42,7 @@ export class JoinService {
     deps.transport.handleJoin((from, body, signal) => this.#join(from, body, signal));
   }
 
-  /** Whether strangers may connect at all. Also while there is a token that is used up, so that its holder is told. */
+  /** Returns whether non-members may connect. A used-up token keeps joins open, so that its holder gets a clear error. */
   isOpen(): boolean {
     const { catalog, clock } = this.#deps;
     return catalog.list(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
@@ -51,10 +52,8 @@ export class JoinService {
     const { commands, commandTable, meshId, events, log } = this.#deps;
     const request = joinRequestCodec.decode(body);
     if (request.protocolVersion < PROTOCOL_VERSION_MIN || request.protocolVersion > PROTOCOL_VERSION + 1) {
-      throw new ShoalError(
-        'conflict',
-        `This mesh speaks protocol ${PROTOCOL_VERSION}, the host ${request.protocolVersion}. Install the same release.`,
-      );
+      const versions = { meshVersion: PROTOCOL_VERSION, hostVersion: request.protocolVersion };
+      throw new ShoalError('conflict', msg('hosts.protocol-mismatch', versions));
     }
     const command: AdmitCommand = {
       kind: 'member.admit',
@@ -64,22 +63,22 @@ export class JoinService {
       name: request.name,
       addresses: [...request.addresses],
     };
-    // No idempotency key: a host that joins again is judged again.
+    // There is no idempotency key, so that a repeated join is validated again.
     await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
     log.info({ hostId: from }, 'a host joined the mesh');
     events.record({ ...commandTable.eventOf(command, () => request.name), actor: request.tokenId });
     return joinReplyCodec.encode({
       meshId,
-      records: this.#snapshot(from),
+      records: this.#initialRecords(from),
       meshKey: this.#deps.meshKey ?? new Uint8Array(),
     });
   }
 
   /**
-   * What a new member needs first: itself, without which it can't start, the others, so that it can talk to them, and who may
-   * command. As much of it as an answer holds; the rest comes with the first comparison of catalogs.
+   * Returns the records that a new member needs first, in order of importance: its own member record, the other members, credentials,
+   * host settings and evictions. Records that do not fit in the response arrive with the first catalog sync.
    */
-  #snapshot(joiner: HostId): CatalogRecord[] {
+  #initialRecords(joiner: HostId): CatalogRecord[] {
     const { catalog, view } = this.#deps;
     const members = new Set([joiner, ...view.memberIds()].map(memberRecords.key));
     const others = [credentialRecords.prefix(), hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap(

@@ -1,4 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { formatMessage, msg } from '../../protocol/messages/message.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Log } from '../lib/log.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
@@ -16,6 +17,8 @@ interface MeshTimelineDeps {
   readonly log: Log;
 }
 
+const statusMessages = { alive: 'hosts.event-alive', dead: 'hosts.event-dead', left: 'hosts.event-left' } as const;
+
 /** Records host failures, partitions and write conflicts in the timeline. */
 export function recordMeshTimeline({
   hostId: self,
@@ -31,22 +34,20 @@ export function recordMeshTimeline({
     // Every member sees the change, but only one records it.
     const others = view.aliveIds().filter((id) => id !== hostId);
     if (stewardOf(memberRecords.key(hostId), others) !== self) return;
-    events.record({ kind: `host.${status}`, message: `${view.nameOf(hostId)} is ${status}`, host: hostId });
+    const message = msg(statusMessages[status], { host: view.nameOf(hostId) });
+    events.record({ kind: `host.${status}`, message, host: hostId });
   });
 
   meshEvents.isolated.on((isIsolated) => {
     log.info({ isIsolated }, isIsolated ? 'lost contact with most members' : 'no longer isolated');
-    const message = isIsolated
-      ? 'Most other members vanished at once: this one takes itself for cut off and replaces nobody'
-      : 'This member sees most others again, or is sure that they are gone';
+    const params = { host: view.nameOf(self) };
+    const message = isIsolated ? msg('hosts.event-isolated', params) : msg('hosts.event-reconnected', params);
     events.record({ kind: isIsolated ? 'host.isolated' : 'host.reconnected', message, host: self });
   });
 
   meshEvents.duplicateIdentity.on(() => {
-    const message =
-      `Another machine runs as ${view.nameOf(self)}: its disk is a copy, so the mesh hears now one of them, now the other. ` +
-      'Stop the agent on the copy, delete its data directory and let it join as a new host';
-    log.error({ hostId: self }, message);
+    const message = msg('hosts.event-duplicate-identity', { host: view.nameOf(self) });
+    log.error({ hostId: self }, formatMessage(message));
     events.record({ kind: 'host.twin', message, host: self });
   });
 
@@ -55,7 +56,7 @@ export function recordMeshTimeline({
     if ((view.aliveIds().includes(winner.author) ? winner.author : loser.author) !== self) return;
     events.record({
       kind: 'catalog.conflict',
-      message: `${winner.key} was written on two sides at once; the later write won, the other is kept in its history (${loser.hlc})`,
+      message: msg('hosts.event-write-conflict', { key: winner.key, revision: loser.hlc }),
     });
   });
 }

@@ -7,13 +7,13 @@ import type { LivenessView } from '../mesh/mesh-service.ts';
 import { effectiveStatusOf, type MeshConditions, type PlacedContainer } from './core/placed-container.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord } from './records.ts';
 
-/** Keys whose steward is remembered. */
-const STEWARDS_MAX = 10_000;
-/** A host that is back says this soon what runs there; agents of earlier releases may have nothing new to say. Milliseconds. */
-const SILENCE_MAX_MS = 10_000;
+/** The maximum number of keys in the steward cache. */
+const STEWARD_CACHE_MAX = 10_000;
+/** How long to wait for a new host record from a host that is alive again. Older agents may send none if nothing changed. */
+const RECORD_WAIT_MS = 10_000;
 const CONTAINER_PREFIX_MIN = 6;
 
-/** What one host looks like from this member. */
+/** A host as this member sees it. */
 export interface HostView {
   readonly hostId: HostId;
   readonly name: string;
@@ -21,21 +21,21 @@ export interface HostView {
   /** When this member saw the status change. Milliseconds since the epoch. */
   readonly sinceMs: number;
   readonly incarnation: number;
-  /** Facts and start-up labels, then operators' labels on top. */
+  /** The labels that the host reports, overridden by those that operators have set. */
   readonly labels: Readonly<Record<string, string>>;
   readonly cordoned: boolean;
-  /** The operation that empties it. */
+  /** The operation that is draining the host. */
   readonly drainedBy: OperationId | undefined;
   readonly drainedAt: string | undefined;
-  /** Absent until its first record arrives. */
+  /** Undefined until the first host record arrives. */
   readonly record: HostRecord | undefined;
 }
 
 /**
- * Joins the three truths into what people and controllers look at: who is admitted (catalog), who is alive
- * (membership), what runs (host records). Holds the newest host records; indexed by app for the controllers.
+ * Combines three sources into one view of the mesh: admitted hosts (the catalog), their liveness (membership) and their containers
+ * (host records). It stores the latest record of each host.
  *
- * It is read far more often than any of them changes, so what is made from them is kept until one does.
+ * Reads are far more frequent than changes, so derived lists are cached until one of their sources changes.
  */
 export class MeshView {
   readonly #catalog: Catalog;
@@ -43,17 +43,17 @@ export class MeshView {
   readonly #clock: Clock;
   readonly #startedAtMs: number;
   readonly #records = new Map<HostId, HostRecord>();
-  /** Per host: its containers by `group/app`, so that a controller reads only what is its own. */
+  /** Each host's containers, indexed by `group/app` so that an app's controller does not scan all containers. */
   readonly #byApp = new Map<HostId, ReadonlyMap<string, readonly ContainerState[]>>();
-  /** Hosts whose engine does not answer, and since when this member knows it. Milliseconds of the monotonic clock. */
-  readonly #engineAwaySinceMs = new Map<HostId, number>();
+  /** When this member learned that a host's Docker engine is unreachable, on the monotonic clock. */
+  readonly #engineDownSinceMs = new Map<HostId, number>();
 
-  /** Hosts that were lost and have not said since what runs there. `sinceMs` by the monotonic clock. */
-  readonly #silent = new Map<HostId, { readonly incarnation: number; readonly sinceMs: number }>();
+  /** Hosts that were declared dead and have not reported their containers since. `sinceMs` is on the monotonic clock. */
+  readonly #awaitingRecord = new Map<HostId, { readonly incarnation: number; readonly sinceMs: number }>();
 
-  // Made from the above and dropped when it changes.
+  // Caches, cleared when their sources change.
   readonly #views = new Map<HostId, HostView>();
-  readonly #shown = new Map<HostId, readonly Container[]>();
+  readonly #containersByHost = new Map<HostId, readonly Container[]>();
   #members: readonly HostId[] | undefined;
   #alive: readonly HostId[] | undefined;
   readonly #stewards = new Map<string, HostId | undefined>();
@@ -68,7 +68,7 @@ export class MeshView {
     deps.catalog.onChange((changed) => this.#onCatalogChanged(changed));
   }
 
-  /** @param incarnation of the host when it said so */
+  /** Stores a host record. `incarnation` is the host's incarnation when it published the record. */
   setRecord(record: HostRecord, incarnation: number): void {
     this.#records.set(record.hostId, record);
     this.#byApp.set(
@@ -76,44 +76,45 @@ export class MeshView {
       Map.groupBy(record.containers, (c) => `${c.group}/${c.app}`),
     );
     if (record.engine.state === 'ready') {
-      this.#engineAwaySinceMs.delete(record.hostId);
-      if (incarnation > (this.#silent.get(record.hostId)?.incarnation ?? 0)) this.#silent.delete(record.hostId);
-    } else if (!this.#engineAwaySinceMs.has(record.hostId)) {
-      this.#engineAwaySinceMs.set(record.hostId, this.#clock.monotonicMs());
+      this.#engineDownSinceMs.delete(record.hostId);
+      if (incarnation > (this.#awaitingRecord.get(record.hostId)?.incarnation ?? 0))
+        this.#awaitingRecord.delete(record.hostId);
+    } else if (!this.#engineDownSinceMs.has(record.hostId)) {
+      this.#engineDownSinceMs.set(record.hostId, this.#clock.monotonicMs());
     }
-    this.#drop(record.hostId);
+    this.#invalidate(record.hostId);
   }
 
-  /** To be called when a member's status or incarnation changed. */
+  /** Must be called when a member's status or incarnation changes. */
   livenessChanged(hostId: HostId): void {
     const { status, incarnation } = this.#liveness.status(hostId);
     if (status === 'dead') {
-      const sinceMs = this.#silent.get(hostId)?.sinceMs ?? this.#clock.monotonicMs();
-      this.#silent.set(hostId, { incarnation, sinceMs });
+      const sinceMs = this.#awaitingRecord.get(hostId)?.sinceMs ?? this.#clock.monotonicMs();
+      this.#awaitingRecord.set(hostId, { incarnation, sinceMs });
     }
-    // One that is only suspected counts as before.
+    // A change between alive and suspect leaves the list of live members, and so the stewards, as they are.
     if (this.#alive?.includes(hostId) !== isUp(status)) {
       this.#alive = undefined;
       this.#stewards.clear();
     }
-    this.#drop(hostId);
+    this.#invalidate(hostId);
   }
 
-  /** For a host that was evicted. */
+  /** Removes everything that is stored about an evicted host. */
   forget(hostId: HostId): void {
     this.#records.delete(hostId);
     this.#byApp.delete(hostId);
-    this.#engineAwaySinceMs.delete(hostId);
-    this.#silent.delete(hostId);
-    this.#drop(hostId);
+    this.#engineDownSinceMs.delete(hostId);
+    this.#awaitingRecord.delete(hostId);
+    this.#invalidate(hostId);
   }
 
-  /** What operators want of a host. */
+  /** Returns the labels, cordon and drain that operators have set for a host. */
   intentOf(hostId: HostId): HostIntent | undefined {
     return this.#catalog.get(hostIntentRecords.key(hostId))?.value;
   }
 
-  /** `group/app` of every managed container of this host. */
+  /** Returns the `group/app` of every app that has a container on the host. */
   appsOn(hostId: HostId): readonly string[] {
     return [...(this.#byApp.get(hostId)?.keys() ?? [])];
   }
@@ -122,7 +123,7 @@ export class MeshView {
     return this.#records.get(hostId);
   }
 
-  /** Where to reach a member's agent, its own newest word first. Multiaddrs without the peer id. */
+  /** Returns a member's multiaddrs, without the peer id. Those in its host record come before those that it joined with. */
   addressesOf(hostId: HostId): readonly string[] {
     const admitted = this.#catalog.get(memberRecords.key(hostId))?.value.addresses ?? [];
     return [...new Set([...(this.#records.get(hostId)?.addresses ?? []), ...admitted])];
@@ -136,7 +137,7 @@ export class MeshView {
     return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
   }
 
-  /** Admitted and not evicted, by host id. */
+  /** Returns the hosts that were admitted and not evicted, sorted by id. */
   memberIds(): readonly HostId[] {
     this.#members ??= this.#catalog
       .list(memberRecords.prefix())
@@ -145,17 +146,17 @@ export class MeshView {
     return this.#members;
   }
 
-  /** Members to ask, wait for and count on: alive, or only suspected. By host id. */
+  /** Returns the members that are alive or only suspect, sorted by id. */
   aliveIds(): readonly HostId[] {
     this.#alive ??= this.memberIds().filter((hostId) => isUp(this.#liveness.status(hostId).status));
     return this.#alive;
   }
 
-  /** The member in charge of a key, among those of {@link aliveIds}. */
+  /** Returns the steward of a key, chosen among {@link aliveIds}. */
   stewardOf(key: string): HostId | undefined {
-    const known = this.#stewards.get(key);
-    if (known !== undefined) return known;
-    if (this.#stewards.size >= STEWARDS_MAX) this.#stewards.clear();
+    const cached = this.#stewards.get(key);
+    if (cached !== undefined) return cached;
+    if (this.#stewards.size >= STEWARD_CACHE_MAX) this.#stewards.clear();
     const steward = stewardOf(key, this.aliveIds());
     this.#stewards.set(key, steward);
     return steward;
@@ -178,7 +179,7 @@ export class MeshView {
       .sort((a, b) => penalty(a) - penalty(b));
   }
 
-  /** What a controller must know of the mesh around it before it acts. */
+  /** Returns the state of the mesh that a controller must check before it acts. */
   conditions(): MeshConditions {
     const members = this.memberIds();
     const isUnseen = (hostId: HostId): boolean =>
@@ -197,14 +198,14 @@ export class MeshView {
 
   #mustLeave(): MeshConditions['mustLeave'] {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
-    // A drain may be known to be over before the last container of the host is known to be gone.
-    const isLeft = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
-    return ({ id, hostId }) => moved.has(id) || isLeft(this.host(hostId));
+    // The end of a drain can reach this member before the removal of the host's last container does.
+    const isDrained = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
+    return ({ id, hostId }) => moved.has(id) || isDrained(this.host(hostId));
   }
 
   host(hostId: HostId): HostView | undefined {
-    const known = this.#views.get(hostId);
-    if (known !== undefined) return known;
+    const cached = this.#views.get(hostId);
+    if (cached !== undefined) return cached;
     const member = this.#catalog.get(memberRecords.key(hostId));
     if (member === undefined || this.isEvicted(hostId)) return undefined;
     const intent = this.intentOf(hostId);
@@ -223,7 +224,7 @@ export class MeshView {
     return view;
   }
 
-  /** Every admitted host, by name. */
+  /** Returns every member, sorted by name. */
   hosts(): readonly HostView[] {
     this.#hosts ??= this.memberIds()
       .flatMap((hostId) => this.host(hostId) ?? [])
@@ -231,13 +232,13 @@ export class MeshView {
     return this.#hosts;
   }
 
-  /** Every managed container of every admitted host, also of lost ones. */
+  /** Returns the managed containers of all members, including dead ones. */
   containers(): readonly Container[] {
     this.#containers ??= this.hosts().flatMap((host) => this.#containersOn(host));
     return this.#containers;
   }
 
-  /** By its id or name, or by a beginning of one that no other has. */
+  /** Finds a container by id, by name, or by a unique prefix of either. */
   container(idOrName: string): Container | undefined {
     const all = this.containers();
     const exact = all.find((c) => c.id === idOrName || c.name === idOrName);
@@ -246,38 +247,38 @@ export class MeshView {
     return matches.length === 1 ? matches[0] : undefined;
   }
 
-  /** Containers carrying this app's name, whatever its uid. */
+  /** Returns the containers with this app name. They may belong to a deleted app that had the same name. */
   containersOf(group: string, app: string): readonly PlacedContainer[] {
     const found: PlacedContainer[] = [];
     for (const [hostId, byApp] of this.#byApp) {
       const containers = byApp.get(`${group}/${app}`);
       if (containers === undefined || !this.isMember(hostId)) continue;
-      const standing = this.effectiveStatusOf(hostId);
-      for (const container of containers) found.push({ ...container, hostId, ...standing });
+      const status = this.effectiveStatusOf(hostId);
+      for (const container of containers) found.push({ ...container, hostId, ...status });
     }
     return found;
   }
 
-  /** How a host stands for what runs on it. One that is back counts as lost until it says what does. */
+  /** Returns a host's status for scheduling. A host that is alive again still counts as dead until it reports its containers. */
   effectiveStatusOf(hostId: HostId): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
     const { status, sinceMs } = this.#liveness.status(hostId);
     const statusMs = Math.max(0, this.#clock.nowMs() - sinceMs);
     const nowMs = this.#clock.monotonicMs();
-    const engineAwaySinceMs = this.#engineAwaySinceMs.get(hostId);
-    const silent = this.#silent.get(hostId);
-    const isSilent = silent !== undefined && (engineAwaySinceMs !== undefined || statusMs < SILENCE_MAX_MS);
-    if (isUp(status) && isSilent) return effectiveStatusOf('dead', nowMs - silent.sinceMs, 0);
-    return effectiveStatusOf(status, statusMs, nowMs - (engineAwaySinceMs ?? nowMs));
+    const engineDownSinceMs = this.#engineDownSinceMs.get(hostId);
+    const awaiting = this.#awaitingRecord.get(hostId);
+    const isAwaiting = awaiting !== undefined && (engineDownSinceMs !== undefined || statusMs < RECORD_WAIT_MS);
+    if (isUp(status) && isAwaiting) return effectiveStatusOf('dead', nowMs - awaiting.sinceMs, 0);
+    return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
   }
 
   #containersOn({ hostId, name, status, record }: HostView): readonly Container[] {
-    const known = this.#shown.get(hostId);
-    if (known !== undefined) return known;
+    const cached = this.#containersByHost.get(hostId);
+    if (cached !== undefined) return cached;
     const place = { hostId, hostName: name, hostStatus: status };
     const engine = record?.engine.state === 'unreachable' ? { hostEngine: 'unreachable' as const } : {};
-    const shown = (record?.containers ?? []).map((container) => ({ ...container, ...place, ...engine }));
-    this.#shown.set(hostId, shown);
-    return shown;
+    const containers = (record?.containers ?? []).map((container) => ({ ...container, ...place, ...engine }));
+    this.#containersByHost.set(hostId, containers);
+    return containers;
   }
 
   #onCatalogChanged(changed: readonly string[]): void {
@@ -287,19 +288,19 @@ export class MeshView {
       this.#alive = undefined;
       this.#stewards.clear();
       this.#views.clear();
-      this.#shown.clear();
+      this.#containersByHost.clear();
       this.#hosts = undefined;
       this.#containers = undefined;
     }
     for (const key of changed) {
-      if (hostIntentRecords.owns(key)) this.#drop(key.slice(hostIntentRecords.prefix().length) as HostId);
+      if (hostIntentRecords.owns(key)) this.#invalidate(key.slice(hostIntentRecords.prefix().length) as HostId);
     }
   }
 
-  /** Something about this host changed. */
-  #drop(hostId: HostId): void {
+  /** Clears the cached values that depend on this host. */
+  #invalidate(hostId: HostId): void {
     this.#views.delete(hostId);
-    this.#shown.delete(hostId);
+    this.#containersByHost.delete(hostId);
     this.#hosts = undefined;
     this.#containers = undefined;
   }

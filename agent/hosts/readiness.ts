@@ -1,5 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
+import type { ReadinessStatus } from './api.ts';
 import type { MeshView } from './mesh-view.ts';
 
 export interface ReadinessDeps {
@@ -8,7 +10,7 @@ export interface ReadinessDeps {
   readonly mesh: MeshService;
 }
 
-/** Whether this node can be sent requests, for `/readyz` and whoever balances over nodes. */
+/** Decides whether this member can serve requests. `/readyz` reports the result to load balancers. */
 export class Readiness {
   readonly #deps: ReadinessDeps;
 
@@ -16,13 +18,12 @@ export class Readiness {
     this.#deps = deps;
   }
 
-  now(): { readonly ready: boolean; readonly reason: string } {
+  now(): ReadinessStatus {
     const { hostId, view, mesh } = this.#deps;
-    if (view.isEvicted(hostId)) return { ready: false, reason: 'this host was evicted from the mesh' };
-    if (!mesh.isCaughtUp()) return { ready: false, reason: 'not caught up with the other members yet' };
-    if (mesh.isDiskFailing()) return { ready: false, reason: 'the data directory takes no writes' };
-    if (view.recordOf(hostId)?.engine.state !== 'ready')
-      return { ready: false, reason: 'the Docker engine does not answer' };
-    return { ready: true, reason: 'ready' };
+    if (view.isEvicted(hostId)) return { ready: false, reason: msg('hosts.not-ready-evicted') };
+    if (!mesh.isCaughtUp()) return { ready: false, reason: msg('hosts.not-ready-syncing') };
+    if (mesh.isDiskFailing()) return { ready: false, reason: msg('hosts.not-ready-disk') };
+    if (view.recordOf(hostId)?.engine.state !== 'ready') return { ready: false, reason: msg('hosts.not-ready-engine') };
+    return { ready: true };
   }
 }

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Token } from '../../protocol/schemas/join-token.ts';
 import { encodeJoinToken } from '../../protocol/token.ts';
@@ -10,7 +11,7 @@ import type { CommandRunner } from '../catalog/command-runner.ts';
 import type { MeshView } from './mesh-view.ts';
 import { tokenRecords } from './records.ts';
 
-/** A joiner needs one of these to answer; more would only make the token longer. */
+/** The maximum number of member addresses in a token. A joining host needs only one that responds. */
 const MAX_ADDRESSES = 8;
 
 export interface TokenIssuerDeps {
@@ -22,7 +23,7 @@ export interface TokenIssuerDeps {
   readonly addresses: () => readonly string[];
 }
 
-/** Makes join tokens. The secret is made here and shown once; the catalog gets its hash. */
+/** Creates join tokens. The secret is generated here and returned once. The catalog stores only its hash. */
 export class TokenIssuer {
   readonly #deps: TokenIssuerDeps;
 
@@ -36,11 +37,10 @@ export class TokenIssuer {
     const tokenSecretHash = createHash('sha256').update(secret).digest('hex');
     const result = await runner.submit(command, { ...context, tokenSecretHash });
     const record = result.body as Token;
-    // A try of ours that was stored although no answer came counts as this one.
+    // A replayed result is still valid if it has this secret: an earlier attempt of this call was stored, but its response was lost.
     const stored = catalog.get(tokenRecords.key(record.id))?.value;
     if (result.replayed && stored?.secretHash !== tokenSecretHash) {
-      const detail = `Token ${record.id} was made by an earlier try; its secret is shown only once. Revoke it and make another.`;
-      throw new ShoalError('conflict', detail);
+      throw new ShoalError('conflict', msg('hosts.token-already-created', { id: record.id }));
     }
     const token = encodeJoinToken({
       meshId,
@@ -52,7 +52,7 @@ export class TokenIssuer {
     return { ...result, replayed: false, body: { ...record, token } };
   }
 
-  /** This member first, then others, so that the token works when this one is gone. */
+  /** Returns this member's addresses, then those of other members, so that the token still works if this one is down. */
   #addresses(): string[] {
     const { view, hostId, addresses } = this.#deps;
     const own = addresses().map((address) => `${address}/p2p/${hostId}`);

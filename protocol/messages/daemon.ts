@@ -2,4 +2,30 @@
 export const daemon = {
   'daemon.already-initialised':
     '{dataDir} already belongs to a mesh. Use another --data-dir, or run "shoal agent run".',
+  'daemon.not-initialised':
+    '{dataDir} does not belong to a mesh. Run "shoal agent init" to create a mesh, or "shoal agent join" to join one.',
+  'daemon.mesh-file-corrupt': '{path} is damaged. Restore it from a backup, or join the mesh again.',
+  'daemon.data-lost':
+    "This host's key or database is missing from {dataDir}. Evict the host, delete the directory and join again.",
+  'daemon.api-listen-failed': 'Cannot start the API server: {reason}. Set SHOAL_API_LISTEN to another address.',
+  'daemon.token-expired': 'The join token has expired.',
+  'daemon.advertise-required': 'Other members need an address to reach this host. Pass it with --advertise ADDRESS.',
+  'daemon.join-unreachable':
+    'No member accepted the connection: {reason} The token may be used up or revoked. Check it with "shoal token ls" on a member.',
+  'daemon.join-wrong-mesh':
+    'The host that responded belongs to a different mesh than the join token. Create a new token.',
+  'daemon.invalid-setting': '{variable}={value}: {expected}',
+  'daemon.expected-name': 'expected letters, digits and dashes',
+  'daemon.expected-address': 'expected ADDRESS:PORT',
+  'daemon.expected-loopback':
+    'expected a loopback address such as 127.0.0.1:5000, or "off". To serve other machines, set SHOAL_REGISTRY_TLS_LISTEN',
+  'daemon.expected-tls-files':
+    'also requires SHOAL_REGISTRY_TLS_CERT and SHOAL_REGISTRY_TLS_KEY, the paths of PEM files',
+  'daemon.expected-proxy': 'expected http://HOST:PORT',
+  'daemon.expected-size': 'expected a size such as 512m or 4g',
+  'daemon.expected-cores': 'expected a number of cores such as 4 or 0.5',
+  'daemon.expected-labels': 'expected at most {max} key=value pairs, separated by commas',
+  'daemon.expected-length': 'expected at most {max} characters',
+  'daemon.expected-one-of': 'expected one of {values}',
+  'daemon.expected-port-range': 'expected a port range FROM-TO within 1-65535',
 } as const;

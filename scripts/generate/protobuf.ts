@@ -8,7 +8,7 @@ import type { Generated } from '../generate.ts';
 const run = promisify(execFile);
 const banner = '// Generated from protocol/proto by scripts/generate.ts. Do not edit.\n';
 
-/** Encoders and decoders of everything in `protocol/proto`, as one module with types beside it. */
+/** Generates one module with the encoders and decoders of all messages in `protocol/proto`, and its type declarations. */
 export async function protobuf(root: string): Promise<readonly Generated[]> {
   const bin = join(root, 'node_modules', '.bin');
   const proto = join(root, 'protocol', 'proto');
@@ -27,7 +27,7 @@ export async function protobuf(root: string): Promise<readonly Generated[]> {
     ];
     const pbjs = ['-t', 'static-module', '-w', 'esm', '-p', proto, ...options.map((option) => `--${option}`)];
     const { stdout: script } = await run(join(bin, 'pbjs'), [...pbjs, '--no-comments', ...sources]);
-    // The types are read from the comments.
+    // pbts derives the types from JSDoc comments, so it needs a second copy that has them.
     const { stdout: source } = await run(join(bin, 'pbjs'), [...pbjs, ...sources]);
     await writeFile(commented, source);
     const { stdout: types } = await run(join(bin, 'pbts'), [commented]);
@@ -40,9 +40,9 @@ export async function protobuf(root: string): Promise<readonly Generated[]> {
   }
 }
 
-/** 64-bit fields become plain numbers: every size and counter of ours stays below 2^53, and decoders check it. */
+/** Makes 64-bit fields decode as plain numbers. All of Shoal's sizes and counters stay below 2^53, and the decoders check that. */
 function withNumbers(script: string): string {
   const imported = /^import \$protobuf from "protobufjs\/minimal\.js";\n/m;
-  if (!imported.test(script)) throw new Error('the generated module imports its runtime in another way than expected');
+  if (!imported.test(script)) throw new Error('cannot find the protobufjs import in the output of pbjs');
   return script.replace(imported, (line) => `${line}$protobuf.util.Long = null;\n$protobuf.configure();\n`);
 }

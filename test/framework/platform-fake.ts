@@ -11,6 +11,7 @@ import type { Actor } from '../../agent/catalog/core/permission.ts';
 import type { Topic } from '../../agent/catalog/core/topics.ts';
 import type { Platform } from '../../agent/daemon/platform.ts';
 import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.ts';
+import type { ReadinessStatus } from '../../agent/hosts/api.ts';
 import { tokenView } from '../../agent/hosts/core/tokens.ts';
 import { composeImageOperation, type ObservedHost } from '../../agent/images/core/image-operation-view.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
@@ -57,7 +58,7 @@ export class FakePlatform implements Platform {
   readonly moves: Move[] = [];
   /** Every command that was run, with its context. */
   readonly commands: { readonly command: Command; readonly context: CommandContext }[] = [];
-  ready = { ready: true, reason: 'ready' };
+  ready: ReadinessStatus = { ready: true };
   readonly #watchers = new Set<(topics: ReadonlySet<Topic>) => void>();
   readonly #responses = new Map<string, CommandResult>();
   readonly #revisions = new Map<string, number>();

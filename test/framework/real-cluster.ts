@@ -9,7 +9,7 @@ const root = resolve(import.meta.dirname, '../..');
 const script = join(root, 'scripts/cluster');
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 /** Matches the log output of an uncaught error in Node.js, or of an agent that exits after a fatal error. */
-const CRASH = /^Node\.js v|ending the process/m;
+const CRASH = /^Node\.js v|killing the process/m;
 
 const DATA = process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster';
 /** The archive of test images that `scripts/cluster` builds. */

@@ -1,11 +1,12 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { evictionRecords, memberRecords, tokenRecords } from '../records.ts';
 
-/** A host that shows a join token. `secretHash` is the SHA-256 of the secret it sent. */
+/** A host's request to join with a token. `secretHash` is the SHA-256 of the secret that it sent. */
 export interface AdmissionRequest {
   readonly tokenId: string;
   readonly secretHash: string;
@@ -15,31 +16,27 @@ export interface AdmissionRequest {
 }
 
 /**
- * Whether a host may become a member. The token's steward decides, one join at a time, so a token is never used more often
- * than it allows. The same host with the same token costs no second use: its first answer may have been lost.
+ * Decides whether a host may become a member. The token's steward handles one join at a time, so a token is never used more often
+ * than it allows. A repeated join by the same host does not count as another use, because the first response may have been lost.
  */
 export function decideAdmission(request: AdmissionRequest, view: CatalogView, context: DecideContext): Verdict {
   const token = view.get(tokenRecords.key(request.tokenId));
   const isRepeat = token?.usedBy.includes(request.hostId) ?? false;
-  const fault = tokenFault(token, request.secretHash, isRepeat, context.nowMs);
-  if (token === undefined || fault !== undefined) return refuse('token-invalid', fault ?? 'The token is unknown.');
-  if (view.get(evictionRecords.key(request.hostId)) !== undefined) {
-    return refuse(
-      'evicted',
-      'This host was evicted. To bring it back, remove its data directory and join as a new host.',
-    );
-  }
+  if (token === undefined || token.secretHash !== request.secretHash)
+    return refuse('token-invalid', msg('hosts.token-unknown'));
+  const tokenError = validateToken(token, isRepeat, context.nowMs);
+  if (tokenError !== undefined) return refuse('token-invalid', tokenError);
+  if (view.get(evictionRecords.key(request.hostId)) !== undefined) return refuse('evicted', msg('hosts.join-evicted'));
   const known = view.get(memberRecords.key(request.hostId));
   const others = view
     .list(memberRecords.prefix())
     .map(({ value }) => value)
     .filter(({ hostId }) => hostId !== request.hostId && view.get(evictionRecords.key(hostId as HostId)) === undefined);
   if (others.some(({ name }) => name === request.name)) {
-    const detail = `Another member is named ${request.name}. Choose another name, or evict that one first.`;
-    return refuse('already-exists', detail);
+    return refuse('already-exists', msg('hosts.name-taken', { name: request.name }));
   }
   if (others.length >= limits.members) {
-    return refuse('conflict', `The mesh has ${limits.members} members, the most it may have. Evict one first.`);
+    return refuse('conflict', msg('hosts.too-many-members', { max: limits.members }));
   }
   const member: MemberRecord = {
     hostId: request.hostId,
@@ -61,20 +58,13 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   };
 }
 
-function tokenFault(
-  token: TokenRecord | undefined,
-  secretHash: string,
-  isRepeat: boolean,
-  nowMs: number,
-): string | undefined {
-  if (token === undefined || token.secretHash !== secretHash) return 'The token is unknown.';
-  if (token.revoked) return 'The token was revoked.';
-  if (Date.parse(token.expiresAt) <= nowMs) return `The token expired at ${token.expiresAt}.`;
-  if (!isRepeat && token.usedBy.length >= token.maxUses)
-    return `The token was used ${token.maxUses} of ${token.maxUses} times.`;
+function validateToken(token: TokenRecord, isRepeat: boolean, nowMs: number): Message | undefined {
+  if (token.revoked) return msg('hosts.token-revoked');
+  if (Date.parse(token.expiresAt) <= nowMs) return msg('hosts.token-expired', { at: token.expiresAt });
+  if (!isRepeat && token.usedBy.length >= token.maxUses) return msg('hosts.token-used-up', { max: token.maxUses });
   return undefined;
 }
 
-/** Whether a token is neither revoked nor expired; it may be used up. */
+/** Returns whether a token is neither revoked nor expired. It does not check the remaining uses. */
 export const isTokenValid = (token: TokenRecord, nowMs: number): boolean =>
   !token.revoked && Date.parse(token.expiresAt) > nowMs;

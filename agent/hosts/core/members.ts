@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Eviction, MemberRecord } from '../../../protocol/schemas/member.ts';
 import {
@@ -14,19 +15,18 @@ import { evictionRecords, memberRecords } from '../records.ts';
 const isEvicted = (view: CatalogView, hostId: string): boolean =>
   view.get(evictionRecords.key(hostId as HostId)) !== undefined;
 
-/** The member if it belongs to the mesh, or why it does not. */
+/** Returns a host's member record, or a refusal if the host never joined or was evicted. */
 export function activeMember(view: CatalogView, hostId: HostId): { ok: true; member: MemberRecord } | Refused {
   const member = view.get(memberRecords.key(hostId));
-  const fieldErrors = [{ pointer: '/hostId', detail: 'not a member' }];
-  if (member === undefined) return refuse('not-found', `No host ${hostId} has joined this mesh.`, fieldErrors);
+  const fieldErrors = [{ pointer: '/hostId', detail: msg('hosts.field-not-member') }];
+  if (member === undefined) return refuse('not-found', msg('hosts.not-found', { host: hostId }), fieldErrors);
   if (isEvicted(view, hostId)) {
-    const detail = `Host "${member.name}" was evicted, and an eviction sticks. To come back it joins with a new identity.`;
-    return refuse('conflict', detail, fieldErrors);
+    return refuse('conflict', msg('hosts.already-evicted', { host: member.name }), fieldErrors);
   }
   return { ok: true, member };
 }
 
-/** Shuts a host out of the mesh for good. The last member can't be evicted: nobody would be left to ask. */
+/** Evicts a host from the mesh permanently. The last member cannot be evicted, because no host would be left to serve requests. */
 export function evictMember(
   command: Pick<CommandOf<'member.evict'>, 'hostId' | 'reason'>,
   view: CatalogView,
@@ -38,7 +38,7 @@ export function evictMember(
     .list(memberRecords.prefix())
     .filter(({ value }) => value.hostId !== command.hostId && !isEvicted(view, value.hostId));
   if (others.length === 0) {
-    return refuse('conflict', `Host "${found.member.name}" is the only member left. Uninstall its agent instead.`);
+    return refuse('conflict', msg('hosts.last-member', { host: found.member.name }));
   }
   const key = evictionRecords.key(command.hostId);
   const eviction: Eviction = {

@@ -3,101 +3,102 @@ import type { HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { ContainerState, Liveness } from '../../../protocol/schemas/host.ts';
 import { compareText } from '../../lib/core/order.ts';
 
-/** A container together with what the planner must know of its host. */
+/** A container with the status of its host, as the planner needs it. */
 export interface PlacedContainer extends ContainerState {
   readonly hostId: HostId;
-  /** `dead` also when the host's engine is lost: see {@link effectiveStatusOf}. */
+  /** Also `dead` if the host's Docker engine has been unreachable for too long. See {@link effectiveStatusOf}. */
   readonly hostStatus: Liveness;
-  /** How long this member has known the host to be dead. Milliseconds; 0 while it is not. */
+  /** How long this member has considered the host dead, or 0 if it does not. */
   readonly hostLostMs: number;
 }
 
-/** Containers may run on without their engine, so it has this long to come back. Milliseconds. */
+/** How long a Docker engine may be unreachable before its host counts as dead. Containers can keep running without the engine. */
 const ENGINE_LOST_MS = 60_000;
 
 /**
- * How a host stands for what runs on it: one whose engine stays away counts as lost, although its agent lives.
+ * Returns a host's status for scheduling. A host whose Docker engine stays unreachable counts as dead, even though its agent is alive.
  *
- * @param deadMs how long it has been dead
- * @param engineAwayMs how long its engine has not answered; 0 while it does
+ * @param deadMs how long the host has been dead
+ * @param engineDownMs how long its engine has been unreachable, or 0 if it is reachable
  */
 export function effectiveStatusOf(
   status: Liveness,
   deadMs: number,
-  engineAwayMs: number,
+  engineDownMs: number,
 ): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
   if (status === 'dead') return { hostStatus: 'dead', hostLostMs: deadMs };
-  if (status === 'left' || engineAwayMs < ENGINE_LOST_MS) return { hostStatus: status, hostLostMs: 0 };
-  return { hostStatus: 'dead', hostLostMs: engineAwayMs - ENGINE_LOST_MS };
+  if (status === 'left' || engineDownMs < ENGINE_LOST_MS) return { hostStatus: status, hostLostMs: 0 };
+  return { hostStatus: 'dead', hostLostMs: engineDownMs - ENGINE_LOST_MS };
 }
 
-/** What this member knows of the mesh when it plans. */
+/** The state of the mesh, as this member sees it, that planning depends on. */
 export interface MeshConditions {
-  /** This member believes that it is the one cut off: it replaces nobody's containers. */
+  /** This member has lost contact with most hosts and assumes that it is the one cut off. It reschedules no containers. */
   readonly isolated: boolean;
-  /** It sees more than half of all admitted members alive. */
+  /** This member sees more than half of all members alive. */
   readonly majority: boolean;
   /**
-   * How long it has run without having heard from some admitted host what runs there; undefined when it has heard from
-   * all. Host records are not stored, so after a restart a host that is cut off or down is such a one. Milliseconds.
+   * The uptime of this agent while it still lacks the host record of some member, or undefined if it has them all.
+   * Host records are not stored on disk, so after a restart those of unreachable hosts are missing.
    */
   readonly unseenMs: number | undefined;
-  /** Whether it has to go elsewhere: its host is drained, or people asked for hosts to be evenly used. */
+  /** Returns whether a container must move to another host because of a drain or a rebalance. */
   readonly mustLeave: (container: Pick<PlacedContainer, 'id' | 'hostId'>) => boolean;
-  /** Whether new containers may start on a host: it is neither cordoned nor drained. */
+  /** Returns whether new containers may start on a host, which must be neither cordoned nor draining. */
   readonly takesContainers: (hostId: HostId) => boolean;
 }
 
 export const DEFAULT_HOST_LOSS: HostLossPolicy = { replace: 'always', afterMs: 0 };
 
-/** Whether the containers of a lost host are given up, so that others take their place. */
+/** Returns whether the containers of a dead or departed host may be replaced on other hosts, under the app's policy. */
 export function canReplace(
   { hostStatus, hostLostMs }: Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'>,
   policy: HostLossPolicy,
-  around: MeshConditions,
+  conditions: MeshConditions,
 ): boolean {
   if (hostStatus === 'left') return true;
-  if (hostStatus !== 'dead' || around.isolated) return false;
+  if (hostStatus !== 'dead' || conditions.isolated) return false;
   switch (policy.replace) {
     case 'never':
       return false;
     case 'majority':
-      return around.majority && hostLostMs >= policy.afterMs;
+      return conditions.majority && hostLostMs >= policy.afterMs;
     case 'always':
       return hostLostMs >= policy.afterMs;
   }
 }
 
 /**
- * Whether a replica that is nowhere to be seen may be taken for missing: it may run on a host that is not seen either.
+ * Returns whether a replica that appears in no host record may be treated as missing. It could still be running on a host whose
+ * record this member does not have.
  *
- * @param askedMsAgo when people asked for it; undefined when no operation is under way. What was asked for since this agent
- *   started is placed at once: nobody else can have begun with it unseen
+ * @param askedMsAgo the age of the running operation, if there is one. Replicas that were requested after this agent started are
+ *   placed immediately, because no host can have started them without this member knowing
  */
 export function isConfirmedMissing(
   policy: HostLossPolicy,
-  around: MeshConditions,
+  conditions: MeshConditions,
   askedMsAgo: number | undefined,
 ): boolean {
-  const { unseenMs } = around;
+  const { unseenMs } = conditions;
   if (unseenMs === undefined || (askedMsAgo !== undefined && askedMsAgo < unseenMs)) return true;
-  return canReplace({ hostStatus: 'dead', hostLostMs: unseenMs }, policy, around);
+  return canReplace({ hostStatus: 'dead', hostLostMs: unseenMs }, policy, conditions);
 }
 
-/** What can't be reached does not hold anything up: it goes when its host is back. */
+/** Returns whether a container's host is reachable. Operations do not wait for other containers, which are removed when their host returns. */
 export const isReachable = ({ hostStatus }: Pick<PlacedContainer, 'hostStatus'>): boolean =>
   hostStatus === 'alive' || hostStatus === 'suspect';
 
-/** Has failed or is on its way out: takes no replica's place. */
+/** Returns whether a container has failed or is being removed. Such a container does not count as a replica. */
 export const isGone = (container: ContainerState): boolean =>
   container.phase === 'failed' || container.phase === 'removing';
 
-/** Does what people want of it: works, or was stopped on purpose. */
+/** Returns whether a container is in its desired state: ready, or stopped by a user. */
 export const isSettled = (container: ContainerState): boolean => container.ready || container.wanted === 'stopped';
 
 /**
- * Orders containers of one replica or one app from the one to keep to the one to give up: working ones first, then the
- * longest running, then by id so that every member that decides agrees.
+ * Sorts containers so that the best one to keep comes first: those on live hosts, then those in their desired state, then the longest
+ * running. Ties are broken by id, so that all members agree.
  */
 export function byKeepPriority(a: PlacedContainer, b: PlacedContainer): number {
   const alive = Number(b.hostStatus === 'alive') - Number(a.hostStatus === 'alive');

@@ -1,5 +1,6 @@
 import { newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Token, TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import {
@@ -12,16 +13,18 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { tokenRecords } from '../records.ts';
 
-/** What people see of a join token: never its secret, not even hashed. */
+const DAY_MS = 24 * 3_600_000;
+
+/** Converts a token record to its API form, which omits the hash of the secret. */
 export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token => token;
 
-/** Records a new join token. The shell makes the secret and adds the full token to the answer, once. */
+/** Stores a new join token. `TokenIssuer` generates the secret and adds the full token to the response. */
 export function createToken(command: CommandOf<'token.create'>, view: CatalogView, context: DecideContext): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
   const stale = staleTokens(view, context.nowMs);
   if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
-    const detail = `The mesh has ${limits.joinTokens} join tokens, the most it may have. Expired ones go after some days.`;
-    return refuse('conflict', detail);
+    const days = limits.operationRetentionMs / DAY_MS;
+    return refuse('conflict', msg('hosts.too-many-tokens', { max: limits.joinTokens, days }));
   }
   const token: TokenRecord = {
     id: newId<string>('token', context.nowMs, context.rng),
@@ -37,7 +40,7 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
   return { ok: true, writes: [{ key, value: token }, ...stale], body: tokenView(token), primaryKey: key };
 }
 
-/** Deletions of tokens that expired long ago: nobody asks about them any more. */
+/** Returns the writes that delete tokens which expired more than `limits.operationRetentionMs` ago. */
 function staleTokens(view: CatalogView, nowMs: number): Write[] {
   const expiredBefore = new Date(nowMs - limits.operationRetentionMs).toISOString();
   return view
@@ -46,11 +49,11 @@ function staleTokens(view: CatalogView, nowMs: number): Write[] {
     .map(({ key }) => ({ key, value: undefined }));
 }
 
-/** Makes a join token useless. Hosts that joined with it stay members. Revoking twice changes nothing. */
+/** Revokes a join token. Hosts that joined with it stay members. Revoking it again changes nothing. */
 export function revokeToken(command: CommandOf<'token.revoke'>, view: CatalogView): Verdict {
   const key = tokenRecords.key(command.tokenId);
   const before = view.get(key);
-  if (before === undefined) return refuse('not-found', `There is no join token ${command.tokenId}.`);
+  if (before === undefined) return refuse('not-found', msg('hosts.token-not-found', { id: command.tokenId }));
   const token: TokenRecord = { ...before, revoked: true };
   const writes = before.revoked ? [] : [{ key, value: token }];
   return { ok: true, writes, body: tokenView(token), primaryKey: key };

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Cluster, ClusterChange } from '../../../protocol/schemas/cluster.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { run, sendItem } from '../../http/command.ts';
@@ -20,7 +21,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('read', 'cluster'),
       schema: {
         operationId: 'listClusters',
-        description: 'Without `default`, which is all hosts and has no record.',
+        description: 'Lists the clusters. The built-in cluster `default`, which contains all hosts, is not included.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Cluster) }),
@@ -42,7 +43,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const { cluster } = request.params;
-      return sendItem(reply, find(context, cluster), `cluster "${cluster}"`);
+      return sendItem(reply, find(context, cluster), msg('hosts.cluster-not-found', { cluster }));
     },
   );
 
@@ -74,7 +75,7 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('cluster.delete', 'cluster'),
       schema: {
         operationId: 'deleteCluster',
-        description: 'Refused while something is deployed in it.',
+        description: 'Deletes a cluster. Fails while an app is deployed in it.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

@@ -1,6 +1,8 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Host, HostChange } from '../../../protocol/schemas/host.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { ListChanges } from '../../http/list-changes.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
@@ -55,7 +57,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('host.set', 'host'),
       schema: {
         operationId: 'changeHost',
-        description: "Sets operators' labels and whether the host takes new containers.",
+        description: "Sets a host's labels, and cordons or uncordons it.",
         tags,
         params,
         body: ref(HostChange),
@@ -72,6 +74,6 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
 
 function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Host {
   const host = platform.host(idOrName);
-  if (host === undefined) throw noSuch(`host "${idOrName}"`);
+  if (host === undefined) throw new ShoalError('not-found', msg('hosts.not-found', { host: idOrName }));
   return host;
 }

@@ -33,7 +33,7 @@ export const memberRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('member.evict', 'host'),
       schema: {
         operationId: 'evictMember',
-        description: 'Shuts a host out for good. Its containers are replaced elsewhere.',
+        description: 'Evicts a host from the mesh permanently. Its containers are replaced on other hosts.',
         tags,
         params,
         body: ref(EvictRequest),

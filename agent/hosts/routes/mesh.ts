@@ -9,7 +9,7 @@ import type { HostsPlatform } from '../api.ts';
 
 const status = Type.Object({ status: Type.Literal('ok') });
 
-/** The mesh as this member sees it, and what watchdogs and monitoring ask. */
+/** Serves the mesh summary, the health checks and the OpenAPI document. */
 export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1',
@@ -43,8 +43,8 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       schema: { operationId: 'isReady', tags: ['mesh'], security: [], response: responses({ 200: status }) },
     },
     () => {
-      const { ready, reason } = platform.readiness();
-      if (!ready) throw new ShoalError('not-ready', reason);
+      const readiness = platform.readiness();
+      if (!readiness.ready) throw new ShoalError('not-ready', readiness.reason);
       return { status: 'ok' };
     },
   );

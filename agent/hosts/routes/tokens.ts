@@ -11,7 +11,7 @@ import type { HostsPlatform } from '../api.ts';
 const params = Type.Object({ token: TokenIdSchema });
 const tags = ['tokens'];
 
-/** Join tokens. */
+/** Serves the routes that list, create and revoke join tokens. */
 export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/tokens',
@@ -33,7 +33,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('token.create', 'mesh'),
       schema: {
         operationId: 'createToken',
-        description: 'The answer holds the token itself, this once.',
+        description: 'Creates a join token. The token itself appears only in this response.',
         tags,
         body: ref(TokenRequest),
         response: responses({ 201: ref(CreatedToken) }),
@@ -51,7 +51,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('token.revoke', 'mesh'),
       schema: {
         operationId: 'revokeToken',
-        description: 'Hosts that joined with it stay members.',
+        description: 'Revokes a join token. Hosts that joined with it stay members.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

@@ -1,5 +1,5 @@
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
-import { type Message, msg, toDetail, toMessage } from '../../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
@@ -155,7 +155,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
   if (facts.isCordoned) return never('cordoned', msg('placement.cordoned'));
   const matched = match(facts.labels, requirement.constraints);
-  return matched.ok ? undefined : never('constraint', toMessage(matched.detail));
+  return matched.ok ? undefined : never('constraint', matched.detail);
 }
 
 /** Chooses ports for `count` replicas, reusing those already held. Also returns a limit if there are not enough ports. */

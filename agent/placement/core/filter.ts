@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { type Message, msg, toDetail, toMessage } from '../../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
@@ -86,7 +86,7 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
     return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }
   const matched = match(host.labels, requirement.constraints);
-  return matched.ok ? undefined : refusal(host, 'constraint', toMessage(matched.detail));
+  return matched.ok ? undefined : refusal(host, 'constraint', matched.detail);
 }
 
 /** Counts claims only, because other auctions may release their reservations at any moment. */

@@ -60,7 +60,7 @@ describe('a host without a valid token', () => {
     for (const [what, token] of Object.entries(wrong)) {
       expect(await tryToJoin(newcomer(0), token), what).toMatchObject({
         isIn: false,
-        why: /The token (is|was|expired)/,
+        why: expect.stringMatching(/The join token (is unknown|was revoked|expired at)/),
       });
     }
     const parsed = await tryToJoin(newcomer(0), 'shoal1.bm90IGEgdG9rZW4');
@@ -81,7 +81,7 @@ describe('a single-use token', () => {
     ]);
     expect([first.isIn, second.isIn].sort()).toEqual([false, true]);
     const loser = first.isIn ? second : first;
-    expect(loser).toMatchObject({ why: /was used 1 of 1 times/ });
+    expect(loser).toMatchObject({ why: expect.stringMatching(/has reached its limit of 1 use\./) });
     for (const host of cluster.hosts) {
       const isCounted = async () => {
         const found = (await itemsOf<{ id: string; usedBy: string[] }>(host, '/v1/tokens')).find((t) => t.id === id);
@@ -116,7 +116,10 @@ describe('an evicted member', () => {
     const dataDir = join(scratch, 'evicted');
     await mkdir(dataDir, { mode: 0o700 });
     await cp(join(cluster.dataDirOf(victim), 'identity.key'), join(dataDir, 'identity.key'));
-    expect(await joinWith(cluster, victim, token, dataDir)).toMatchObject({ isIn: false, why: /was evicted/ });
+    expect(await joinWith(cluster, victim, token, dataDir)).toMatchObject({
+      isIn: false,
+      why: expect.stringMatching(/This host was evicted/),
+    });
     for (const host of stay) expect(await isOut(host)).toBe(true);
     // The evicted host was notified, so it removed its containers and does not replace those it can no longer see.
     await waitForReplicas([...stay, victim], 'kept', 5);

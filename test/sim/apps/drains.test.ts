@@ -317,7 +317,7 @@ describe('a host that leaves', () => {
       await mesh.until('gone', () => mesh.host(2).platform.host(hostId) === undefined);
       const told = () => mesh.host(1).platform.events({ kind: 'host.removed' });
       await mesh.until('it to be told', () => told().length > 0);
-      expect(told()).toMatchObject([{ message: 'h3 was taken out of the mesh' }]);
+      expect(told()).toMatchObject([{ message: 'h3 was removed from the mesh' }]);
       await settledAt(mesh, 'web', 3, mesh.hosts.slice(0, 2));
     });
   });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh, replicasOn } from '../framework/agent-scenario.ts';
 
@@ -22,7 +23,7 @@ describe('a host whose disk is full', () => {
       await expect(mesh.run(3, { kind: 'group.put', group: 'y' })).rejects.toMatchObject(nothing);
       await mesh.advance(1_000);
       expect(mesh.host(1).platform.group('y')).toBeUndefined();
-      expect(host.platform.readiness()).toEqual({ ready: false, reason: expect.stringContaining('writes') });
+      expect(host.platform.readiness()).toEqual({ ready: false, reason: msg('hosts.not-ready-disk') });
 
       host.disk.isFull = false;
       await mesh.advance(10_000);

@@ -5,17 +5,23 @@ import { deployed, deployOf, MiB, onMesh, seeds, settledAt } from '../framework/
 const sum = (mesh: MemoryMesh, type: string): number =>
   mesh.hosts.reduce((total, { traffic }) => total + (traffic.get(type) ?? 0), 0);
 
-describe('the cost of nothing', () => {
-  it('a mesh in which nothing happens writes nothing and tells nothing', async () => {
+describe('an idle mesh', () => {
+  it('writes nothing to disk and gossips no updates', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ hosts: 5, seed }, async (mesh) => {
         for (const app of ['a', 'b']) await deployed(mesh, 1, deployOf(app, 5));
         await mesh.advance(15_000);
-        const news = ['delta', 'host-records', 'catalog-records', 'catalog-buckets', 'liveness-list', 'graft'];
-        const before = { writes: mesh.hosts.map(({ disk }) => disk.writes), news: news.map((type) => sum(mesh, type)) };
+        const updates = ['delta', 'host-records', 'catalog-records', 'catalog-buckets', 'liveness-list', 'graft'];
+        const before = {
+          writes: mesh.hosts.map(({ disk }) => disk.writes),
+          updates: updates.map((type) => sum(mesh, type)),
+        };
         const pings = sum(mesh, 'ping');
         await mesh.advance(60_000);
-        const after = { writes: mesh.hosts.map(({ disk }) => disk.writes), news: news.map((type) => sum(mesh, type)) };
+        const after = {
+          writes: mesh.hosts.map(({ disk }) => disk.writes),
+          updates: updates.map((type) => sum(mesh, type)),
+        };
         expect(after, `seed ${seed}`).toEqual(before);
         expect(sum(mesh, 'ping')).toBeGreaterThan(pings);
       });
@@ -23,8 +29,8 @@ describe('the cost of nothing', () => {
   });
 });
 
-describe('a crowd', () => {
-  it('30 agents place 60 apps at once, and replace what three of them lose', async () => {
+describe('a large mesh', () => {
+  it('of 30 agents places 60 apps at once, and replaces the containers of three failed hosts', async () => {
     await onMesh({ hosts: 30, memoryBytes: 512 * MiB }, async (mesh) => {
       const names = Array.from({ length: 60 }, (_, index) => `app-${index}`);
       const begun = names.map((app, index) =>
@@ -37,7 +43,7 @@ describe('a crowd', () => {
         (total, { traffic }) => total + [...traffic.values()].reduce((a, b) => a + b, 0),
         0,
       );
-      // 240 claims and some 1,000 phases of containers reach 29 others each.
+      // Each of 240 claims and about 1,000 container phase changes is sent to 29 other hosts.
       expect(messages / 30).toBeLessThan(4_000);
 
       for (const number of [3, 13, 23]) {
@@ -45,7 +51,11 @@ describe('a crowd', () => {
         mesh.host(number).engine.crash();
       }
       for (const app of names) await settledAt(mesh, app, 3, mesh.running);
-      await mesh.until('one view', () => new Set(mesh.running.map(({ meshView }) => meshView)).size === 1, 15_000);
+      await mesh.until(
+        'all views to converge',
+        () => new Set(mesh.running.map(({ meshView }) => meshView)).size === 1,
+        15_000,
+      );
     });
   });
 });

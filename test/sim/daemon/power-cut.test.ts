@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Admission } from '../../../agent/mesh/transport.ts';
 import { onMesh } from '../framework/agent-scenario.ts';
 
-it('a host that starts alone after a power cut looks for the others where they said last that they are', async () => {
+it('a host that starts alone after a power cut dials the other members at their last known addresses', async () => {
   await onMesh({ hosts: 2 }, async (mesh) => {
     const dialled: Admission['addressesOf'][] = [];
     const make = mesh.network.transport.bind(mesh.network);
@@ -18,7 +18,7 @@ it('a host that starts alone after a power cut looks for the others where they s
     for (const number of [1, 2]) mesh.kill(number);
     await mesh.restart(1);
     const { id, name } = mesh.host(2);
-    // It was admitted at the second one.
+    // The second address is the one that the host joined with.
     expect(dialled.map((addressesOf) => addressesOf(id))).toEqual([[`/memory/${id}`, `/memory/${name}`]]);
   });
 });

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { msg } from '../../../protocol/messages/message.ts';
 import { deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../framework/agent-scenario.ts';
 
 const hosts = { hosts: 4, latencyMs: 2 };
-/** Longer than a member that is cut off waits before it takes the others for dead. Milliseconds. */
+/** Longer than an isolated member waits before it treats the other members as dead. */
 const LONG_MS = 60_000;
 
 describe('an evicted host', () => {
-  it('is told, so it gives up what others run in its place and starts nothing of theirs', async () => {
+  it('is notified, removes its containers and starts no new ones', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 4));
@@ -21,13 +22,13 @@ describe('an evicted host', () => {
         await mesh.until('an empty evicted host', () => onEngines(mesh, 'web', [victim]).length === 0, 10_000);
         await mesh.advance(LONG_MS);
         expect(onEngines(mesh, 'web', [victim])).toEqual([]);
-        expect(victim.platform.readiness()).toMatchObject({ ready: false, reason: expect.stringMatching(/evicted/) });
+        expect(victim.platform.readiness()).toEqual({ ready: false, reason: msg('hosts.not-ready-evicted') });
         await expect(mesh.run(3, { kind: 'group.put', group: 'more' })).rejects.toMatchObject({ code: 'evicted' });
       });
     }
   });
 
-  it('that was away is told when it comes back', async () => {
+  it('is notified when it restarts, if it was down during the eviction', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 4));

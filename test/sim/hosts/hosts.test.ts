@@ -16,8 +16,8 @@ const others = (mesh: MemoryMesh, number: number) => mesh.hosts.filter((host) =>
 const startedAt = (mesh: MemoryMesh): string[] =>
   mesh.hosts.flatMap(({ engine }) => engine.containers.map((c) => `${c.engineId} ${c.startedAt}`)).sort();
 
-describe('an agent that starts again', () => {
-  it('finds its containers, and nobody takes them for lost meanwhile', async () => {
+describe('an agent that restarts', () => {
+  it('adopts its containers, and no other host replaces them in the meantime', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6));
@@ -31,8 +31,8 @@ describe('an agent that starts again', () => {
   });
 });
 
-describe('a replica that may run on one host only', () => {
-  it('keeps no other waiting while that host takes nothing', async () => {
+describe('a replica that is pinned to one host', () => {
+  it('does not block other replicas while that host is cordoned', async () => {
     await onMesh({ ...three, hosts: 2 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('db', 2, { volumes: [{ name: 'data', target: '/data' }] }));
       await mesh.advance(5_000);
@@ -53,8 +53,8 @@ describe('a replica that may run on one host only', () => {
   });
 });
 
-describe('a zone', () => {
-  it('is what an operator says, also where replicas are spread', async () => {
+describe('a zone label', () => {
+  it('that an operator has set is used to spread replicas', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         for (const [number, zone] of [
@@ -73,7 +73,7 @@ describe('a zone', () => {
 });
 
 describe('a lost host', () => {
-  it('is replaced elsewhere, and gives back what is too much when it returns', async () => {
+  it('has its containers replaced, and surplus replicas are removed when it returns', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -89,7 +89,7 @@ describe('a lost host', () => {
     }
   });
 
-  it('that had a power cut gives way to what took its place: that works, and nobody knows yet what runs there', async () => {
+  it('does not displace the healthy replacements of its containers when it returns from a power cut', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -99,19 +99,19 @@ describe('a lost host', () => {
         mesh.host(target).engine.crash();
         await settledAt(mesh, 'web', 3, others(mesh, target));
         await mesh.advance(3_000);
-        const works = onEngines(mesh, 'web', others(mesh, target));
+        const replacements = onEngines(mesh, 'web', others(mesh, target));
         if (!isEngineSlow) mesh.host(target).engine.recover();
         await mesh.restart(target);
         await mesh.advance(5_000);
         mesh.host(target).engine.recover();
         await settledAt(mesh, 'web', 3);
         await mesh.advance(10_000);
-        expect(onEngines(mesh, 'web'), `seed ${seed}`).toEqual(works);
+        expect(onEngines(mesh, 'web'), `seed ${seed}`).toEqual(replacements);
       });
     }
   });
 
-  it('is not replaced when the app says so, nor after the other agents have started anew', async () => {
+  it('does not have its containers replaced if the policy is "never", even after the other agents restart', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await mesh.run(1, {
@@ -135,7 +135,7 @@ describe('a lost host', () => {
     }
   });
 
-  it('is also one whose engine stays away for a minute, as the app wants it; back again, it gives back what is too much', async () => {
+  it('includes a host whose engine is down for a minute; each app follows its policy, and surplus replicas are removed later', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         const onHostLoss = { replace: 'never', afterMs: 0 } as const;
@@ -155,7 +155,7 @@ describe('a lost host', () => {
     }
   });
 
-  it('is one that starts again without its engine: a minute later, and what must stay there is not replaced', async () => {
+  it('includes a host that restarts without its engine; after a minute, each app follows its policy', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         const onHostLoss = { replace: 'never', afterMs: 0 } as const;
@@ -178,7 +178,7 @@ describe('a lost host', () => {
     }
   });
 
-  it('that takes the last room with it leaves replicas waiting until there is room again', async () => {
+  it('leaves its replicas unplaced until there is free capacity again', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ ...three, memoryBytes: 128 * MiB, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6));
@@ -191,7 +191,7 @@ describe('a lost host', () => {
           .platform.events()
           .filter(({ kind }) => kind === 'app.unplaced');
         expect(unplaced.length).toBeGreaterThan(0);
-        // Told once for each reason, not with every try.
+        // The event is recorded once per reason, not on every attempt.
         expect(unplaced.length).toBeLessThanOrEqual(4);
         mesh.host(3).engine.recover();
         await mesh.restart(3);
@@ -201,8 +201,8 @@ describe('a lost host', () => {
   });
 });
 
-describe('an agent that starts again with others', () => {
-  it('finds its containers as it left them, and so do the others', async () => {
+describe('restarting agents', () => {
+  it('one after another restarts no container', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6, { ports: [{ container: 80 }] }));
@@ -219,7 +219,7 @@ describe('an agent that starts again with others', () => {
     }
   });
 
-  it('all of them at once, too', async () => {
+  it('all at once restarts no container', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6));
@@ -233,7 +233,7 @@ describe('an agent that starts again with others', () => {
     }
   });
 
-  it('while it sees nobody starts no copies of what the others run', async () => {
+  it('during a partition does not duplicate the containers of unreachable hosts', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ hosts: 5, latencyMs: 2, seed }, async (mesh) => {
         for (const app of ['a', 'b', 'c']) await deployed(mesh, 1, deployOf(app, 5));
@@ -249,8 +249,8 @@ describe('an agent that starts again with others', () => {
   });
 });
 
-describe('an engine', () => {
-  it('that crashes and comes back starts its containers again; nobody else does', async () => {
+describe('a Docker engine', () => {
+  it('that crashes and recovers restarts its containers, and no other host replaces them', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -264,7 +264,7 @@ describe('an engine', () => {
     }
   });
 
-  it('from which somebody removes a container by hand gets it again, or another host does', async () => {
+  it('from which a user removes a container causes an event and a replacement', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -274,16 +274,16 @@ describe('an engine', () => {
         expect(replicasOn(mesh, 'web')).toHaveLength(2);
         const isKnown = () =>
           mesh.hosts.every(({ platform }) => platform.events({ kind: 'container.removed-externally' }).length === 1);
-        await mesh.until('everybody to know', isKnown, 1_000);
+        await mesh.until('all hosts to have the event', isKnown, 1_000);
         await settledAt(mesh, 'web', 3, mesh.hosts, 10_000);
       });
     }
   });
 });
 
-describe('a clock that is off', () => {
+describe('a skewed clock', () => {
   for (const skewMs of [5 * 60_000, -5 * 60_000]) {
-    it(`by ${skewMs / 60_000} minutes hurts nobody`, async () => {
+    it(`that is off by ${skewMs / 60_000} minutes does not affect deploys or failover`, async () => {
       for (const seed of seeds(3)) {
         await onMesh({ ...three, seed }, async (mesh) => {
           mesh.host(2).skewMs = skewMs;
@@ -303,7 +303,7 @@ describe('a clock that is off', () => {
     });
   }
 
-  it('set back by hours keeps nothing down that was about to start again', async () => {
+  it('that is set back by hours does not delay container restarts', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const host = mesh.host(2);
@@ -312,7 +312,7 @@ describe('a clock that is off', () => {
       host.skewMs = -8 * 3_600_000;
       await settledAt(mesh, 'web', 3, mesh.hosts, 2_000);
       await mesh.until(
-        'it is ready',
+        'all containers to be ready',
         () =>
           mesh
             .host(1)
@@ -323,7 +323,7 @@ describe('a clock that is off', () => {
     });
   });
 
-  it('too far ahead is refused in words, for nobody else would keep what it writes', async () => {
+  it('that is too far ahead fails writes with a clear error, because other members reject them', async () => {
     await onMesh(three, async (mesh) => {
       mesh.host(2).skewMs = 20 * 60_000;
       const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
@@ -334,10 +334,13 @@ describe('a clock that is off', () => {
   });
 });
 
-it('a host tells which images its engine holds, to who asks for it and not in lists', async () => {
+it("the images on a host's engine appear in its details, but not in the host list", async () => {
   await onMesh(three, async (mesh) => {
     const { platform } = mesh.host(1);
-    await mesh.until('told', () => platform.host(mesh.host(2).id)?.images?.includes('test:1') === true);
+    await mesh.until(
+      'the image list to arrive',
+      () => platform.host(mesh.host(2).id)?.images?.includes('test:1') === true,
+    );
     expect(platform.hosts().some((host) => 'images' in host)).toBe(false);
   });
 });

@@ -9,20 +9,20 @@ import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { onMesh } from '../framework/agent-scenario.ts';
 
-/** So long that the records of a hundred hosts are more than one answer holds. */
+/** These addresses are long enough that the records of 100 hosts do not fit in one join response. */
 const addresses = Array.from({ length: 16 }, (_, index) => `/memory/${'x'.repeat(200)}${index}`);
 const newcomers = Array.from({ length: 100 }, (_, index) => new FakeIdentity(`newcomer ${index}`).hostId);
 
-/** Shows the token to h1 and gives back the keys of the records that the host may start with. */
+/** Joins through h1 and returns the keys of the records in the response. */
 async function join(mesh: MemoryMesh, hostId: HostId, tokenText: string): Promise<readonly string[]> {
   const { tokenId, secret } = parseJoinToken(tokenText);
   const name = `n${newcomers.indexOf(hostId)}`;
   const request = { tokenId, secret, name, addresses, protocolVersion: PROTOCOL_VERSION, agentVersion: 'test' };
-  const answer = mesh.network.dialJoin(hostId, `/memory/${mesh.host(1).id}`, joinRequestCodec.encode(request));
-  return joinReplyCodec.decode(await mesh.settle(answer)).records.map(({ key }) => key);
+  const response = mesh.network.dialJoin(hostId, `/memory/${mesh.host(1).id}`, joinRequestCodec.encode(request));
+  return joinReplyCodec.decode(await mesh.settle(response)).records.map(({ key }) => key);
 }
 
-it('a host that joins gets its own record and others who can be reached, however many there are and were', async () => {
+it('a joining host receives its own record and those of current members, however many hosts have joined or been evicted', async () => {
   await onMesh({ hosts: 1 }, async (mesh) => {
     const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: newcomers.length });
     const { token } = body as CreatedToken;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { apiAddress } from '../../../agent/daemon/api-address.ts';
 
-/** Shows that a host tells others an address of its API that leads there, or none. */
+/** A host advertises either an API address that other hosts can use, or none. */
 describe('apiAddress', () => {
   const mesh = ['/ip4/10.0.0.7/tcp/7421', '/ip6/fd00::7/tcp/7421'];
 

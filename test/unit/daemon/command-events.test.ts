@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { commandTable } from '../../../agent/daemon/modules.ts';
 import { matchesEvent } from '../../../agent/events/event-filter.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 
@@ -16,14 +17,14 @@ describe('the event of a command', () => {
     [{ kind: 'host.drain', hostId: 'x' as never, moves: [] }, 'host.draining', /h1/],
     [{ kind: 'app.rollout', ...inApp, action: 'pause' }, 'rollout.pause', /shop\/web/],
   ])('%j', (command, kind, message) => {
-    const act = commandTable.eventOf(command, nameOf);
-    expect(act.kind).toBe(kind);
-    expect(act.message).toMatch(message);
+    const event = commandTable.eventOf(command, nameOf);
+    expect(event.kind).toBe(kind);
+    expect(formatMessage(event.message)).toMatch(message);
   });
 
-  it('tells no values of variables and no passwords', () => {
+  it('contains no environment values or passwords', () => {
     const spec = { image: 'nginx', env: { PASSWORD: 'hunter2' } };
-    const told = [
+    const events = [
       commandTable.eventOf({ kind: 'version.create', group: 'shop', app: 'web', spec }, nameOf),
       commandTable.eventOf({ kind: 'app.deploy', ...inApp, spec }, nameOf),
       commandTable.eventOf(
@@ -31,7 +32,7 @@ describe('the event of a command', () => {
         nameOf,
       ),
     ];
-    expect(JSON.stringify(told)).not.toMatch(/hunter2|sealed/);
+    expect(JSON.stringify(events)).not.toMatch(/hunter2|sealed/);
   });
 });
 

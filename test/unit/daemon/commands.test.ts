@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { resolvedSpec } from '../../../agent/placement/core/resolved-spec.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -10,7 +11,7 @@ import { digestOf } from '../images/fixtures.ts';
 const spec: VersionSpec = { image: 'nginx:1' };
 const deployed = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 2, spec } as const;
 
-describe('refusals name a code, the cause and the field, and write nothing', () => {
+describe('a refused command writes nothing, and reports a code, the cause and the field', () => {
   const MiB = 1024 * 1024;
   const withSpec = (change: Partial<VersionSpec>): Command => ({
     kind: 'version.create',
@@ -22,7 +23,7 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
     { name: 'a group that does not exist', command: { kind: 'group.delete', group: 'x' }, code: 'not-found' },
     { name: 'a group with apps', command: { kind: 'group.delete', group: 'web' }, code: 'conflict', detail: 'shop' },
     {
-      name: 'an app in no group',
+      name: 'an app in a group that does not exist',
       command: { kind: 'app.put', group: 'x', app: 'y' },
       code: 'not-found',
       pointers: ['/group'],
@@ -62,7 +63,7 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
       pointers: ['/spec/volumes/1/target'],
     },
     {
-      name: 'a volume outside its place, and at the root',
+      name: 'a volume target with "..", and one at the root',
       command: withSpec({
         volumes: [
           { name: 'a', target: '/a/../b' },
@@ -79,19 +80,19 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
       pointers: ['/spec/maxPerHost'],
     },
     {
-      name: 'an image that is no reference',
+      name: 'an invalid image reference',
       command: withSpec({ image: 'team//web' }),
       code: 'invalid-request',
       pointers: ['/spec/image'],
     },
     {
-      name: 'a label of our own',
+      name: 'a label that is reserved for Shoal',
       command: withSpec({ labels: { 'shoal.app': 'x' } }),
       code: 'invalid-request',
       pointers: ['/spec/labels/shoal.app'],
     },
     {
-      name: 'a version that no record can hold',
+      name: 'a version that is too large for a record',
       command: withSpec({
         env: Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`E${i}`, 'é'.repeat(10_000)])),
       }),
@@ -122,7 +123,7 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
       pointers: ['/cluster'],
     },
     {
-      name: 'a scale where nothing is deployed',
+      name: 'scaling in a cluster where the app is not deployed',
       command: { kind: 'app.scale', group: 'web', app: 'shop', cluster: 'edge', replicas: 1 },
       code: 'not-found',
       pointers: ['/cluster'],
@@ -170,7 +171,7 @@ describe('refusals name a code, the cause and the field, and write nothing', () 
 });
 
 describe('groups, apps and clusters', () => {
-  it('a put creates, then changes only what it names', () => {
+  it('a put creates the record, and a later put changes only the given fields', () => {
     const world = newWorld();
     world.do({ kind: 'group.put', group: 'web', description: 'shops' });
     expect(world.get('groups/web')).toMatchObject({ description: 'shops', defaultMemoryBytes: 64 * 1024 * 1024 });
@@ -182,7 +183,7 @@ describe('groups, apps and clusters', () => {
     expect(world.get('apps/web/shop')).toMatchObject({ uid, description: 'sells', onHostLoss: { replace: 'never' } });
   });
 
-  it('an app made again after its deletion is another app', () => {
+  it('an app that is recreated after its deletion gets a new uid', () => {
     const world = newWorld();
     const first = world.do({ kind: 'app.put', group: 'web', app: 'shop' }).body as App;
     world.apply([{ key: 'apps/web/shop', value: undefined }]);
@@ -191,7 +192,7 @@ describe('groups, apps and clusters', () => {
     expect(second.uid).not.toBe(first.uid);
   });
 
-  it('an empty group and an unused cluster can go', () => {
+  it('an empty group and an unused cluster can be deleted', () => {
     const world = newWorld();
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
     world.do({ kind: 'cluster.delete', cluster: 'edge' });
@@ -204,7 +205,7 @@ describe('versions', () => {
   const create = (change: Partial<VersionSpec> = {}) =>
     ({ kind: 'version.create', group: 'web', app: 'shop', spec: { ...spec, ...change } }) as const;
 
-  it('are numbered, and an identical spec is the version that exists', () => {
+  it('are numbered, and an identical spec reuses the existing version', () => {
     const world = newWorld();
     world.do({ kind: 'app.put', group: 'web', app: 'shop' });
     const env = { A: '1', B: '2' };
@@ -215,7 +216,7 @@ describe('versions', () => {
     expect(world.get('apps/web/shop')).toMatchObject({ latestVersion: 2 });
   });
 
-  it('differ when the image stands for something else; without a digest the hash is that of the spec alone', () => {
+  it('differ when the image resolves to another digest; without a digest, only the spec is hashed', () => {
     const world = newWorld();
     world.do({ kind: 'app.put', group: 'web', app: 'shop' });
     const plain = '{"image":"nginx:1","memoryBytes":67108864}';
@@ -232,7 +233,7 @@ describe('versions', () => {
       expect(resolvedSpec(third)).toEqual({ ...spec, memoryBytes: 67108864, resolvedImage: `team/app@${digestOf(2)}` });
   });
 
-  it('differ when the group default that they take differs', () => {
+  it('differ when the group default that they inherit differs', () => {
     const world = newWorld();
     world.do({ kind: 'app.put', group: 'web', app: 'shop' });
     world.do(create());
@@ -240,7 +241,7 @@ describe('versions', () => {
     expect(world.do(create()).body).toMatchObject({ number: 2, memoryBytes: 32 * 1024 * 1024 });
   });
 
-  it('of a failed deploy are gone: the newest that is left is deployed, and the number is not used again', () => {
+  it('that were deleted after a failed deploy are skipped, and their number is not reused', () => {
     const world = newWorld();
     world.do({ kind: 'app.put', group: 'web', app: 'shop' });
     world.do(create());
@@ -253,16 +254,16 @@ describe('versions', () => {
 });
 
 describe('hosts, members and tokens', () => {
-  it('merges labels, takes away those that are null, keeps what is not named', () => {
+  it('merges labels, removes those set to null, and keeps the others', () => {
     const world = newWorld();
     world.do({ kind: 'host.set', hostId: hostB, labels: { disk: 'ssd', rack: '1' }, cordoned: true });
     world.do({ kind: 'host.set', hostId: hostB, labels: { rack: null, room: 'x' } });
     expect(world.get(`hosts/${hostB}`)).toEqual({ hostId: hostB, labels: { disk: 'ssd', room: 'x' }, cordoned: true });
   });
 
-  it('leaves to the host what it measures itself', () => {
+  it('refuses to set a label that the host reports itself', () => {
     const world = newWorld();
-    const fieldErrors = [{ pointer: '/labels/cores', detail: 'is measured' }];
+    const fieldErrors = [{ pointer: '/labels/cores', detail: msg('hosts.field-read-only-label') }];
     const refused = world.ask({ kind: 'host.set', hostId: hostB, labels: { disk: 'ssd', cores: '99' } });
     expect(refused).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors });
     expect(world.ask({ kind: 'host.set', hostId: hostB, labels: { cores: null, zone: 'b' } }).ok).toBe(true);
@@ -279,7 +280,7 @@ describe('hosts, members and tokens', () => {
     });
   });
 
-  it('shows a token without the hash of its secret; revoking twice is fine', () => {
+  it('returns a token without the hash of its secret, and revokes it idempotently', () => {
     const world = newWorld();
     const { body } = world.do({ kind: 'token.create', expiresInMs: 60_000, maxUses: 2 });
     expect(body).toMatchObject({ maxUses: 2, usedBy: [], revoked: false });
@@ -290,7 +291,7 @@ describe('hosts, members and tokens', () => {
     expect(world.do({ kind: 'token.revoke', tokenId }).writes).toEqual([]);
   });
 
-  it('drops tokens that expired long ago when it makes a new one', () => {
+  it('deletes long-expired tokens when it creates a new one', () => {
     const world = newWorld();
     const old = {
       id: 'tk_old',
@@ -307,7 +308,7 @@ describe('hosts, members and tokens', () => {
   });
 });
 
-it('asserts that the shell made a secret for a token', () => {
+it('token.create asserts that its caller generated a secret', () => {
   const world = new World();
   const context = world.context();
   const { tokenSecretHash: _none, ...without } = context;

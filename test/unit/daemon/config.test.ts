@@ -18,7 +18,7 @@ describe('readConfig', () => {
     });
   });
 
-  it('takes an empty variable for one that is not set', () => {
+  it('treats an empty variable as unset', () => {
     const empty = { SHOAL_DATA_DIR: '', SHOAL_API_LISTEN: '', SHOAL_ADVERTISE: '', SHOAL_MEMORY: '', SHOAL_LABELS: '' };
     expect(read(empty)).toEqual(read({}));
   });
@@ -35,7 +35,7 @@ describe('readConfig', () => {
     ['my_host', 'my-host'],
     ['-x-', 'x'],
     [`${'a'.repeat(62)}-b`, 'a'.repeat(62)],
-  ])('makes a name of %s', (given, name) => {
+  ])('derives a host name from %s', (given, name) => {
     expect(readConfig({ SHOAL_NAME: given }, {}).name).toBe(name);
   });
 
@@ -53,11 +53,11 @@ describe('readConfig', () => {
     });
   });
 
-  it('reads cores as thousandths', () => {
+  it('converts cores to thousandths of a core', () => {
     expect(read({ SHOAL_CPU: '0.5' }).capacity).toEqual({ cpuMilli: 500 });
   });
 
-  it('reads proxies, in capitals or not', () => {
+  it('reads proxy variables in upper or lower case', () => {
     const lower = { http_proxy: 'http://p:3128', https_proxy: 'http://u:secret@p:3128', no_proxy: '.corp,10.0.0.1' };
     const proxies = { HTTP_PROXY: 'http://p:3128', HTTPS_PROXY: 'http://u:secret@p:3128', NO_PROXY: '.corp,10.0.0.1' };
     expect(read(lower).images.proxies).toEqual(proxies);
@@ -66,14 +66,14 @@ describe('readConfig', () => {
   });
 
   it.each(['proxy:3128', 'socks5://u:secret@p:1080', 'not a url'])(
-    'refuses the proxy %s without repeating it',
+    'rejects the proxy %s without printing its value',
     (value) => {
       expect(() => read({ HTTPS_PROXY: value })).toThrow(/HTTPS_PROXY/);
       expect(() => read({ HTTPS_PROXY: value })).not.toThrow(/secret/);
     },
   );
 
-  it('reads where to listen', () => {
+  it('reads listen addresses', () => {
     expect(read({ SHOAL_API_LISTEN: '[::1]:80' }).api).toEqual({ address: '::1', port: 80 });
     expect(read({ SHOAL_MESH_LISTEN: 'host.example:7421' }).mesh).toEqual({ address: 'host.example', port: 7421 });
   });
@@ -105,7 +105,7 @@ describe('readConfig', () => {
     ['SHOAL_HOST_PORTS', '30000-20000'],
     ['SHOAL_HOST_PORTS', '0-100'],
     ['SHOAL_LOG_LEVEL', 'chatty'],
-  ])('refuses %s=%.20s and names the variable', (variable, value) => {
+  ])('rejects %s=%.20s and names the variable', (variable, value) => {
     const refusal = { code: 'invalid-request', message: expect.stringMatching(`^${variable}=`) };
     expect(() => readConfig({ [variable]: value }, {})).toThrow(expect.objectContaining(refusal));
   });
@@ -116,7 +116,7 @@ describe('multiaddrOf', () => {
     ['10.0.0.1', '/ip4/10.0.0.1/tcp/7421'],
     ['fd00::1', '/ip6/fd00::1/tcp/7421'],
     ['h1.example', '/dns/h1.example/tcp/7421'],
-  ])('writes %s', (address, expected) => {
+  ])('converts %s', (address, expected) => {
     expect(multiaddrOf(address, 7_421)).toBe(expected);
   });
 });

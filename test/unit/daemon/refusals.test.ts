@@ -10,15 +10,15 @@ import { fakeIo } from '../cli/io-fake.ts';
 let directory: string;
 let other: Server;
 
-/** The agent's command as a person gives it: the exit code, and what it said on standard error. */
-async function agent(...words: string[]): Promise<{ exit: number; error: string }> {
+/** Runs `shoal agent` with these arguments and returns its exit code and stderr. */
+async function agent(...args: string[]): Promise<{ exit: number; error: string }> {
   const io = fakeIo();
-  const exit = await runAgentCommand([...words, '--data-dir', directory, '--name', 'h1'], { ...io, env: process.env });
+  const exit = await runAgentCommand([...args, '--data-dir', directory, '--name', 'h1'], { ...io, env: process.env });
   return { exit, error: io.stderr().trimEnd() };
 }
 
-/** Shows that an agent that can't start says why in one line, names what is at fault, and exits with a code. */
-describe('shoal agent refuses', () => {
+/** An agent that cannot start prints the cause in one line and exits with a specific code. */
+describe('shoal agent fails', () => {
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'shoal-agent-'));
     other = createServer().listen(0, '127.0.0.1');
@@ -36,16 +36,16 @@ describe('shoal agent refuses', () => {
 
   const taken = () => `127.0.0.1:${(other.address() as AddressInfo).port}`;
 
-  it('an address of the API that another process has', async () => {
+  it('if the API address is in use', async () => {
     await agent('init');
     vi.stubEnv('SHOAL_API_LISTEN', taken());
     const { exit, error } = await agent('run');
     expect(exit).toBe(4);
-    expect(error).toMatch(/^error: Cannot serve the API: .*EADDRINUSE.*SHOAL_API_LISTEN/);
+    expect(error).toMatch(/^error: Cannot start the API server: .*EADDRINUSE.*SHOAL_API_LISTEN/);
     expect(error).not.toContain('\n');
   });
 
-  it('an address of the mesh that another process has', async () => {
+  it('if the mesh address is in use', async () => {
     await agent('init');
     vi.stubEnv('SHOAL_MESH_LISTEN', taken());
     const { exit, error } = await agent('run');
@@ -53,22 +53,22 @@ describe('shoal agent refuses', () => {
     expect(error).toMatch(/^error: Cannot listen on .*another process/);
   });
 
-  it('to begin a second mesh in a directory, or to join another from it', async () => {
+  it('to init or join if the data directory already belongs to a mesh', async () => {
     expect((await agent('init')).exit).toBe(0);
-    for (const words of [['init'], ['join', '--token-file', 'x']]) {
-      const { exit, error } = await agent(...words);
+    for (const args of [['init'], ['join', '--token-file', 'x']]) {
+      const { exit, error } = await agent(...args);
       expect(exit).toBe(4);
       expect(error).toMatch(/already belongs to a mesh/);
     }
   });
 
-  it('a directory that belongs to no mesh', async () => {
+  it('to run if the data directory does not belong to a mesh', async () => {
     const { exit, error } = await agent('run');
     expect(exit).toBe(3);
-    expect(error).toMatch(/belongs to no mesh.*shoal agent init/);
+    expect(error).toMatch(/does not belong to a mesh.*shoal agent init/);
   });
 
-  it.each(['identity.key', 'mesh.json'])('a damaged %s', async (file) => {
+  it.each(['identity.key', 'mesh.json'])('if %s is damaged', async (file) => {
     for (const content of ['', 'garbage\n']) {
       await rm(join(directory, 'mesh.json'), { force: true });
       await agent('init');
@@ -80,15 +80,15 @@ describe('shoal agent refuses', () => {
     }
   });
 
-  it.each(['identity.key', 'store'])('to run as a stranger when its %s is lost', async (lost) => {
+  it.each(['identity.key', 'store'])('to run if its %s is missing', async (lost) => {
     await agent('init');
     await rm(join(directory, lost), { recursive: true });
     const { exit, error } = await agent('run');
     expect(exit).toBe(3);
-    expect(error).toMatch(/has lost.*join again/);
+    expect(error).toMatch(/key or database is missing.*join again/);
   });
 
-  it('a token file that is not there, and a data directory that is a file', async () => {
+  it('if the token file does not exist or the data directory is a file', async () => {
     expect(await agent('join', '--token-file', '/no/such/file')).toEqual({
       exit: 6,
       error: expect.stringMatching(/^error: cannot read \/no\/such\/file: no such.*\nnext: .*shoal token create/),

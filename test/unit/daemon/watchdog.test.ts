@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 const module = JSON.stringify(new URL('../../../agent/daemon/watchdog.ts', import.meta.url).href);
 
-/** Runs a script beside a watchdog of 500 ms. */
+/** Runs a script in a new process, with `startWatchdog` imported. */
 const run = (script: string) =>
   spawnSync(
     process.execPath,
@@ -15,18 +15,18 @@ const run = (script: string) =>
   );
 
 describe('watchdog', () => {
-  it('ends a process whose event loop hangs, and says so', () => {
+  it('kills a process whose event loop hangs, and logs the reason', () => {
     const { signal, stderr } = run('await startWatchdog(500); for (;;);');
     expect(signal).toBe('SIGKILL');
-    expect(stderr).toContain('the event loop hangs');
+    expect(stderr).toContain('the event loop is blocked; killing the process');
   });
 
-  it('leaves a process alone whose event loop turns, and does not keep it from ending', () => {
+  it('does not kill a responsive process or prevent it from exiting', () => {
     const { status, signal } = run('await startWatchdog(500); setTimeout(() => {}, 1_500);');
     expect({ status, signal }).toEqual({ status: 0, signal: null });
   });
 
-  it('can be called off', () => {
+  it('can be stopped', () => {
     const { status } = run('(await startWatchdog(200))(); const end = Date.now() + 600; while (Date.now() < end);');
     expect(status).toBe(0);
   });

@@ -1,20 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { match } from '../../../agent/hosts/core/constraints.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 
 const labels = { disk: 'ssd', zone: 'west', empty: '' };
 const rule = (label: string, op: Constraint['op'], ...values: string[]): Constraint => ({ label, op, values });
 
-describe('labels of a host', () => {
+describe('match', () => {
   it.each([
     { name: 'no rule', rules: [] },
     { name: '==', rules: [rule('disk', '==', 'ssd')] },
     { name: '== with several values', rules: [rule('disk', '==', 'nvme', 'ssd')] },
     { name: 'in', rules: [rule('zone', 'in', 'east', 'west')] },
     { name: '!=', rules: [rule('disk', '!=', 'hdd')] },
-    { name: '!= of a label that is not there', rules: [rule('gpu', '!=', 'none')] },
+    { name: '!= of a missing label', rules: [rule('gpu', '!=', 'none')] },
     { name: 'an empty value', rules: [rule('empty', '==', '')] },
-  ])('fit $name', ({ rules }) => {
+  ])('accepts $name', ({ rules }) => {
     expect(match(labels, rules)).toEqual({ ok: true });
   });
 
@@ -27,7 +28,9 @@ describe('labels of a host', () => {
     { rules: [rule('toString', '==', 'x')], detail: 'needs toString == x, the host has no such label' },
     { rules: [rule('empty', '==', 'x')], detail: 'needs empty == x, the host has ""' },
     { rules: [rule('disk', '==', 'ssd'), rule('zone', '==', 'x')], detail: 'needs zone == x, the host has west' },
-  ])('do not fit: $detail', ({ rules, detail }) => {
-    expect(match(labels, rules)).toMatchObject({ ok: false, detail, constraint: rules.at(-1) });
+  ])('rejects with "$detail"', ({ rules, detail }) => {
+    const result = match(labels, rules);
+    expect(result).toMatchObject({ ok: false, constraint: rules.at(-1) });
+    expect(result.ok || formatMessage(result.detail)).toBe(detail);
   });
 });

@@ -40,7 +40,7 @@ const recordOf = (hostId: HostId, name: string, apps: readonly string[] = [], en
   }) as unknown as HostRecord;
 
 describe('MeshView', () => {
-  it('makes a list once, until something changes', async () => {
+  it('caches its lists until something changes', async () => {
     const { view } = await world();
     for (const read of [() => view.memberIds(), () => view.aliveIds(), () => view.hosts(), () => view.containers()]) {
       expect(read()).toBe(read());
@@ -59,7 +59,7 @@ describe('MeshView', () => {
       expected: ['h1 alive', 'h2 alive', 'h3 alive'],
     },
     {
-      name: 'a death',
+      name: 'a dead host',
       change: async (w: World) => w.setStatus(two, 'dead'),
       expected: ['h1 alive', 'h2 dead'],
     },
@@ -74,7 +74,7 @@ describe('MeshView', () => {
         w.member.put(hostIntentRecords.key(one), { hostId: one, labels: { disk: 'ssd' }, cordoned: true }),
       expected: ['h1 alive cordoned disk=ssd', 'h2 alive'],
     },
-  ])('shows $name at once', async ({ change, expected }) => {
+  ])('shows $name immediately', async ({ change, expected }) => {
     const w = await world();
     w.view.hosts();
     await change(w);
@@ -85,7 +85,7 @@ describe('MeshView', () => {
     expect(shown).toEqual(expected);
   });
 
-  it('counts suspects among those to ask, and dead ones not', async () => {
+  it('counts suspect members as alive, but not dead ones', async () => {
     const { view, setStatus } = await world();
     setStatus(two, 'suspect');
     expect(view.aliveIds()).toEqual([one, two].sort());
@@ -94,7 +94,7 @@ describe('MeshView', () => {
     expect(view.conditions()).toMatchObject({ majority: false });
   });
 
-  it('shows containers with their hosts, and finds those of an app', async () => {
+  it('lists containers with their hosts, and finds those of an app', async () => {
     const { view, setStatus } = await world();
     view.setRecord(recordOf(one, 'h1', ['web']), 1);
     view.setRecord(recordOf(two, 'h2', ['web', 'db']), 1);
@@ -109,42 +109,42 @@ describe('MeshView', () => {
     expect(view.containersOf('other', 'web')).toEqual([]);
   });
 
-  it('takes a host for lost to its apps while its engine has been away for a minute, not for less', async () => {
+  it('treats a host as dead for scheduling once its engine has been unreachable for a minute', async () => {
     const { view, member, setStatus } = await world();
-    const standing = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
+    const statuses = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
     view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 1);
     await member.clock.advance(59_999);
-    expect(standing()).toEqual(['alive 0']);
+    expect(statuses()).toEqual(['alive 0']);
     view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 1);
     await member.clock.advance(5_001);
-    expect(standing()).toEqual(['dead 5000']);
+    expect(statuses()).toEqual(['dead 5000']);
     expect(view.aliveIds()).toContain(two);
     setStatus(two, 'left');
-    expect(standing()).toEqual(['left 0']);
+    expect(statuses()).toEqual(['left 0']);
     setStatus(two, 'alive');
     view.setRecord(recordOf(two, 'h2', ['web']), 1);
-    expect(standing()).toEqual(['alive 0']);
+    expect(statuses()).toEqual(['alive 0']);
   });
 
-  it('takes a host that is back for lost until it says what runs there', async () => {
+  it('treats a host that is alive again as dead until it reports its containers', async () => {
     const { view, member, setStatus } = await world();
-    const standing = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
+    const statuses = () => view.containersOf('team', 'web').map((c) => `${c.hostStatus} ${c.hostLostMs}`);
     view.setRecord(recordOf(two, 'h2', ['web']), 1);
     setStatus(two, 'dead');
     await member.clock.advance(3_000);
     setStatus(two, 'alive');
-    // Somebody else had it from before.
+    // Another member relays the record from before the failure.
     view.setRecord(recordOf(two, 'h2', ['web']), 1);
-    expect(standing()).toEqual(['dead 3000']);
-    // It doesn't know yet itself.
+    expect(statuses()).toEqual(['dead 3000']);
+    // The host cannot list its containers yet.
     view.setRecord(recordOf(two, 'h2', ['web'], 'unreachable'), 2);
-    expect(standing()).toEqual(['dead 3000']);
+    expect(statuses()).toEqual(['dead 3000']);
     expect(view.containers()).toMatchObject([{ hostStatus: 'alive' }]);
     view.setRecord(recordOf(two, 'h2', ['web']), 2);
-    expect(standing()).toEqual(['alive 0']);
+    expect(statuses()).toEqual(['alive 0']);
   });
 
-  it('forgets an evicted host with everything on it', async () => {
+  it('forgets an evicted host and its containers', async () => {
     const { view, member } = await world();
     view.setRecord(recordOf(two, 'h2', ['web']), 1);
     await member.put(evictionRecords.key(two), {});
@@ -155,7 +155,7 @@ describe('MeshView', () => {
     expect(view.isMember(two)).toBe(false);
   });
 
-  it('says how long it has not heard what runs on some host', async () => {
+  it("reports how long a member's host record has been missing", async () => {
     const { view, member, setStatus } = await world();
     view.setRecord(recordOf(one, 'h1'), 1);
     await member.clock.advance(7_000);

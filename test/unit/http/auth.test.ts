@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { openApi } from '../../framework/api-fixture.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 
@@ -38,10 +39,14 @@ describe('without a valid token', () => {
     const { app, platform } = await openApi();
     expect((await app.inject({ url: '/livez' })).json()).toEqual({ status: 'ok' });
     expect((await app.inject({ url: '/readyz' })).statusCode).toBe(200);
-    platform.ready = { ready: false, reason: 'catching up with the mesh' };
+    platform.ready = { ready: false, reason: msg('hosts.not-ready-syncing') };
     const response = await app.inject({ url: '/readyz' });
     expect(response.statusCode).toBe(503);
-    expect(response.json()).toMatchObject({ code: 'not-ready', retryable: true, detail: 'catching up with the mesh' });
+    expect(response.json()).toMatchObject({
+      code: 'not-ready',
+      retryable: true,
+      detail: 'This host is still syncing with the other members.',
+    });
   });
 
   it('a write is refused before its body is parsed', async () => {
