@@ -20,7 +20,7 @@ export interface PlanContext {
   readonly withGroup: boolean;
 }
 
-/** What routes use of the apps module. */
+/** The functions of the apps module that routes call. */
 export interface AppsApi {
   groups(): readonly Revisioned<Group>[];
   group(name: string): Revisioned<Group> | undefined;

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -22,7 +23,8 @@ export interface CapacityParts {
 const ALL_HOSTS = 'default';
 
 /**
- * How many more replicas of a size, or of an app's latest version, the mesh would take, as this member sees it.
+ * Estimates how many more replicas would fit, from this member's view of the mesh. The replica is given by its size, or as an
+ * app's latest version.
  *
  * @throws ShoalError not-found, invalid-request
  */
@@ -30,7 +32,7 @@ export function capacityOf(parts: CapacityParts, asked: CapacityRequest): Capaci
   const { catalog, view, hostId } = parts;
   const cluster = asked.cluster ?? ALL_HOSTS;
   const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
-  if (selector === undefined) throw notFound(`cluster "${cluster}"`, '/cluster');
+  if (selector === undefined) throw notFound(msg('apps.cluster-not-found', { cluster }), '/cluster');
   const requirement = needsOf(parts, asked, cluster, selector);
   const countOn = countByHost(view.containers());
   const factsOf = (id: HostId) => ({ appReplicas: 0, ports: new Set<string>(), countOf: countOn(id) });
@@ -68,17 +70,18 @@ function needsOf(
   if (group !== undefined && name !== undefined) {
     const app = catalog.get(appRecords.key(group, name))?.value;
     const version = catalog.list(versionRecords.prefix(group, name)).at(-1)?.value;
-    if (app === undefined || version === undefined) throw notFound(`app "${asked.app}" with a version`, '/app');
+    if (app === undefined || version === undefined)
+      throw notFound(msg('apps.capacity-app-not-found', { group, app: name }), '/app');
     return requirementOf(app, { cluster }, version, selector);
   }
   if (asked.memoryBytes === undefined) {
-    const fieldErrors = [{ pointer: '/memoryBytes', detail: 'missing: give memoryBytes or an app' }];
-    throw new ShoalError('invalid-request', 'Say how large a replica is: memoryBytes, or an app.', { fieldErrors });
+    const fieldErrors = [{ pointer: '/memoryBytes', detail: msg('apps.field-size-required') }];
+    throw new ShoalError('invalid-request', msg('apps.capacity-size-required'), { fieldErrors });
   }
   const { memoryBytes, cpuMilli = 0 } = asked;
   const nameless = { group: '', app: '', appUid: '', image: '', ports: [] };
   return { ...nameless, cluster, memoryBytes, cpuMilli, constraints: [...selector] };
 }
 
-const notFound = (what: string, pointer: string): ShoalError =>
-  new ShoalError('not-found', `There is no ${what}.`, { fieldErrors: [{ pointer, detail: 'not found' }] });
+const notFound = (message: Message, pointer: string): ShoalError =>
+  new ShoalError('not-found', message, { fieldErrors: [{ pointer, detail: msg('apps.field-not-found') }] });

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { HostsApi } from '../hosts/api.ts';
 
@@ -17,9 +18,8 @@ export function checkCanaries(hosts: Pick<HostsApi, 'containers'>, command: Comm
   for (let replica = 0; numbers.size < replicas; replica++) numbers.add(replica);
   const unknown = (canary?.replicas ?? []).filter((replica) => !numbers.has(replica));
   if (unknown.length === 0) return;
-  const known = [...numbers].sort((a, b) => a - b).join(', ');
-  const detail = `"${group}/${app}" has no replica ${unknown.join(', ')} in cluster "${cluster}". There are: ${known}.`;
-  throw new ShoalError('invalid-request', detail, {
-    fieldErrors: [{ pointer: '/canary/replicas', detail: 'no such replica' }],
+  const known = [...numbers].sort((a, b) => a - b);
+  throw new ShoalError('invalid-request', msg('apps.canary-not-found', { group, app, cluster, unknown, known }), {
+    fieldErrors: [{ pointer: '/canary/replicas', detail: msg('apps.field-no-replica') }],
   });
 }

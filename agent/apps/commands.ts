@@ -1,3 +1,4 @@
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../protocol/schemas/operation.ts';
 import { type CommandEvent, defineCommand } from '../catalog/core/command.ts';
@@ -6,7 +7,6 @@ import type { Accepted } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { onCluster, onHost } from '../hosts/commands.ts';
 import { clusterRecords, rebalanceRecord } from '../hosts/records.ts';
-import { plural } from '../lib/core/format.ts';
 import { deleteApp, putApp } from './core/apps.ts';
 import { deleteUnusedCluster } from './core/clusters.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
@@ -56,20 +56,20 @@ const groupCommands = [
     ...onGroup,
     action: 'group.put',
     decide: putGroup,
-    event: ({ group }) => ({ kind: 'group.set', message: `group ${group} was set`, group }),
+    event: ({ group }) => ({ kind: 'group.set', message: msg('apps.event-group-set', { group }), group }),
   }),
   defineCommand('group.delete', {
     ...onGroup,
     action: 'group.delete',
     decide: deleteGroup,
-    event: ({ group }) => ({ kind: 'group.deleted', message: `group ${group} was deleted`, group }),
+    event: ({ group }) => ({ kind: 'group.deleted', message: msg('apps.event-group-deleted', { group }), group }),
   }),
   // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
   defineCommand('cluster.delete', {
     ...onCluster,
     action: 'cluster.delete',
     decide: deleteUnusedCluster,
-    event: ({ cluster }) => ({ kind: 'cluster.deleted', message: `cluster ${cluster} was deleted` }),
+    event: ({ cluster }) => ({ kind: 'cluster.deleted', message: msg('apps.event-cluster-deleted', { cluster }) }),
   }),
 ];
 
@@ -78,13 +78,13 @@ const deploymentCommands = [
     ...onApp,
     action: 'app.put',
     decide: putApp,
-    event: (command) => appEvent(command, 'app.set', `${nameOf(command)} was set`),
+    event: (command) => appEvent(command, 'app.set', msg('apps.event-app-set', { app: nameOf(command) })),
   }),
   defineCommand('app.delete', {
     ...onApp,
     action: 'app.delete',
     decide: deleteApp,
-    event: (command) => appEvent(command, 'app.deleting', `${nameOf(command)} is to be deleted`),
+    event: (command) => appEvent(command, 'app.deleting', msg('apps.event-app-deleting', { app: nameOf(command) })),
   }),
   defineCommand('version.create', {
     ...onApp,
@@ -92,7 +92,11 @@ const deploymentCommands = [
     references: (command) => [...onApp.references(command), ...fileKeys(command)],
     decide: createVersion,
     event: (command) =>
-      appEvent(command, 'version.created', `a version of ${nameOf(command)} was made: ${command.spec.image}`),
+      appEvent(
+        command,
+        'version.created',
+        msg('apps.event-version-created', { app: nameOf(command), image: command.spec.image }),
+      ),
   }),
   defineCommand('app.deploy', {
     ...onDeployment,
@@ -104,37 +108,32 @@ const deploymentCommands = [
     ],
     decide: deploy,
     event: (command) =>
-      appEvent(command, 'app.deployed', `${nameOf(command)} is to run ${deployTarget(command)} in ${command.cluster}`),
+      appEvent(
+        command,
+        'app.deployed',
+        msg('apps.event-deploy', { ...namesOf(command), target: deployTarget(command) }),
+      ),
   }),
   defineCommand('app.scale', {
     ...onDeployment,
     action: 'app.scale',
     decide: scale,
     event: (command) =>
-      appEvent(
-        command,
-        'app.scaled',
-        `${nameOf(command)} is to have ${plural(command.replicas, 'replica')} in ${command.cluster}`,
-      ),
+      appEvent(command, 'app.scaled', msg('apps.event-scale', { ...namesOf(command), count: command.replicas })),
   }),
   defineCommand('app.undeploy', {
     ...onDeployment,
     action: 'app.undeploy',
     decide: undeploy,
-    event: (command) =>
-      appEvent(command, 'app.undeployed', `${nameOf(command)} is to run no more in ${command.cluster}`),
+    event: (command) => appEvent(command, 'app.undeployed', msg('apps.event-undeploy', namesOf(command))),
   }),
   defineCommand('app.rollback', {
     ...onDeployment,
     action: 'app.rollback',
     decide: rollback,
     event: (command) => {
-      const target = command.to === undefined ? 'what ran before' : `v${command.to}`;
-      return appEvent(
-        command,
-        'app.rolled-back',
-        `${nameOf(command)} is to go back to ${target} in ${command.cluster}`,
-      );
+      const target = command.to === undefined ? msg('apps.target-previous-version') : `v${command.to}`;
+      return appEvent(command, 'app.rolled-back', msg('apps.event-rollback', { ...namesOf(command), target }));
     },
   }),
   defineCommand('app.rollout', {
@@ -142,11 +141,7 @@ const deploymentCommands = [
     action: 'app.rollout',
     decide: actOnRollout,
     event: (command) =>
-      appEvent(
-        command,
-        `rollout.${command.action}`,
-        `${command.action} of the rollout of ${nameOf(command)} in ${command.cluster}`,
-      ),
+      appEvent(command, `rollout.${command.action}`, msg(rolloutEvents[command.action], namesOf(command))),
   }),
   defineCommand('operation.cancel', {
     ...onApp,
@@ -157,7 +152,7 @@ const deploymentCommands = [
       appEvent(
         command,
         'operation.cancel',
-        `operation ${command.operationId} of ${nameOf(command)} is to be cancelled`,
+        msg('apps.event-cancel-operation', { id: command.operationId, app: nameOf(command) }),
       ),
   }),
 ];
@@ -169,7 +164,7 @@ const moveCommands = [
     decide: drainHost,
     event: ({ hostId }, hostName) => ({
       kind: 'host.draining',
-      message: `${hostName(hostId)} is to be drained`,
+      message: msg('apps.event-drain', { host: hostName(hostId) }),
       host: hostId,
     }),
   }),
@@ -180,7 +175,7 @@ const moveCommands = [
     decide: cancelDrain,
     event: ({ hostId }, hostName) => ({
       kind: 'host.drain-cancelled',
-      message: `the drain of ${hostName(hostId)} is to be cancelled`,
+      message: msg('apps.event-cancel-drain', { host: hostName(hostId) }),
       host: hostId,
     }),
   }),
@@ -192,7 +187,7 @@ const moveCommands = [
     decide: startRebalance,
     event: ({ moves }) => ({
       kind: 'mesh.rebalance',
-      message: `${moves.length} containers are to be moved so that hosts are evenly used`,
+      message: msg('apps.event-rebalance', { count: moves.length }),
     }),
   }),
   defineCommand('rebalance.cancel', {
@@ -201,13 +196,25 @@ const moveCommands = [
     stewardKey: () => rebalanceRecord.key(),
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: cancelRebalance,
-    event: ({ operationId }) => ({ kind: 'operation.cancel', message: `rebalance ${operationId} is to be cancelled` }),
+    event: ({ operationId }) => ({
+      kind: 'operation.cancel',
+      message: msg('apps.event-cancel-rebalance', { id: operationId }),
+    }),
   }),
 ];
 
 export const appCommands = [...groupCommands, ...deploymentCommands, ...moveCommands];
 
 const nameOf = ({ group, app }: OnApp): string => `${group}/${app}`;
+
+const namesOf = (command: OnApp & { readonly cluster: string }) => ({ app: nameOf(command), cluster: command.cluster });
+
+const rolloutEvents = {
+  continue: 'apps.event-rollout-continue',
+  pause: 'apps.event-rollout-pause',
+  resume: 'apps.event-rollout-resume',
+  abort: 'apps.event-rollout-abort',
+} as const;
 
 const appEvent = ({ group, app }: OnApp, kind: string, message: CommandEvent['message']): CommandEvent => ({
   kind,
@@ -222,7 +229,7 @@ function fileKeys({ group, app, spec }: CommandOf<'version.create'> | CommandOf<
   return [...digests].map((sha256) => fileRecords.key(group, app, sha256));
 }
 
-function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): string {
-  const what = image ?? spec?.image ?? (version === undefined ? 'its version' : `v${version}`);
-  return replicas === undefined ? what : `${plural(replicas, 'replica')} of ${what}`;
+function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): Message | string {
+  const target = image ?? spec?.image ?? (version === undefined ? msg('apps.target-current-version') : `v${version}`);
+  return replicas === undefined ? target : msg('apps.target-replicas', { count: replicas, target });
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
@@ -21,7 +22,7 @@ import { hasVolume, isAllOrNothing, mayMakeRoom, planShare, STOPS_FOR_VOLUMES } 
 import type { PlaceAction, Plan } from './core/deploy/plan.ts';
 import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
-import { resolvePolicy } from './core/rollout/policy.ts';
+import { resolvePolicy, stopFirstReason } from './core/rollout/policy.ts';
 import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout/rollout.ts';
 import { appRecords, groupRecords, versionRecords } from './records.ts';
 
@@ -34,7 +35,7 @@ export interface DeploymentPlannerParts {
   readonly clock: Clock;
 }
 
-/** One cluster's share of an app as the command would leave it. */
+/** The state of the deployment as the command would leave it. */
 interface Share {
   readonly app: App;
   readonly deployment: Deployment;
@@ -46,7 +47,7 @@ interface Share {
 
 const ALL_HOSTS = 'default';
 
-/** Says what a deployment would do, and does nothing. */
+/** Computes the dry run of a deployment. It uses the same decisions and auctions as a real one, but writes and reserves nothing. */
 export class DeploymentPlanner {
   readonly #parts: DeploymentPlannerParts;
 
@@ -88,7 +89,7 @@ export class DeploymentPlanner {
     };
   }
 
-  /** The catalog as this member has it; with the group that people make first, if they say so. */
+  /** Returns this member's catalog. With `withGroup`, it includes the group as if it had been created. */
   #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): CatalogView {
     const view = catalogViewOf(this.#parts.catalog);
     if (!context.withGroup || view.get(groupRecords.key(group)) !== undefined) return view;
@@ -114,7 +115,7 @@ export class DeploymentPlanner {
     const { group, app: name, cluster } = command;
     const app = after.get(appRecords.key(group, name));
     const deployment = app?.deployments.find((one) => one.cluster === cluster);
-    if (app === undefined || deployment === undefined) throw new Error('an accepted deploy leaves a deployment');
+    if (app === undefined || deployment === undefined) throw new Error('an accepted deploy must write a deployment');
     const isRunning = operation !== undefined && isAppOperation(operation) && operation.state === 'running';
     return {
       ...{ app, deployment },
@@ -131,7 +132,7 @@ export class DeploymentPlanner {
     const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
     return planShare(share, {
       hasVolumes: (number) => hasVolume(versionOf(number)),
-      // How long a container has worked only its steward knows; what works now is taken for good.
+      // Only the steward knows how long a container has been ready, so every ready container counts as proven.
       isProven: isSettled,
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
       askedMsAgo: operation === undefined ? undefined : this.#parts.clock.nowMs() - Date.parse(operation.createdAt),
@@ -146,22 +147,19 @@ export class DeploymentPlanner {
     const version = after.get(versionRecords.key(app.group, app.name, action.version));
     const { cluster } = deployment;
     const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
-    if (version === undefined || selector === undefined) {
-      throw new ShoalError(
-        'not-found',
-        `Version ${action.version} or cluster ${cluster} has no record that can be read.`,
-      );
-    }
+    if (version === undefined)
+      throw new ShoalError('not-found', msg('apps.version-unreadable', { version: action.version }));
+    if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));
     const allOrNothing = isAllOrNothing(share, action);
     const outcome = await this.#parts.auctioneer.dryRun(
       { app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
       signal,
     );
-    if (outcome.kind === 'cancelled') throw new ShoalError('timeout', 'The plan was not ready in time; ask again.');
+    if (outcome.kind === 'cancelled') throw new ShoalError('timeout', msg('apps.dry-run-timed-out'));
     return plannedAuction(action.version, replicas, outcome);
   }
 
-  /** What is under way for it, and what the command would make of that. */
+  /** Returns the running operation that the command would join or supersede, if there is one. */
   #runningBefore(
     { group, app, cluster }: CommandOf<'app.deploy'>,
     before: CatalogView,
@@ -174,7 +172,10 @@ export class DeploymentPlanner {
   }
 }
 
-/** How it would roll out, and whether it could: where the old containers are in the way they stop first, if that is allowed. */
+/**
+ * Predicts the rollout and whether it can proceed. Old containers that block their replacements stop first, if the policy allows
+ * it.
+ */
 function rolloutOf(
   { deployment, version, containers }: Share,
   plan: Plan,
@@ -184,7 +185,7 @@ function rolloutOf(
   const unplaced = auctions.filter(({ wanted, placed }) => placed.length < wanted.length);
   const ownHosts = new Set(containers.map(({ hostId }) => hostId));
   const refusals = unplaced.flatMap((auction) => auction.refusals);
-  const always = deployment.rollout.stopFirst ?? (hasVolume(version) ? STOPS_FOR_VOLUMES : undefined);
+  const always = stopFirstReason(deployment.rollout) ?? (hasVolume(version) ? STOPS_FOR_VOLUMES : undefined);
   const inTheWay = whyStopFirst(refusals, ownHosts);
   const reason = always ?? inTheWay;
   const rollout = reason === undefined ? deployment.rollout : stopFirst(deployment, reason).rollout;

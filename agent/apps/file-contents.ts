@@ -3,6 +3,7 @@ import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { FileDigest } from '../../protocol/schemas/file.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -14,14 +15,14 @@ import { rank } from '../mesh/core/rendezvous.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { appRecords, fileRecords } from './records.ts';
 
-/** Members asked in one round. The app's steward made the record, its heirs and the one that took the request have it too. */
+/** The number of members asked per round, in steward order. The app's steward wrote the record and copied it to its successors. */
 const ASKED_MAX = 4;
-/** A record is on its way to everybody: those asked too early are asked again. */
+/** The record may still be replicating, so the members are asked several times. */
 const ROUNDS = 3;
 const PAUSE_MS = 1_000;
 const CALL_MS = 2_000;
 
-/** Names a content of an app. */
+/** Identifies a file content of an app. */
 const FileName = Type.Object({ group: Name, app: Name, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
 const fileName = Compile(FileName);
@@ -33,7 +34,7 @@ export interface FileContentsParts {
   readonly clock: Clock;
 }
 
-/** The contents of versions' files: this member's copy, or else another member's. */
+/** Reads the contents of configuration files from the local catalog, or fetches them from other members. */
 export class FileContents {
   readonly #parts: FileContentsParts;
 
@@ -42,12 +43,12 @@ export class FileContents {
     parts.transport.handle('files.get', async (_from, body) => {
       const name = decodeJson<FileName>(body, (value) => fileName.Check(value), 'file name');
       const content = this.held(name);
-      if (content === undefined) throw new ShoalError('not-found', 'This member does not have the content.');
+      if (content === undefined) throw new ShoalError('not-found', msg('apps.file-not-on-member'));
       return content;
     });
   }
 
-  /** As this member has it. One whose deletion won over another version of the app is found among the losers. */
+  /** Returns the local copy. If a deletion won a conflict with a write of this content, the copy comes from the conflict history. */
   held({ group, app, sha256 }: FileName): Uint8Array | undefined {
     const { catalog } = this.#parts;
     const key = fileRecords.key(group, app, sha256);
@@ -56,18 +57,16 @@ export class FileContents {
   }
 
   /**
-   * From wherever it is; what others send is checked.
+   * Returns the local copy, or fetches the content from another member and verifies its digest.
    *
-   * @param signal ends the search
-   * @throws ShoalError not-found when no member that answers in time has it
+   * @throws ShoalError not-found if no member returns it in time, or if `signal` is aborted
    */
   async fetch(name: FileName, signal: AbortSignal): Promise<Uint8Array> {
     const { clock } = this.#parts;
     for (let round = 1; ; round++) {
       const content = this.held(name) ?? (await this.#fromOthers(name, signal));
       if (content !== undefined) return content;
-      if (round === ROUNDS || signal.aborted)
-        throw new ShoalError('not-found', 'no member that answers has its content');
+      if (round === ROUNDS || signal.aborted) throw new ShoalError('not-found', msg('apps.file-unavailable'));
       await pause(clock, PAUSE_MS * (0.5 + clock.random()), signal);
     }
   }

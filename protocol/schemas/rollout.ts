@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { Problem, Timestamp } from './common.ts';
-import { codedDetail } from './message.ts';
+import { CodedMessage, codedDetail } from './message.ts';
 
 const closed = { additionalProperties: false } as const;
 const replicas = (minimum: number, description: string) =>
@@ -94,6 +94,8 @@ export const Rollout = Type.Object(
     ),
     /** The reason why old containers must stop before their replacements start. If absent, replacements start first. */
     stopFirst: Type.Optional(Type.String({ maxLength: 1_024 })),
+    /** The coded form of `stopFirst`. */
+    codedStopFirst: Type.Optional(CodedMessage),
     /** The problem that made the rollout revert to the previous version. The operation ends with this problem. */
     reverting: Type.Optional(Problem),
   },

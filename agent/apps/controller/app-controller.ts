@@ -23,18 +23,18 @@ export interface AppControllerParts {
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Ends with the agent. */
+  /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
-  /** Asks to be called again for this app after a delay. */
+  /** Schedules another step for this app after a delay. */
   readonly later: (delayMs: number) => void;
 }
 
-/** Records of all members are the same again within so long after a partition. */
+/** How long to wait before removing orphaned containers. The catalog converges within this time after a partition heals. */
 const STRANGERS_MS = 10_000;
 
 /**
- * Drives one app from what runs to what is wanted. Everything it must remember is in the catalog or in the hosts'
- * records, so the next steward goes on where this one fell; what it holds itself only saves it from doing things twice.
+ * Reconciles the containers of one app with its desired state. All durable state is in the catalog and the host records, so a new
+ * steward can continue at any point. The state in memory only avoids repeated work.
  */
 export class AppController {
   readonly #group: string;
@@ -43,9 +43,9 @@ export class AppController {
   readonly #removals: Removals;
   readonly #workTimes: WorkTimes;
   readonly #stuckNotes: StuckNotes;
-  /** Since when there are any, under which record of this app. */
+  /** When orphaned containers were first seen, and the app's uid at that time. */
   #strangers: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
-  /** By cluster. */
+  /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
 
   constructor(group: string, app: string, parts: AppControllerParts) {
@@ -76,7 +76,7 @@ export class AppController {
     await operations.endLosers(this.#group, this.#app);
     const app = catalog.get(key)?.value;
     if (app === undefined) {
-      // A tombstone is a proof that it was deleted; no record at all may only mean that this member knows little.
+      // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
       if (catalog.record(key)?.deleted === true) await this.#removeStrangers(containers, undefined);
       return [];
     }
@@ -103,8 +103,8 @@ export class AppController {
   }
 
   /**
-   * Containers of another app that had this name. After a partition they may be those of the app that wins, whose record comes a
-   * moment later than what its hosts run.
+   * Removes the containers of another app that had the same name. It waits first: after a partition they may belong to the app
+   * that wins the conflict, whose record can arrive later than the host records.
    */
   async #removeStrangers(strangers: readonly PlacedContainer[], ownUid: string | undefined): Promise<void> {
     const { clock, later } = this.#parts;
@@ -126,6 +126,6 @@ export class AppController {
   }
 }
 
-/** Whether one container is there in place of another. */
+/** Checks whether one container is the replacement of another. */
 const replaces = (one: PlacedContainer, other: PlacedContainer): boolean =>
   one.id !== other.id && one.replica === other.replica && one.cluster === other.cluster && !isGone(one);

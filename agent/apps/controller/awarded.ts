@@ -5,18 +5,18 @@ import type { Placement } from '../../placement/core/auction-types.ts';
 import { RESERVATION_MS } from '../../placement/core/ledger.ts';
 
 /**
- * An award whose host has not reported the container by then is taken for lost. Longer than a reservation lives: after that
- * an award that is still on its way can't be carried out any more.
+ * An award counts as lost if its host has not reported the container within this time. It is longer than a reservation, so a
+ * delayed award can no longer be applied by then.
  */
 const PENDING_MS = RESERVATION_MS + 2_000;
 
 interface Pending extends Placement {
   readonly appUid: string;
-  /** By the monotonic clock. */
+  /** The expiry time, on the monotonic clock. */
   readonly untilMs: number;
 }
 
-/** What was awarded shows in the hosts' records soon, and counts as there until then. */
+/** Tracks awarded replicas until their hosts report them, so that they are not placed twice. */
 export class Awarded {
   readonly #clock: Clock;
   readonly #pending = new Map<ContainerId, Pending>();
@@ -34,7 +34,7 @@ export class Awarded {
     for (const placement of given) this.#pending.set(placement.containerId, { ...placement, appUid, untilMs });
   }
 
-  /** Those that their hosts have reported, those that are lost, and those of an earlier app of this name. */
+  /** Drops the awards that were reported, were lost, or belong to an earlier app with the same name. */
   forget(appUid: string, containers: readonly PlacedContainer[], aliveIds: readonly HostId[]): void {
     const seen = new Set(containers.map((c) => c.id));
     const up = new Set(aliveIds);

@@ -1,3 +1,4 @@
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -13,7 +14,7 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import { updateHomes } from '../core/deploy/homes.ts';
 import { judgeFailures, type Plan } from '../core/deploy/plan.ts';
 import { toBeStopped } from '../core/deploy/stopped.ts';
-import { type ResolvedPolicy, resolvePolicy } from '../core/rollout/policy.ts';
+import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { isRolling } from '../core/rollout/rollout.ts';
 import { versionRecords } from '../records.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -25,14 +26,12 @@ import { isOnItsOwn, type Share } from './share.ts';
 import type { Stuck } from './stuck-notes.ts';
 import type { WorkTimes } from './work-times.ts';
 
-/** The cluster that is always there and has no record. */
+/** The built-in cluster of all hosts. It has no record. */
 const ALL_HOSTS = 'default';
-/** An operation that has not reached its goal after this long under one steward is failed and taken back. */
+/** An operation without a rollout fails and is undone if one steward has worked on it for this long. */
 const OPERATION_MS = 15 * 60_000;
-/** A container of a rollout that has exited once counts as working only after this: its version may be one that always exits. Milliseconds. */
+/** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
-const NO_ROOM_BESIDE = 'there is no room beside the old ones';
-const HELD_BY_VOLUME = 'its volumes are on this host, so it stays with them';
 
 export interface DeploymentDriverParts {
   readonly catalog: Catalog;
@@ -44,15 +43,18 @@ export interface DeploymentDriverParts {
   readonly workTimes: WorkTimes;
   readonly clock: Clock;
   readonly log: Log;
-  /** Asks to be called again for this app after a delay. */
+  /** Schedules another step for this app after a delay. */
   readonly later: (delayMs: number) => void;
 }
 
-/** Drives one app in one cluster from what runs to what is wanted. */
+/** Reconciles one deployment: the containers of one app in one cluster. */
 export class DeploymentDriver {
   readonly #parts: DeploymentDriverParts;
   readonly #placer: ReplicaPlacer;
-  /** The operation and since when: a clock that was wrong, or a host that slept, must not end one that the others brought about. */
+  /**
+   * The current operation, and when this steward first saw it. The timeout counts from then, not from `createdAt`, so that a
+   * wrong clock or a suspended host cannot fail an operation that other members have completed.
+   */
   #watched = { id: '', sinceMs: 0 };
   readonly #rollout: RolloutDriver;
 
@@ -66,7 +68,7 @@ export class DeploymentDriver {
     this.#placer = new ReplicaPlacer({ ...parts, versionOf, rollout: this.#rollout });
   }
 
-  /** One step; answers the containers that have to leave their hosts and can't. */
+  /** Runs one step. Returns the containers that must leave their hosts but cannot. */
   async step(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     this.#placer.begin(app, containers);
     await this.#drive(this.#shareOf(app, deployment, containers));
@@ -86,11 +88,15 @@ export class DeploymentDriver {
     };
   }
 
-  /** Of containers that are exchanged without a rollout: what they take the place of was never reached, or came back late. */
+  /** Returns the policy for replacements outside a rollout, for example of a superseded deploy or on a host that came back. */
   #policyOf(app: App, deployment: Deployment): ResolvedPolicy {
     const policy = resolvePolicy(app.rollout ?? {}, deployment.replicas);
     if (!this.#placer.makesRoom(deployment)) return policy;
-    return { ...policy, stopFirst: NO_ROOM_BESIDE, maxUnavailable: policy.maxUnavailable ?? 1 };
+    return {
+      ...policy,
+      ...stopFirstFields(msg('apps.stop-first-no-capacity')),
+      maxUnavailable: policy.maxUnavailable ?? 1,
+    };
   }
 
   #version(app: App, number: number): Version | undefined {
@@ -100,7 +106,8 @@ export class DeploymentDriver {
   async #drive(share: Share): Promise<void> {
     const { operations, later, removals, workTimes } = this.#parts;
     const { app, deployment, operation, release, policy, containers } = share;
-    // The others may be through with it by now: what is half done here must not win against that when they meet again.
+    // The other members may have finished the rollout. A write from this isolated member must not override that after the
+    // partition heals.
     if (release !== undefined && this.#parts.view.conditions().isolated) return;
     if (operation !== undefined && (await this.#isOver(share, operation))) return;
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
@@ -113,7 +120,7 @@ export class DeploymentDriver {
     const plan = this.#planOf(share);
     await removals.carryOut(plan.actions.filter((action) => action.type === 'remove'));
     for (const container of plan.heldByVolumes)
-      this.#placer.stuck.push({ container, rule: 'volume', detail: HELD_BY_VOLUME });
+      this.#placer.stuck.push({ container, rule: 'volume', reason: msg('apps.stuck-volumes') });
     if (await this.#placer.placeAll(share, plan)) return;
     later(workTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
     if (release !== undefined) await this.#rollout.step(release, plan);
@@ -129,7 +136,7 @@ export class DeploymentDriver {
     return planShare(share, {
       hasVolumes: (number) => hasVolume(this.#version(app, number)),
       isProven: (c) => {
-        // Of what ran before, restarts may be long ago, or people's own.
+        // Only containers of this rollout count. Restarts of older containers may be long past, or requested by a user.
         const isSuspect = c.restarts > 0 && c.operationId === share.release?.operation.id;
         return workTimes.hasWorked(c.id, isSuspect ? suspectMs(policy) : policy.minHealthyMs);
       },
@@ -141,7 +148,7 @@ export class DeploymentDriver {
     });
   }
 
-  /** Where the volumes of replicas are is written down once they run; a rollout of such replicas says that it stops first. */
+  /** Records new volume locations, or switches a rollout with volumes to stop-first. Returns true if it changed the deployment. */
   async #haveVolumesMoved({ app, deployment, version, containers, release }: Share): Promise<boolean> {
     const withVolumes = containers.filter((c) => hasVolume(this.#version(app, c.version)));
     if (!hasVolume(version) && withVolumes.length === 0) return false;
@@ -149,7 +156,10 @@ export class DeploymentDriver {
     const members = new Set(view.memberIds());
     const changed = updateHomes(deployment, withVolumes, (hostId) => members.has(hostId));
     if (changed !== undefined) {
-      await operations.changeDeployment(app, deployment, (current) => ({ ...current, homes: { ...changed.homes } }));
+      await operations.changeDeployment(app, deployment, (current) => ({
+        ...current,
+        homes: { ...changed.locations },
+      }));
       if (changed.lost.length > 0) operations.reportLostVolumes(app, changed.lost);
       return true;
     }
@@ -159,7 +169,7 @@ export class DeploymentDriver {
   async #isOver({ app, release }: Share, operation: AppOperationRecord): Promise<boolean> {
     const { operations, clock } = this.#parts;
     if (operation.cancelRequested === true) {
-      const problem = problemOf('cancelled', 'Cancelled on request.', operation.id);
+      const problem = problemOf('cancelled', msg('apps.cancelled'), operation.id);
       if (release === undefined) await operations.fail(app, operation, problem);
       else if (release.deployment.rollout.reverting !== undefined) return false;
       else await this.#rollout.abort(release, problem);
@@ -167,29 +177,29 @@ export class DeploymentDriver {
     }
     if (this.#watched.id !== operation.id) this.#watched = { id: operation.id, sinceMs: clock.monotonicMs() };
     if (release === undefined && this.#leftMs() < 0) {
-      const detail = `Not done after ${OPERATION_MS / 60_000} minutes; what was before is restored.`;
-      await operations.fail(app, operation, problemOf('timeout', detail, operation.id));
+      const message = msg('apps.operation-timed-out', { minutes: OPERATION_MS / 60_000 });
+      await operations.fail(app, operation, problemOf('timeout', message, operation.id));
       return true;
     }
     return false;
   }
 
-  /** Of the time that the operation has. Milliseconds. */
+  /** Returns the time left until the operation times out. */
   #leftMs(): number {
     return this.#watched.sinceMs + OPERATION_MS - this.#parts.clock.monotonicMs();
   }
 
-  /** Records failures, clears them from their hosts and slows down. True when the operation was given up. */
+  /** Records failed containers, removes them and backs off. Returns true if the failures are fatal for the operation. */
   async #noteFailures(share: Share, failed: readonly PlacedContainer[]): Promise<boolean> {
     const { operations, removals } = this.#parts;
     const { app, deployment, operation, release } = share;
     const own = failed.filter((c) => c.version === deployment.version);
     const all = operation === undefined || own.length === 0 ? [] : await operations.addFailures(operation, own);
-    // A rollout that goes back is not to suffer for what the version did that it leaves.
+    // A revert must not fail because of the failures of the version that it is leaving.
     const ofVersion = all.filter((failure) => (failure.version ?? operation?.version) === deployment.version);
     const fatal = operation !== undefined && judgeFailures(ofVersion) === 'give-up' ? ofVersion.at(-1) : undefined;
     if (operation !== undefined && fatal !== undefined) {
-      const problem = problemOf(fatal.code, fatal.detail, operation.id);
+      const problem = problemOf(fatal.code, fromDetail(fatal), operation.id);
       if (release === undefined) await operations.fail(app, operation, problem);
       else if (release.deployment.rollout.paused === undefined) await this.#rollout.giveUp(release, problem);
     }
@@ -200,7 +210,7 @@ export class DeploymentDriver {
     return fatal !== undefined;
   }
 
-  /** A new version that works for a while and then exits, again and again, is given up before all run it. */
+  /** Fails the rollout if a new container is in a crash loop, before the version reaches all replicas. Returns true if it did. */
   async #isCrashing(release: Release, containers: readonly PlacedContainer[]): Promise<boolean> {
     const { deployment, operation } = release;
     if (deployment.rollout.paused !== undefined) return false;
@@ -208,8 +218,12 @@ export class DeploymentDriver {
       (c) => c.version === deployment.version && c.operationId === operation.id && isInCrashLoop(c),
     );
     if (crashing === undefined) return false;
-    const detail = `${crashing.name} ${crashing.reason?.detail ?? 'exits'}, after ${crashing.restarts} restarts.`;
-    await this.#rollout.giveUp(release, problemOf('container-exited', detail, operation.id));
+    const { name, reason, restarts } = crashing;
+    const message =
+      reason === undefined
+        ? msg('apps.crash-loop', { name, restarts })
+        : msg('apps.crash-loop-reason', { name, restarts, reason: fromDetail(reason) });
+    await this.#rollout.giveUp(release, problemOf('container-exited', message, operation.id));
     return true;
   }
 
@@ -217,20 +231,20 @@ export class DeploymentDriver {
     const { view, hosts, log } = this.#parts;
     const stop = ({ hostId, id }: PlacedContainer) =>
       hosts.power(hostId, id, 'stop').catch((error: unknown) => {
-        log.debug(
-          { container: id, error },
-          'a container in the place of a stopped one could not be stopped; it is tried again',
-        );
+        log.debug({ container: id, error }, 'failed to stop the replacement of a stopped container; will retry');
       });
     await Promise.all(toBeStopped(containers, view.conditions()).map(stop));
   }
 }
 
-/** Half of the deadlines at most, which it must not miss by this alone. */
+/**
+ * Returns how long a restarted container must stay ready. The extra wait is capped at half of each deadline, so it cannot cause a
+ * timeout.
+ */
 const suspectMs = ({ minHealthyMs, healthyDeadlineMs, progressDeadlineMs }: ResolvedPolicy): number =>
   Math.max(minHealthyMs, Math.min(RESTARTED_MS, healthyDeadlineMs / 2, progressDeadlineMs / 2));
 
-/** Restarts of one container that speak against its version while it is rolled out. */
+/** The number of restarts after which a container of a rollout counts as crash-looping. */
 const CRASHES_MAX = 2;
 
 const isInCrashLoop = (c: PlacedContainer): boolean => c.phase === 'backoff' && c.restarts >= CRASHES_MAX;

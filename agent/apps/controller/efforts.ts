@@ -2,17 +2,17 @@ import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { RESERVATION_MS } from '../../placement/core/ledger.ts';
 
-/** Bounds of the pause after an attempt in vain to keep an app as it is wanted; it doubles each time. Milliseconds. */
+/** The limits of the backoff after a failed attempt. It doubles each time. */
 const PAUSE_MIN_MS = 1_000;
 const PAUSE_MAX_MS = 60_000;
 /**
- * Others that hold what an operation needs have it, or let go of it, after this long at the latest. Milliseconds. Until then it asks
- * again, with pauses up to a second.
+ * How long an operation retries while other auctions hold the capacity that it needs. By then their reservations have been
+ * awarded or have expired.
  */
 const CONTENDED_MS = RESERVATION_MS + 5_000;
 const CONTENDED_PAUSE_MAX_MS = 1_000;
 
-/** An operation that others were in the way of. Times by the monotonic clock. */
+/** An operation that is competing with other auctions. Times are on the monotonic clock. */
 interface Contention {
   readonly operationId: string;
   readonly sinceMs: number;
@@ -22,14 +22,14 @@ interface Contention {
 
 interface Effort {
   attempts: number;
-  /** By the monotonic clock. */
+  /** The earliest time of the next attempt, on the monotonic clock. */
   notBeforeMs: number;
-  /** What people were told last. */
+  /** The last failure that was reported in an event. */
   told: string;
   contention: Contention | undefined;
 }
 
-/** How hard one deployment was tried so far: for patience, and so that nobody is told the same again and again. */
+/** Tracks the failed placement attempts of one deployment, to back off and to avoid duplicate events. */
 export class Efforts {
   readonly #clock: Clock;
   #effort: Effort = none();
@@ -38,12 +38,12 @@ export class Efforts {
     this.#clock = clock;
   }
 
-  /** How long to wait before the next attempt. Milliseconds. */
+  /** Returns the time to wait before the next attempt. */
   waitMs(): number {
     return Math.max(0, this.#effort.notBeforeMs - this.#clock.monotonicMs());
   }
 
-  /** An attempt was in vain. Returns how long to wait now. Milliseconds. */
+  /** Records a failed attempt. Returns the time to wait, in milliseconds. */
   failed(): number {
     const baseMs = Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** this.#effort.attempts);
     const pauseMs = Math.round(baseMs * (0.75 + this.#clock.random() / 2));
@@ -52,20 +52,23 @@ export class Efforts {
     return pauseMs;
   }
 
-  /** Somebody new may take what nobody took: the next attempt is due. */
+  /** Allows the next attempt at once. Called when a host comes up, because it may accept the replicas. */
   hurry(): void {
     this.#effort.attempts = 0;
     this.#effort.notBeforeMs = 0;
   }
 
-  /** Whether people have not just been told exactly this. */
+  /** Returns true if this failure differs from the last one reported, and remembers it. */
   isNews(text: string): boolean {
     const isNews = this.#effort.told !== text;
     this.#effort.told = text;
     return isNews;
   }
 
-  /** An auction ended because others held what was needed. False when it was tried for long enough. */
+  /**
+   * Records an auction that failed because other auctions held the capacity. Returns false once the operation should stop
+   * retrying.
+   */
   mayContend({ operationId }: Pick<Deployment, 'operationId'>): boolean {
     const nowMs = this.#clock.monotonicMs();
     const known = this.#effort.contention;
@@ -75,7 +78,7 @@ export class Efforts {
     return nowMs - sinceMs < CONTENDED_MS;
   }
 
-  /** How long an operation that others are in the way of waits before it asks again. Milliseconds. */
+  /** Returns the time that a competing operation waits before its next auction. */
   contentionMs({ operationId }: Pick<Deployment, 'operationId'>): number {
     const { contention } = this.#effort;
     return contention?.operationId === operationId
@@ -83,7 +86,7 @@ export class Efforts {
       : 0;
   }
 
-  /** What is wanted is there: everything is forgotten. */
+  /** Clears all state once the desired state is reached. */
   reached(): void {
     this.#effort = none();
   }

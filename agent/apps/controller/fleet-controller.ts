@@ -4,21 +4,21 @@ import type { Log } from '../../lib/log.ts';
 import { appRecords } from '../records.ts';
 import { AppController, type AppControllerParts } from './app-controller.ts';
 
-/** Nothing wakes an app that waits for, say, a host's clock: all are looked at this often. */
+/** All apps are reconciled this often, because no event signals that a timeout has passed. */
 const SWEEP_MS = 5_000;
 const RETRY_MS = 1_000;
-/** A wish to be called again at once: in a later turn all the same. */
+/** The shortest delay of a scheduled step, so that it always runs in a later turn of the event loop. */
 const SOON_MS = 10;
 const MAX_AT_ONCE = 16;
 
 export interface FleetControllerParts extends Omit<AppControllerParts, 'later' | 'signal'> {
   readonly view: AppControllerParts['view'] & Pick<MeshView, 'memberIds' | 'appsOn' | 'stewardOf'>;
-  /** Whether this member knows enough to act. */
+  /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
   readonly selfId: HostId;
 }
 
-/** Runs a controller for every app that this member is the steward of, one step at a time per app. */
+/** Runs a controller for every app that this member is the steward of. Each app runs one step at a time. */
 export class FleetController {
   readonly #parts: FleetControllerParts;
   readonly #log: Log;
@@ -42,7 +42,7 @@ export class FleetController {
     this.wakeAll();
   }
 
-  /** Resolves when no step is under way any more. */
+  /** Resolves when all running steps have finished. */
   async stop(): Promise<void> {
     this.#stopped.abort();
     this.#stopSweep?.();
@@ -53,14 +53,14 @@ export class FleetController {
     await Promise.all(this.#busy.values());
   }
 
-  /** Something changed for these apps (`group/app`): a record, a container, a host. */
+  /** Schedules a step for these apps (`group/app`), because a record, container or host changed. */
   wake(...apps: readonly string[]): void {
     if (this.#stopped.signal.aborted) return;
     for (const app of apps) this.#dirty.add(app);
     this.#pump();
   }
 
-  /** Something changed that may concern any app. Changes that come together, as when a switch takes many hosts, are looked at once. */
+  /** Schedules a step for all apps. Calls in quick succession, such as when a switch failure takes down many hosts, are coalesced. */
   wakeAll(): void {
     if (this.#stopped.signal.aborted || this.#cancelWake !== undefined) return;
     this.#cancelWake = this.#parts.clock.after(SOON_MS, () => {
@@ -86,7 +86,7 @@ export class FleetController {
         this.#forget(app);
         continue;
       }
-      // What is dirty stays so until this member knows enough.
+      // Apps stay dirty until this member is ready and a step can start.
       if (this.#busy.size >= MAX_AT_ONCE || !isReady()) return;
       this.#dirty.delete(app);
       this.#busy.set(app, this.#run(app));
@@ -95,14 +95,14 @@ export class FleetController {
 
   /** Never rejects. */
   async #run(app: string): Promise<void> {
-    // Its entry among the busy ones comes first, however quick the step is.
+    // Yield first, so that the caller adds the app to `#busy` before the step can finish.
     await Promise.resolve();
     try {
       await this.#controllerOf(app).step();
       this.#failing.delete(app);
     } catch (error) {
-      if (this.#failing.has(app)) this.#log.debug({ app, error }, 'a controller step failed again');
-      else this.#log.warn({ app, error }, 'a controller step failed; it is tried again');
+      if (this.#failing.has(app)) this.#log.debug({ app, error }, 'app reconciliation failed again');
+      else this.#log.warn({ app, error }, 'app reconciliation failed; will retry');
       this.#failing.add(app);
       this.#wakeLater(app, RETRY_MS);
     } finally {
@@ -126,13 +126,13 @@ export class FleetController {
     return made;
   }
 
-  /** Another member's, or nobody's any more: what was remembered of it is out of date from now on. */
+  /** Drops the in-memory state of an app that is gone or has a new steward, because that state would become stale. */
   #forget(app: string): void {
     this.#controllers.delete(app);
     this.#failing.delete(app);
   }
 
-  /** One timer per app, for the earliest wish; the sweep covers what is further away than itself. */
+  /** Keeps one timer per app, for the earliest request. Delays longer than `SWEEP_MS` are left to the sweep. */
   #wakeLater(app: string, delayMs: number): void {
     if (this.#stopped.signal.aborted || delayMs > SWEEP_MS) return;
     const { clock } = this.#parts;

@@ -1,5 +1,6 @@
 import type { OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
@@ -16,14 +17,15 @@ import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { withoutDeployment } from '../core/deploy/homes.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { keysOnlyOf } from '../core/files.ts';
+import { appOperationName, operationEnded } from '../core/messages.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
 import { appRecords, fileRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
 const MAX_FAILURES = 32;
-/** Decisions and failures of one operation, each: a record may have 256 KiB in all. */
+/** The size limit for an operation's decisions, and for its failures. The whole record is limited to 256 KiB. */
 const MAX_LIST_BYTES = 96 * 1024;
-/** A decision of a large mesh shows at most so many offers, those that won first. */
+/** The most offers stored per decision. Winning offers are kept first. */
 const MAX_OFFERS = 64;
 
 export interface OperationWriterParts {
@@ -35,7 +37,10 @@ export interface OperationWriterParts {
 
 type Failure = AppOperationRecord['failures'][number];
 
-/** Moves operations and their apps on in the catalog: every method is one step in the app's order of changes. */
+/**
+ * Writes the progress of operations and their apps to the catalog. Each method makes one change, serialized with the app's other
+ * changes.
+ */
 export class OperationWriter {
   readonly #parts: OperationWriterParts;
 
@@ -61,10 +66,10 @@ export class OperationWriter {
   }
 
   /**
-   * Takes away a rollout whose operation is over: that ended on one side of a partition, while the app was changed on the other, and
-   * nobody would ever move it on. What the operation came to counts.
+   * Removes a rollout whose operation has already ended, and applies the outcome of that operation. This happens when the
+   * operation ends on one side of a partition while the app is changed on the other. The rollout would otherwise never finish.
    *
-   * @returns whether it was one
+   * @returns true if the rollout was removed
    */
   async endOrphan(app: App, rolling: Rolling): Promise<boolean> {
     const key = operationRecords.key(rolling.operationId as OperationId);
@@ -77,7 +82,7 @@ export class OperationWriter {
     });
   }
 
-  /** Ends an operation whose rollout has gone back: it failed, or was cancelled, because of this. */
+  /** Ends an operation as failed or cancelled with `problem`, after its rollout has reverted. */
   async endRevert(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
     const state = problem.code === 'cancelled' ? 'cancelled' : 'failed';
     const writes = (current: App): Write[] => {
@@ -86,16 +91,21 @@ export class OperationWriter {
       );
       return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
     };
-    const back = app.deployments.find((d) => d.operationId === operation.id)?.version;
-    const why = problem.detail.trimEnd();
-    const detail = `${why}${why.endsWith('.') ? '' : '.'} Rolled back to version ${back}.`;
-    await this.#finish(app, operation, state, writes, { ...problem, detail });
+    const version = app.deployments.find((d) => d.operationId === operation.id)?.version;
+    const lines = [fromDetail(problem), ...(version === undefined ? [] : [msg('apps.rolled-back', { version })])];
+    await this.#finish(
+      app,
+      operation,
+      state,
+      writes,
+      problemOf(problem.code, msg('common.lines', { lines }), problem.instance),
+    );
   }
 
   /**
-   * Changes a deployment if it is still the one that was looked at.
+   * Changes a deployment, unless its app or its operation has been replaced since `seen` was read.
    *
-   * @returns whether it was
+   * @returns true if the change was written
    */
   async changeDeployment(
     app: App,
@@ -118,7 +128,7 @@ export class OperationWriter {
     return isDone;
   }
 
-  /** Moves a rollout on, unless it was changed meanwhile. */
+  /** Updates a rollout, unless it has changed since `seen` was read. */
   changeRollout(app: App, seen: Deployment, next: Deployment): Promise<boolean> {
     const before = canonicalJson(seen.rollout ?? {});
     return this.changeDeployment(app, seen, (current) =>
@@ -133,29 +143,23 @@ export class OperationWriter {
     );
   }
 
-  reportRollout({ id, kind, group, app }: AppOperationRecord, event: string, what: string): void {
-    this.#parts.events.record({
-      kind: event,
-      message: `${kind} of ${group}/${app} ${what}`,
-      group,
-      app,
-      operation: id,
-    });
+  /** Records an event about the rollout of an operation. */
+  reportRollout({ id, group, app }: AppOperationRecord, kind: string, message: Message): void {
+    this.#parts.events.record({ kind, message, group, app, operation: id });
   }
 
   reportLostVolumes({ group, name }: App, replicas: readonly number[]): void {
-    const which = replicas.length === 1 ? `replica ${replicas[0]}` : `replicas ${replicas.join(', ')}`;
-    const message = `The volumes of ${which} of ${group}/${name} went with a host that left the mesh; new ones are made`;
+    const message = msg('apps.event-volumes-lost', { replicas, app: `${group}/${name}` });
     this.#parts.events.record({ kind: 'app.volumes-lost', message, group, app: name });
   }
 
-  /** Ends the operation and puts the deployment back to what it was before; what it made on its way is deleted. */
+  /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */
   async fail(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
     const state = problem.code === 'cancelled' ? 'cancelled' : 'failed';
     await this.#finish(app, operation, state, (current) => this.#takeBack(current, operation), problem);
   }
 
-  /** Deletes the app with its versions once none of its containers is left on a host that can be reached. */
+  /** Deletes the app with its versions and files. Call it once no container is left on a reachable host. */
   async finishDeletion(app: App): Promise<void> {
     const { catalog, steward, events } = this.#parts;
     let isDone = false;
@@ -171,13 +175,13 @@ export class OperationWriter {
       ];
     });
     if (!isDone) return;
-    const message = `${app.group}/${app.name} was deleted`;
+    const message = msg('apps.event-app-deleted', { app: `${app.group}/${app.name}` });
     events.record({ kind: 'app.deleted', message, group: app.group, app: app.name });
   }
 
   /**
-   * Ends running operations of which only the loser of a conflict speaks: another change of the app was made on the other
-   * side of a partition, and nobody would ever bring them about.
+   * Fails the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
+   * a partition, so these operations would never finish.
    */
   async endLosers(group: string, name: string): Promise<void> {
     const { catalog, steward } = this.#parts;
@@ -190,13 +194,12 @@ export class OperationWriter {
       return [...new Set(lost)].flatMap((id) => {
         const operation = wanted.has(id) ? undefined : this.running(id);
         if (operation === undefined) return [];
-        const detail = 'Another change of the app, made while hosts could not see each other, took its place.';
-        return [this.#ended(operation, 'failed', problemOf('superseded', detail, id))];
+        return [this.#ended(operation, 'failed', problemOf('superseded', msg('apps.superseded-in-partition'), id))];
       });
     });
   }
 
-  /** One that says nothing new is left out: each write would wake the app's steward to try again at once. */
+  /** Appends auction decisions. Repeated ones are skipped, because every write wakes the controller, which would retry at once. */
   async addDecisions(operation: AppOperationRecord, decisions: readonly Decision[]): Promise<void> {
     if (decisions.length === 0) return;
     await this.#update(operation, (current) => {
@@ -207,7 +210,7 @@ export class OperationWriter {
     });
   }
 
-  /** Returns all failures of the operation, these included. */
+  /** Records failed containers. Returns all failures of the operation, including these. */
   async addFailures(operation: AppOperationRecord, failed: readonly PlacedContainer[]): Promise<readonly Failure[]> {
     let all: readonly Failure[] = operation.failures;
     await this.#update(operation, (current) => {
@@ -219,8 +222,8 @@ export class OperationWriter {
     return all;
   }
 
-  /** Tells people why an app has fewer replicas than it should have. */
-  reportUnplaced(app: App, message: string): void {
+  /** Records an event that explains why an app has fewer replicas than desired. */
+  reportUnplaced(app: App, message: Message): void {
     this.#parts.events.record({ kind: 'app.unplaced', message, group: app.group, app: app.name });
   }
 
@@ -249,15 +252,14 @@ export class OperationWriter {
       if (running === undefined) return [];
       isDone = true;
       const current = catalog.get(appKey(app))?.value;
-      // An app that was made anew meanwhile has nothing to do with it.
+      // If the app was recreated in the meantime, the operation must not change it.
       const writes = current?.uid === app.uid ? alsoWrite(current) : [];
       return [this.#ended(running, state, problem), ...writes];
     });
     if (!isDone) return;
-    const what = `${operation.kind} of ${app.group}/${app.name}`;
     events.record({
       kind: `operation.${state}`,
-      message: problem === undefined ? `${what} ${state}` : `${what} ${state}: ${problem.detail}`.slice(0, 2_048),
+      message: operationEnded(appOperationName(operation), state, problem && fromDetail(problem)),
       operation: operation.id,
       group: app.group,
       app: app.name,
@@ -280,7 +282,7 @@ export class OperationWriter {
     return [...writes, ...made.map((key) => ({ key, value: undefined }))];
   }
 
-  /** Its versions and the contents of their files. */
+  /** Returns the keys of the app's versions and file contents. */
   #keysBelow({ group, name }: App): string[] {
     const { catalog } = this.#parts;
     const prefixes: KeyPrefix<unknown>[] = [versionRecords.prefix(group, name), fileRecords.prefix(group, name)];
@@ -299,7 +301,7 @@ export class OperationWriter {
 
 const withoutRollout = ({ rollout: _over, ...deployment }: Deployment): Deployment => deployment;
 
-/** The deployment with its version among those that a rollback may go to. */
+/** Ends the rollout and adds the deployed version to `reached`, the list of rollback targets. */
 function reachedNow(deployment: Deployment): Deployment {
   const { reached = [], version } = deployment;
   const all = [...reached.filter((number) => number !== version), version];
@@ -308,13 +310,13 @@ function reachedNow(deployment: Deployment): Deployment {
 
 const appKey = (app: App) => appRecords.key(app.group, app.name);
 
-/** Operations that an app speaks of. */
+/** Returns the ids of the operations that an app refers to. */
 const operationsOf = ({ deployments, deletedBy }: App): string[] => [
   ...deployments.map(({ operationId }) => operationId),
   ...(deletedBy === undefined ? [] : [deletedBy]),
 ];
 
-/** The last `count` of them, fewer when they are large; at least one. */
+/** Returns the last `count` items, or fewer if they exceed `MAX_LIST_BYTES`. The last item is always kept. */
 function newest<T>(items: readonly T[], count: number): T[] {
   const kept: T[] = [];
   let bytes = 0;
@@ -339,5 +341,5 @@ const failureOf = (container: PlacedContainer): Failure => ({
   hostId: container.hostId,
   version: container.version,
   code: container.reason?.code ?? 'internal',
-  detail: container.reason?.detail ?? 'failed without a reason',
+  ...(container.reason === undefined ? toDetail(msg('apps.failed-without-reason')) : copyDetail(container.reason)),
 });

@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
@@ -8,10 +9,10 @@ import { type PlaceAction, type Plan, type PlanInput, planDeployment } from '../
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isReleaseHeld, isRoomTaken } from '../core/rollout/rollout.ts';
 
-/** Why a version with volumes is exchanged as it is. */
-export const STOPS_FOR_VOLUMES = 'volumes are used by one container at a time';
+/** The reason why a version with volumes stops its old containers first. */
+export const STOPS_FOR_VOLUMES = msg('apps.stop-first-volumes');
 
-/** One cluster's share of an app, as a plan looks at it. */
+/** The state of one deployment that planning needs. */
 interface PlannedShare {
   readonly app: App;
   readonly deployment: Deployment;
@@ -21,11 +22,11 @@ interface PlannedShare {
   readonly policy: ResolvedPolicy;
 }
 
-/** What the planning member knows besides the records. */
+/** The planning inputs that do not come from the deployment itself. */
 type Sight = Pick<PlanInput, 'hasVolumes' | 'isProven' | 'origin' | 'askedMsAgo' | 'pending' | 'around'> &
   Partial<Pick<Pace, 'areMovesStuck'>>;
 
-/** What is next for a deployment: the same for the steward that does it and for whoever asks what it would do. */
+/** Plans the next step of a deployment. The controller and the dry run both use it, so their results match. */
 export function planShare(share: PlannedShare, { areMovesStuck = false, ...sight }: Sight): Plan {
   const { app, deployment, version, policy, containers } = share;
   const { rollout, replicas } = deployment;
@@ -48,7 +49,7 @@ export function planShare(share: PlannedShare, { areMovesStuck = false, ...sight
   return isReleaseHeld(rollout, replicas, plan.proven) ? plan : planDeployment(released);
 }
 
-/** A plan asks again and again for each container, and there are few versions. */
+/** Caches the lookup: a plan calls it many times per container, and there are few versions. */
 function askedOnce(ask: (version: number) => boolean): (version: number) => boolean {
   const answers = new Map<number, boolean>();
   return (version) => {
@@ -59,8 +60,8 @@ function askedOnce(ask: (version: number) => boolean): (version: number) => bool
 }
 
 /**
- * Whether replacements that found no host may have their old containers stop first although no rollout looks after that: it has to
- * help, and if none may be missing, none may work.
+ * Checks whether old containers may stop first outside a rollout, after their replacements found no host. Stopping them must free
+ * what the replacements need. With `maxUnavailable` 0, none of them may be ready.
  */
 export function mayMakeRoom({ app, deployment, containers }: PlannedShare, refusals: readonly Refusal[]): boolean {
   const areWorking = containers.some((c) => c.version !== deployment.version && isSettled(c));
@@ -68,7 +69,7 @@ export function mayMakeRoom({ app, deployment, containers }: PlannedShare, refus
   return isRoomTaken(refusals, new Set(containers.map(({ hostId }) => hostId)));
 }
 
-/** Whether replicas get hosts only if all of them do: what people wait for and nothing else runs in the place of. */
+/** Checks whether either all replicas must be placed or none. This applies to an operation's new replicas, outside a rollout. */
 export const isAllOrNothing = ({ deployment, operation }: PlannedShare, { isExchange }: PlaceAction): boolean =>
   operation !== undefined && deployment.rollout === undefined && !isExchange;
 

@@ -1,33 +1,36 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
+import { refusalMessage } from '../core/messages.ts';
 
 const MAX_HOSTS_NAMED = 20;
 
-/** Says how many replicas are too many, and names the rule that failed on each host with its numbers. */
+/** Builds the problem of an operation whose replicas do not fit: how many cannot be placed, and why each host refused. */
 export function unplaceableProblem(outcome: AuctionOutcome, operation: AppOperationRecord): Problem {
   const room = roomLeft(outcome);
   const lacking = Math.max(1, outcome.missing.length - sum(room.values()));
   const refusals = outcome.refusals.toSorted((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true }));
-  const named = refusals.slice(0, MAX_HOSTS_NAMED).map(({ hostId, hostName, detail }) => {
-    const slots = room.get(hostId) ?? 0;
-    return slots === 0 ? `${hostName}: ${detail}` : `${hostName}: takes ${slots} and no more: ${detail}`;
+  const named = refusals.slice(0, MAX_HOSTS_NAMED).map((refusal) => {
+    const count = room.get(refusal.hostId) ?? 0;
+    return count === 0
+      ? refusalMessage(refusal)
+      : msg('apps.host-takes-only', { host: refusal.hostName, count, reason: fromDetail(refusal) });
   });
   const more = refusals.length - named.length;
-  const wanted = operation.replicas ?? outcome.missing.length;
-  const detail = [
-    `${lacking} of ${wanted} replicas fit on no host; nothing was kept.`,
+  const lines = [
+    msg('apps.unplaceable', { count: lacking, total: operation.replicas ?? outcome.missing.length }),
     ...named,
-    ...(more > 0 ? [`and ${more} more hosts`] : []),
-    ...(refusals.length === 0 ? ['No host is alive in this cluster.'] : []),
-  ].join('\n');
-  return problemOf('unplaceable', detail, operation.id);
+    ...(more > 0 ? [msg('apps.more-hosts', { count: more })] : []),
+    ...(refusals.length === 0 ? [msg('apps.no-live-hosts')] : []),
+  ];
+  return problemOf('unplaceable', msg('common.lines', { lines }), operation.id);
 }
 
-/** Replicas that each host offered to take in the last round and was not given, for all of them did not fit. */
+/** Returns the slots that each host offered in the last round but was not awarded, because not all replicas fit. */
 function roomLeft({ decisions }: AuctionOutcome): ReadonlyMap<HostId, number> {
   const offers = decisions.at(-1)?.offers ?? [];
   return new Map(offers.map(({ hostId, slots, awarded }) => [hostId, slots - awarded]));
@@ -35,9 +38,11 @@ function roomLeft({ decisions }: AuctionOutcome): ReadonlyMap<HostId, number> {
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
 
-/** One sentence for the timeline on replicas that should run and can't. */
-export function whyUnplaced(app: App, deployment: Deployment, outcome: AuctionOutcome): string {
-  const why = outcome.refusals.map((r) => `${r.hostName}: ${r.detail}`).join('; ');
-  const missing = `${outcome.missing.length} of ${deployment.replicas} replicas of ${app.group}/${app.name}`;
-  return `${missing} fit nowhere now. ${why}`.slice(0, 2_048);
-}
+/** Returns the event message for desired replicas that cannot be placed. */
+export const whyUnplaced = (app: App, deployment: Deployment, { missing, refusals }: AuctionOutcome): Message =>
+  msg('apps.event-unplaced', {
+    count: missing.length,
+    total: deployment.replicas,
+    app: `${app.group}/${app.name}`,
+    reasons: refusals.map(refusalMessage),
+  });

@@ -6,25 +6,28 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import type { RemoveAction } from '../core/deploy/plan.ts';
 
 const AGAIN_MS = 1_000;
-/** A host that was asked shows it in its record long before; one whose agent died meanwhile has forgotten it. */
+/**
+ * How long a requested removal is assumed to be in progress. A host reports it much sooner, unless its agent crashed and lost the
+ * request.
+ */
 const ASKED_MS = 12_000;
 
 export interface RemovalsParts {
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Ends with the agent. */
+  /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
   readonly later: (delayMs: number) => void;
 }
 
 /**
- * Asks hosts to remove containers, and knows of those that were asked for: until its host's record shows it, such a container
- * looks as if it stayed, and another one must not be given up for it.
+ * Asks hosts to remove containers, and remembers the requests. Until its host reports the removal, a container would otherwise
+ * look available, and the planner might remove another one as well.
  */
 export class Removals {
   readonly #parts: RemovalsParts;
-  /** Until when each counts as being removed. Monotonic time. */
+  /** The time until which each container counts as being removed, on the monotonic clock. */
   readonly #asked = new Map<ContainerId, number>();
 
   constructor(parts: RemovalsParts) {
@@ -40,14 +43,14 @@ export class Removals {
       }),
     );
     results.forEach((result, index) => {
-      // Not lost: the container stays in its host's record, so the next step asks again.
+      // The container stays in its host's record, so the next step retries.
       if (result.status === 'rejected')
-        log.debug({ error: result.reason, action: removals[index] }, 'a removal failed');
+        log.debug({ error: result.reason, action: removals[index] }, 'failed to remove a container; will retry');
     });
     if (results.some((result) => result.status === 'rejected')) later(AGAIN_MS);
   }
 
-  /** The containers as they will look once hosts have told of what they were asked for. */
+  /** Returns the containers, with the phase `removing` for those whose removal was requested. */
   applied(containers: readonly PlacedContainer[]): readonly PlacedContainer[] {
     const nowMs = this.#parts.clock.monotonicMs();
     for (const [id, untilMs] of this.#asked) if (untilMs <= nowMs) this.#asked.delete(id);

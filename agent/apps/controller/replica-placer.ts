@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
@@ -10,6 +11,7 @@ import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { AuctionOutcome, Placement } from '../../placement/core/auction-types.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
+import { refusalMessage } from '../core/messages.ts';
 import { Awarded } from './awarded.ts';
 import { Efforts } from './efforts.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -19,6 +21,9 @@ import type { RolloutDriver } from './rollout-driver.ts';
 import { isOnItsOwn, type Share } from './share.ts';
 import type { Stuck } from './stuck-notes.ts';
 
+/** Events are cut to this length, so a difference beyond it is not worth a new event. */
+const EVENT_LENGTH_MAX = 2_048;
+
 export interface ReplicaPlacerParts {
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
@@ -27,23 +32,23 @@ export interface ReplicaPlacerParts {
   readonly versionOf: (app: App, number: number) => Version | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** Asks to be called again for this app after a delay. */
+  /** Schedules another step for this app after a delay. */
   readonly later: (delayMs: number) => void;
 }
 
-/** Finds hosts for the replicas of one app in one cluster, and says what follows when there is none. */
+/** Places the replicas of one deployment, and handles those that fit on no host. */
 export class ReplicaPlacer {
   readonly #parts: ReplicaPlacerParts;
   readonly #awarded: Awarded;
-  /** To have all replicas. */
+  /** The backoff for missing replicas. */
   readonly #efforts: Efforts;
-  /** To exchange those that have to go: they work meanwhile. */
+  /** The backoff for replacements, whose old containers keep running meanwhile. */
   readonly #exchanges: Efforts;
-  /** The operation whose containers find no host beside those that they replace. */
+  /** The operation whose replacements do not fit beside the old containers. */
   #makesRoomFor: string | undefined;
-  /** Who was up when the last step began. The view makes a new list only when somebody comes or goes. */
+  /** The hosts that were alive at the start of the last step. The view returns the same array until that set changes. */
   #alive: readonly HostId[] = [];
-  /** Containers that have to leave their hosts and found no other in this step. */
+  /** The containers that must leave their hosts, but found no other host in this step. */
   stuck: Stuck[] = [];
 
   constructor(parts: ReplicaPlacerParts) {
@@ -53,22 +58,22 @@ export class ReplicaPlacer {
     this.#exchanges = new Efforts(parts.clock);
   }
 
-  /** Replicas awarded a moment ago whose hosts have not reported them yet. */
+  /** The replicas that were awarded, but that their hosts have not reported yet. */
   get pending(): readonly Placement[] {
     return this.#awarded.all;
   }
 
-  /** Nothing took what has to leave its host a moment ago. */
+  /** True while replacements are backing off because they found no host. */
   get areMovesStuck(): boolean {
     return this.#exchanges.waitMs() > 0;
   }
 
-  /** Whether old containers go first, for there is no room beside them. */
+  /** Checks whether old containers must stop first, because their replacements do not fit beside them. */
   makesRoom({ operationId }: Deployment): boolean {
     return this.#makesRoomFor === operationId;
   }
 
-  /** A step begins. */
+  /** Call this at the start of each step. */
   begin(app: App, containers: readonly PlacedContainer[]): void {
     this.stuck = [];
     const alive = this.#parts.view.aliveIds();
@@ -80,14 +85,14 @@ export class ReplicaPlacer {
     this.#awarded.forget(app.uid, containers, alive);
   }
 
-  /** Something went wrong that nobody waits for: the next attempt comes later. */
+  /** Backs off after a failure that no operation is waiting on. */
   slowDown(): void {
     this.#parts.later(this.#efforts.failed());
   }
 
-  /** True when what is wanted has changed because of how it went: the step ends there. */
+  /** Runs the plan's placements. Returns true if the step must end, for example because the outcome changed the desired state. */
   async placeAll(share: Share, plan: Plan): Promise<boolean> {
-    // Asked once for all: one that never finds a host must not keep others waiting.
+    // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
     const waits = { missing: this.#efforts.waitMs(), exchange: this.#exchanges.waitMs() };
     for (const action of plan.actions.filter((one) => one.type === 'place')) {
       const ownMs = action.isExchange ? waits.exchange : waits.missing;
@@ -100,13 +105,17 @@ export class ReplicaPlacer {
     return false;
   }
 
-  /** As `placeAll`. */
+  /** Runs one placement. Returns true if the step must end. */
   async #place(share: Share, action: PlaceAction, plan: Plan): Promise<boolean> {
     const { auctioneer, operations } = this.#parts;
     const { app, deployment, selector, operation } = share;
     const version = this.#parts.versionOf(app, action.version);
     if (version === undefined || selector === undefined) {
-      await this.#giveUp(share, version === undefined ? `Version ${action.version}` : `Cluster ${deployment.cluster}`);
+      const message =
+        version === undefined
+          ? msg('apps.version-unreadable', { version: action.version })
+          : msg('apps.cluster-unreadable', { cluster: deployment.cluster });
+      await this.#giveUp(share, message);
       return true;
     }
     const { replicas, home, avoid, leaving } = action;
@@ -114,7 +123,7 @@ export class ReplicaPlacer {
     const outcome = await auctioneer.place({
       ...{ app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
     });
-    // Only this agent's own end cancels an auction: the heir begins anew.
+    // An auction is cancelled only when this agent stops. The next steward starts a new one.
     if (outcome.kind === 'cancelled') return true;
     this.#awarded.expect(app.uid, [...outcome.placed, ...outcome.unknown]);
     if (operation !== undefined) {
@@ -136,7 +145,7 @@ export class ReplicaPlacer {
       } else if (await this.#parts.rollout.unplaced(release, outcome, { isUnderWay, ownHosts })) return true;
     }
     if (operation !== undefined && release === undefined && !action.isExchange) {
-      // Deploys that contend for the same room meet each other's reservations; planned anew, all but one get through.
+      // Concurrent deploys can block each other with their reservations. Retrying lets those that fit succeed.
       if (isContended(outcome) && this.#efforts.mayContend(deployment)) later(this.#efforts.contentionMs(deployment));
       else await operations.fail(app, operation, unplaceableProblem(outcome, operation));
       return true;
@@ -148,8 +157,8 @@ export class ReplicaPlacer {
   }
 
   /**
-   * Replacements found no host, and no rollout looks after that: what they replace goes first if that helps. A deploy that it does not
-   * help is over. True when something was done about it.
+   * Handles replacements that found no host outside a rollout. Switches to stopping the old containers first if that would help,
+   * and otherwise fails a deploy operation. Returns true if it did either.
    */
   async #noRoomBeside(share: Share, outcome: AuctionOutcome): Promise<boolean> {
     const { app, deployment, operation } = share;
@@ -164,32 +173,28 @@ export class ReplicaPlacer {
     return true;
   }
 
-  /** They run the new version already and only have to leave their host: that none takes them is no fault of the version. */
+  /** Checks whether all unplaced replicas already run the new version and are only moving. That does not count against the version. */
   #areOnlyMoved({ containers, deployment }: Share, { missing }: AuctionOutcome): boolean {
     const { mustLeave } = this.#parts.view.conditions();
     const moved = containers.filter((c) => c.version === deployment.version && mustLeave(c)).map((c) => c.replica);
     return missing.every((replica) => moved.includes(replica));
   }
 
-  /** Those that have to leave their host and found no other. */
+  /** Adds the containers that must leave their host and found no other host to `stuck`. */
   #noteStuck({ containers }: Share, { missing, refusals }: AuctionOutcome): void {
     const { mustLeave } = this.#parts.view.conditions();
     const rules = new Set(refusals.map(({ rule }) => rule));
     const [rule = 'no-room'] = rules.size === 1 ? rules : [];
-    const detail =
-      refusals
-        .map((refusal) => `${refusal.hostName}: ${refusal.detail}`)
-        .sort(compareText)
-        .join('; ') || 'no other host is there';
+    const reasons = refusals.toSorted((a, b) => compareText(`${a.hostName}:`, `${b.hostName}:`)).map(refusalMessage);
+    const reason = reasons.length === 0 ? msg('apps.stuck-no-other-host') : msg('apps.reasons', { reasons });
     for (const container of containers) {
-      if (missing.includes(container.replica) && mustLeave(container)) this.stuck.push({ container, rule, detail });
+      if (missing.includes(container.replica) && mustLeave(container)) this.stuck.push({ container, rule, reason });
     }
   }
 
-  async #giveUp({ app, operation, release }: Share, what: string): Promise<void> {
+  async #giveUp({ app, operation, release }: Share, message: Message): Promise<void> {
     const { operations } = this.#parts;
-    const detail = `${what} has no record that can be read, so nothing can be placed. Deploy anew.`;
-    const problem = problemOf('not-found', detail, operation?.id);
+    const problem = problemOf('not-found', message, operation?.id);
     if (operation === undefined) this.slowDown();
     else if (release === undefined) await operations.fail(app, operation, problem);
     else if (release.deployment.rollout.paused === undefined) await this.#parts.rollout.giveUp(release, problem);
@@ -200,13 +205,16 @@ export class ReplicaPlacer {
     const { log, later, operations } = this.#parts;
     later(efforts.failed());
     const why = whyUnplaced(app, deployment, outcome);
-    if (!efforts.isNews(why)) return;
+    if (!efforts.isNews(formatMessage(why).slice(0, EVENT_LENGTH_MAX))) return;
     const { group, name } = app;
-    log.info({ group, app: name, missing: outcome.missing.length }, 'replicas cannot be placed now');
+    log.info(
+      { group, app: name, missing: outcome.missing.length },
+      'no host can take the missing replicas; will retry',
+    );
     operations.reportUnplaced(app, why);
   }
 }
 
-/** Nothing was given away, and room may come free with other auctions' reservations. */
+/** Checks that nothing was awarded, and that capacity may become free when other auctions release their reservations. */
 const isContended = (outcome: AuctionOutcome): boolean =>
   outcome.isTransient && outcome.placed.length + outcome.unknown.length === 0;

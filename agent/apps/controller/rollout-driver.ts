@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
@@ -6,6 +7,7 @@ import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts'
 import type { Clock } from '../../lib/clock.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import type { Plan } from '../core/deploy/plan.ts';
+import { appOperationName } from '../core/messages.ts';
 import {
   advance,
   fail,
@@ -23,28 +25,28 @@ import { unplaceableProblem } from './problems.ts';
 export interface RolloutDriverParts {
   readonly operations: OperationWriter;
   readonly clock: Clock;
-  /** Whether a version can be run: a rollout can't go back to one whose record is gone. */
+  /** Checks whether a version's record exists. A rollout cannot revert to a version without one. */
   readonly hasVersion: (app: App, number: number) => boolean;
 }
 
-/** A rollout with the app and the operation that it belongs to. */
+/** A rollout with its app and its operation. */
 export interface Release {
   readonly app: App;
   readonly deployment: Rolling;
   readonly operation: AppOperationRecord;
 }
 
-/** What there is besides an auction's outcome. */
-interface Surroundings {
-  /** Other replicas are at work on an exchange: what they free may be what is missing. */
+/** The context of an auction that left replicas unplaced. */
+interface UnplacedContext {
+  /** True if other replicas are being replaced, which may free the missing capacity. */
   readonly isUnderWay: boolean;
-  /** Hosts that run containers of the app. */
+  /** The hosts that run containers of the app. */
   readonly ownHosts: ReadonlySet<HostId>;
 }
 
 /**
- * Moves one app's rollout in one cluster on. What is decided is in the catalog; only how long this steward has watched a batch
- * is its own, so a new steward gives it that time again.
+ * Advances the rollout of one deployment. All decisions are stored in the catalog. Only the deadline timers are in memory, so
+ * they restart under a new steward.
  */
 export class RolloutDriver {
   readonly #parts: RolloutDriverParts;
@@ -55,12 +57,12 @@ export class RolloutDriver {
     this.#parts = parts;
   }
 
-  /** Opens the next batch, ends the rollout, or gives it up. */
+  /** Opens the next batch, completes the rollout, or fails it. */
   async step({ app, deployment, operation }: Release, plan: Plan): Promise<void> {
     const { operations, clock } = this.#parts;
     const { rollout, replicas } = deployment;
     const isDone = plan.isSettled && plan.proven >= replicas && rollout.paused === undefined;
-    // Who asked to go back got what was asked for; who asked for an upgrade did not.
+    // A completed revert is a success for an operation that asked for that version, and a failure for an upgrade.
     const isWanted = rollout.reverting === undefined || operation.version === deployment.version;
     if (isDone && rollout.reverting !== undefined && !isWanted)
       return operations.endRevert(app, operation, rollout.reverting);
@@ -75,51 +77,60 @@ export class RolloutDriver {
       await operations.changeRollout(app, deployment, { ...deployment, rollout: next.rollout });
   }
 
-  /** Pauses it or goes back, as the app asks for. */
+  /** Pauses or reverts a failed rollout, according to `onFailure`. */
   async giveUp({ app, deployment, operation }: Release, problem: Problem): Promise<void> {
     const { operations, clock, hasVersion } = this.#parts;
     const canGoBack = hasVersion(app, deployment.rollout.from.version);
     const changed = canGoBack
       ? fail(deployment, problem, clock.nowMs())
-      : pause(deployment, 'failure', problem.detail, clock.nowMs());
-    const isNews = await operations.changeRollout(app, deployment, changed);
-    const what = changed.rollout.reverting === undefined ? 'paused' : `rolls back to v${changed.version}`;
-    if (isNews)
-      operations.reportRollout(
-        operation,
-        `rollout.${changed.rollout.paused ? 'paused' : 'reverting'}`,
-        `${what}: ${problem.detail}`,
-      );
+      : pause(deployment, 'failure', fromDetail(problem), clock.nowMs());
+    if (!(await operations.changeRollout(app, deployment, changed))) return;
+    const params = { operation: appOperationName(operation), reason: fromDetail(problem) };
+    const message =
+      changed.rollout.reverting === undefined
+        ? msg('apps.event-rollout-paused', params)
+        : msg('apps.event-rollout-reverting', { ...params, version: changed.version });
+    operations.reportRollout(operation, `rollout.${changed.rollout.paused ? 'paused' : 'reverting'}`, message);
   }
 
-  /** Goes back, whatever the app asks for. */
+  /** Reverts the rollout, regardless of `onFailure`. */
   async abort({ app, deployment }: Release, problem: Problem): Promise<void> {
     const { operations, clock } = this.#parts;
     await operations.changeRollout(app, deployment, revert(deployment, problem, clock.nowMs()));
   }
 
   /**
-   * Lets old containers stop before their replacements start, and says why; gives the rollout up when no replica may be missing.
+   * Switches the rollout to stopping old containers first, and records why. Fails the rollout instead if `maxUnavailable` is 0.
    *
-   * @returns whether that changed anything
+   * @returns true if it did either
    */
-  async stopsFirst(release: Release, reason: string): Promise<boolean> {
+  async stopsFirst(release: Release, reason: Message): Promise<boolean> {
     const { app, deployment, operation } = release;
     const { operations } = this.#parts;
     if (deployment.rollout.stopFirst !== undefined || deployment.rollout.paused !== undefined) return false;
-    // On the way back there is nothing to give up, and what ran before runs still.
+    // A revert has no further fallback, so it may stop containers first even with `maxUnavailable` 0.
     if (!mayStopFirst(deployment) && deployment.rollout.reverting === undefined) {
-      const detail = `Old containers have to stop first (${reason}), and no replica may be missing (maxUnavailable 0).`;
-      await this.giveUp(release, problemOf('unplaceable', detail, operation.id));
+      await this.giveUp(
+        release,
+        problemOf('unplaceable', msg('apps.stop-first-not-allowed', { reason }), operation.id),
+      );
       return true;
     }
     await operations.changeRollout(app, deployment, stopFirst(deployment, reason));
-    operations.reportRollout(operation, 'rollout.stop-first', `stops old containers first: ${reason}`);
+    const message = msg('apps.event-rollout-stop-first', { operation: appOperationName(operation), reason });
+    operations.reportRollout(operation, 'rollout.stop-first', message);
     return true;
   }
 
-  /** Replicas of the version that it brings found no host. True when it was changed because of that, and not to be tried again as it is. */
-  async unplaced(release: Release, outcome: AuctionOutcome, { isUnderWay, ownHosts }: Surroundings): Promise<boolean> {
+  /**
+   * Handles new-version replicas that found no host. Returns true if it changed the rollout, so the same placement must not be
+   * retried.
+   */
+  async unplaced(
+    release: Release,
+    outcome: AuctionOutcome,
+    { isUnderWay, ownHosts }: UnplacedContext,
+  ): Promise<boolean> {
     const { deployment, operation } = release;
     if (deployment.rollout.paused !== undefined) return false;
     const reason = whyStopFirst(outcome.refusals, ownHosts);

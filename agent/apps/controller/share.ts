@@ -7,22 +7,22 @@ import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isOnTrial } from '../core/rollout/rollout.ts';
 import type { Release } from './rollout-driver.ts';
 
-/** One cluster's share of an app, as one step looks at it. */
+/** The state of one deployment at the start of a step. */
 export interface Share {
   readonly app: App;
   readonly deployment: Deployment;
   readonly containers: readonly PlacedContainer[];
-  /** Undefined when its record is gone or can't be read: then nothing new can be placed. */
+  /** Undefined if the version record is missing or unreadable. Nothing can be placed then. */
   readonly version: Version | undefined;
-  /** The cluster's rules; undefined like the version. */
+  /** The cluster's selector. Undefined if the cluster record is missing or unreadable. */
   readonly selector: Cluster['selector'] | undefined;
-  /** Brings it about; undefined when that is over and the app only has to be kept as it is. */
+  /** The running operation. Undefined if the controller is only keeping the app healthy. */
   readonly operation: AppOperationRecord | undefined;
-  /** Set while another version takes over. */
+  /** Present during a rollout. */
   readonly release: Release | undefined;
   readonly policy: ResolvedPolicy;
 }
 
-/** Nobody waits for replicas of this version, so what goes wrong is tried again with growing pauses. */
+/** Checks that no operation is waiting for replicas of this version. Failures are then retried with exponential backoff. */
 export const isOnItsOwn = ({ operation, release }: Share, version: number): boolean =>
   operation === undefined || (release !== undefined && !isOnTrial(release.deployment, version));

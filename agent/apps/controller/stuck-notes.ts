@@ -1,4 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
@@ -10,7 +11,7 @@ import { stuckRecords } from '../records.ts';
 export interface Stuck {
   readonly container: PlacedContainer;
   readonly rule: string;
-  readonly detail: string;
+  readonly reason: Message;
 }
 
 export interface StuckNotesParts {
@@ -19,7 +20,7 @@ export interface StuckNotesParts {
   readonly clock: Clock;
 }
 
-/** What people are told of an app's containers that have to go elsewhere and can't. Written when it changes. */
+/** Maintains the records that explain why containers of one app cannot leave their hosts. A record is written only when it changes. */
 export class StuckNotes {
   readonly #parts: StuckNotesParts;
   readonly #group: string;
@@ -32,17 +33,20 @@ export class StuckNotes {
   }
 
   /**
-   * @param found those that were tried just now in vain
-   * @param isStill whether an earlier note may still hold: its container was not tried now, and is there and has to leave
+   * Writes the records of stuck containers, and deletes those that no longer apply.
+   *
+   * @param found the containers that could not be moved in this step
+   * @param isStill checks whether the record of a container that was not tried in this step still applies
    */
   async update(found: readonly Stuck[], isStill: (id: ContainerId) => boolean): Promise<void> {
     const { catalog, clock, events } = this.#parts;
     const known = new Map(this.#known().map((note) => [note.containerId, note]));
     const writes: Write[] = [];
-    for (const { container, rule, detail } of found) {
+    for (const { container, rule, reason } of found) {
+      const fields = toDetail(reason, 2_048);
       const before = known.get(container.id);
       known.delete(container.id);
-      if (before?.rule === rule && before.detail === detail) continue;
+      if (before?.rule === rule && before.detail === fields.detail) continue;
       const { id: containerId, hostId, group, app } = container;
       const note = {
         containerId,
@@ -50,13 +54,13 @@ export class StuckNotes {
         group,
         app,
         rule,
-        detail: detail.slice(0, 2_048),
+        ...fields,
         at: new Date(clock.nowMs()).toISOString(),
       };
       writes.push({ key: stuckRecords.key(containerId), value: note satisfies StuckRecord });
       if (before?.rule === rule) continue;
       events.record({
-        ...{ kind: 'container.stuck', message: `${container.name} can't leave its host: ${detail}` },
+        ...{ kind: 'container.stuck', message: msg('apps.event-stuck', { name: container.name, reason }) },
         ...{ host: hostId, group, app, container: containerId },
       });
     }

@@ -3,8 +3,8 @@ import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 
 /**
- * How long this steward has seen containers work without a break. Its own observation by its own clock: those of hosts may be
- * wrong. A new steward begins anew, so an exchange waits a little longer then.
+ * Tracks how long containers have been continuously ready. It uses this steward's own clock, because the clocks of hosts may be
+ * wrong. A new steward starts from zero, which only delays replacements a little.
  */
 export class WorkTimes {
   readonly #clock: Clock;
@@ -14,7 +14,7 @@ export class WorkTimes {
     this.#clock = clock;
   }
 
-  /** All containers of the app as they are now. */
+  /** Updates the timers from the current state of all containers of the app. */
   see(containers: readonly PlacedContainer[]): void {
     const isThere = (c: PlacedContainer) => c.ready || c.phase === 'stopped';
     const working = new Set(containers.filter((c) => isThere(c) && c.hostStatus === 'alive').map(({ id }) => id));
@@ -22,13 +22,13 @@ export class WorkTimes {
     for (const id of working) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, this.#clock.monotonicMs());
   }
 
-  /** Whether it has worked for so long. */
+  /** Checks whether a container has been ready for at least `forMs`. */
   hasWorked(id: ContainerId, forMs: number): boolean {
     const sinceMs = this.#sinceMs.get(id);
     return sinceMs !== undefined && this.#clock.monotonicMs() - sinceMs >= forMs;
   }
 
-  /** When the next of them will have worked for so long; undefined when there is none to wait for. Milliseconds from now. */
+  /** Returns the time until the next container has been ready for `forMs`, or undefined if there is none to wait for. */
   nextMs(forMs: number): number | undefined {
     const nowMs = this.#clock.monotonicMs();
     const left = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + forMs - nowMs).filter((ms) => ms > 0);

@@ -1,5 +1,6 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
@@ -21,17 +22,14 @@ export const readApp = (view: CatalogView, group: string, app: string): App | un
   view.get(appRecords.key(group, app));
 
 const noSuchApp = (group: string, app: string): Refused =>
-  refuse('not-found', `There is no app "${app}" in group "${group}". Create it, or deploy it with a spec.`, [
-    { pointer: '/app', detail: `no app "${group}/${app}"` },
+  refuse('not-found', msg('apps.app-not-found-create', { group, app }), [
+    { pointer: '/app', detail: msg('apps.field-no-app', { group, app }) },
   ]);
 
 const beingDeleted = (app: App): Refused =>
-  refuse(
-    'in-progress',
-    `App "${app.group}/${app.name}" is being deleted. Wait until that is done, then create it again.`,
-  );
+  refuse('in-progress', msg('apps.app-being-deleted', { group: app.group, app: app.name }));
 
-/** The app if it can be changed, or why not. */
+/** Returns the app if it exists and is not being deleted. Otherwise returns a refusal. */
 export function activeApp(view: CatalogView, group: string, name: string): { ok: true; app: App } | Refused {
   if (readGroup(view, group) === undefined) return noSuchGroup(group);
   const app = readApp(view, group, name);
@@ -39,7 +37,7 @@ export function activeApp(view: CatalogView, group: string, name: string): { ok:
   return app.state === 'deleting' ? beingDeleted(app) : { ok: true, app };
 }
 
-/** A new app without versions or deployments, if its group has room. */
+/** Creates an app without versions or deployments. Refuses if the group has reached its limit of apps. */
 export function createApp(
   view: CatalogView,
   names: { readonly group: string; readonly app: string },
@@ -47,8 +45,7 @@ export function createApp(
 ): { ok: true; app: App } | Refused {
   if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
   if (view.list(appRecords.prefix(names.group)).length >= limits.appsPerGroup) {
-    const detail = `Group "${names.group}" has ${limits.appsPerGroup} apps, the most it may have. Use another group.`;
-    return refuse('conflict', detail);
+    return refuse('conflict', msg('apps.too-many-apps', { group: names.group, max: limits.appsPerGroup }));
   }
   const now = timestamp(context);
   const app: App = {
@@ -64,19 +61,17 @@ export function createApp(
   return { ok: true, app };
 }
 
-/** Refuses a policy by which no container could ever be exchanged. */
+/** Refuses a policy that allows neither surge nor unavailable replicas, because it could never replace a container. */
 export function refusePolicy({ maxSurge, maxUnavailable }: RolloutPolicy): Refused | undefined {
   if (maxSurge !== 0 || maxUnavailable !== 0) return undefined;
-  const detail =
-    'With maxSurge 0 and maxUnavailable 0 no container can be exchanged: none may run in excess, and none may be missing. ' +
-    "Set one of them to 1 or more; what a request leaves out is taken from the app's settings.";
-  return refuse('invalid-request', detail, [
-    { pointer: '/rollout/maxSurge', detail: '0 together with maxUnavailable 0' },
-    { pointer: '/rollout/maxUnavailable', detail: '0 together with maxSurge 0' },
+  const detail = msg('apps.field-surge-and-unavailable-zero');
+  return refuse('invalid-request', msg('apps.surge-and-unavailable-zero'), [
+    { pointer: '/rollout/maxSurge', detail },
+    { pointer: '/rollout/maxUnavailable', detail },
   ]);
 }
 
-/** Creates an app in a group or changes what the command names; what it leaves out stays as it is. */
+/** Creates or updates an app. Settings that the command omits keep their values. */
 export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context: DecideContext): Verdict {
   const before = readApp(view, command.group, command.app);
   const found = before === undefined ? createApp(view, command, context) : activeApp(view, command.group, command.app);
@@ -95,9 +90,8 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
 }
 
 /**
- * Marks an app as deleting and starts the operation that removes its containers; when they are gone the steward's
- * controller deletes the app's records. Running operations of the app are superseded. Asked again, the same
- * operation is answered.
+ * Marks an app as deleting, supersedes its running operations, and starts the operation that removes its containers. The
+ * controller deletes the app's records once the containers are gone. A repeated request returns the same operation.
  */
 export function deleteApp(command: CommandOf<'app.delete'>, view: CatalogView, context: DecideContext): Verdict {
   const before = readApp(view, command.group, command.app);

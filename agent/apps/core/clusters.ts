@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type CatalogView, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { deleteCluster } from '../../hosts/core/clusters.ts';
@@ -10,6 +11,6 @@ export function deleteUnusedCluster(command: CommandOf<'cluster.delete'>, view: 
     .list(appRecords.prefix())
     .find(({ value }) => value.deployments.some(({ cluster }) => cluster === command.cluster));
   if (!verdict.ok || user === undefined) return verdict;
-  const app = `${user.value.group}/${user.value.name}`;
-  return refuse('conflict', `App "${app}" is deployed in cluster "${command.cluster}". Undeploy it there first.`);
+  const { group, name: app } = user.value;
+  return refuse('conflict', msg('apps.cluster-in-use', { group, app, cluster: command.cluster }));
 }

@@ -1,5 +1,6 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -15,24 +16,24 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
-import { plural } from '../../lib/core/format.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { homesLeft } from './deploy/homes.ts';
+import { operationKindName } from './messages.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
 
 /**
- * Wants `replicas` of a version in a cluster; makes the app and the version too when a spec is given. Over running replicas
- * of another version it is a rollout.
+ * Deploys a version to a cluster. If the command has a spec, the app and the version are created as needed. If replicas of
+ * another version are running, this starts a rollout.
  */
 export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, context: DecideContext): Verdict {
   const [, second] = (['spec', 'image', 'version'] as const).filter((field) => command[field] !== undefined);
   if (second !== undefined) {
-    const fault = { pointer: `/${second}`, detail: 'not together with another of spec, image and version' };
-    return refuse('invalid-request', 'Give a version, a spec or an image, only one of them.', [fault]);
+    const fieldError = { pointer: `/${second}`, detail: msg('apps.field-one-source') };
+    return refuse('invalid-request', msg('apps.one-source'), [fieldError]);
   }
   const missing = missingCluster(view, command.cluster);
   if (missing !== undefined) return missing;
@@ -50,7 +51,7 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   return fulfil(wish, view, context);
 }
 
-/** Wants another number of replicas of what is deployed in a cluster. */
+/** Changes the replica count of a deployment. */
 export function scale(command: CommandOf<'app.scale'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
@@ -63,7 +64,7 @@ export function scale(command: CommandOf<'app.scale'>, view: CatalogView, contex
   return fulfil({ kind: 'scale', target, app }, view, context);
 }
 
-/** Wants an app gone from a cluster; its controller drops the deployment when the last container is removed. */
+/** Undeploys an app from a cluster. The controller deletes the deployment after its last container is removed. */
 export function undeploy(command: CommandOf<'app.undeploy'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
@@ -73,8 +74,9 @@ export function undeploy(command: CommandOf<'app.undeploy'>, view: CatalogView, 
 
 function missingCluster(view: CatalogView, cluster: string): Refused | undefined {
   if (cluster === 'default' || readCluster(view, cluster) !== undefined) return undefined;
-  const detail = `There is no cluster "${cluster}". Create it, or use "default", which is all hosts.`;
-  return refuse('not-found', detail, [{ pointer: '/cluster', detail: `no cluster "${cluster}"` }]);
+  return refuse('not-found', msg('apps.cluster-not-found', { cluster }), [
+    { pointer: '/cluster', detail: msg('apps.field-no-cluster', { cluster }) },
+  ]);
 }
 
 function chooseVersion(
@@ -89,22 +91,22 @@ function chooseVersion(
   const deployed = app.deployments.find(({ cluster }) => cluster === command.cluster);
   const base = deployed === undefined ? latest : readVersion(view, app, deployed.version);
   if (image !== undefined && base !== undefined) {
-    // Its description says what was new in that version.
+    // The description belongs to the old version, so it is not copied.
     const { description: _old, ...spec } = base.spec;
     return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage }, context);
   }
-  // What was tried last may have failed: who names nothing wants what is there.
+  // The default is the deployed version rather than the latest, which may have failed.
   const version = command.version === undefined ? (base ?? latest) : readVersion(view, app, command.version);
   if (version !== undefined) return { ok: true, version, app, writes: [] };
-  const name = `${app.group}/${app.name}`;
-  const detail =
-    latest === undefined
-      ? `App "${name}" has no version yet. Create one, or deploy with a spec.`
-      : `App "${name}" has no version ${command.version}; its latest is ${latest.number}.`;
-  return refuse('not-found', detail, [{ pointer: '/version', detail: 'no such version' }]);
+  const names = { group: app.group, app: app.name };
+  const message =
+    latest === undefined || command.version === undefined
+      ? msg('apps.no-versions', names)
+      : msg('apps.version-not-found-latest', { ...names, version: command.version, latest: latest.number });
+  return refuse('not-found', message, [{ pointer: '/version', detail: msg('apps.field-no-version') }]);
 }
 
-/** What an app is deployed as in a cluster, or why it is not. */
+/** Returns an app and its deployment in a cluster, or a refusal if it is not deployed there. */
 export function deployedIn(
   command: { readonly group: string; readonly app: string; readonly cluster: string },
   view: CatalogView,
@@ -113,56 +115,61 @@ export function deployedIn(
   if (!found.ok) return found;
   const deployment = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   if (deployment !== undefined) return { ok: true, app: found.app, deployment };
-  const detail = `App "${command.group}/${command.app}" is not deployed in cluster "${command.cluster}". Deploy it there first.`;
-  return refuse('not-found', detail, [{ pointer: '/cluster', detail: `not deployed in "${command.cluster}"` }]);
+  const { group, app, cluster } = command;
+  return refuse('not-found', msg('apps.not-deployed', { group, app, cluster }), [
+    { pointer: '/cluster', detail: msg('apps.field-not-deployed', { cluster }) },
+  ]);
 }
 
 type Target = Pick<Deployment, 'cluster' | 'version' | 'replicas'>;
 
-/** How a request wants it done, as far as it says. */
+/** The rollout options of a request. */
 type Manner = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'hold' | 'ifRunning'>;
 
-/** A change of what is wanted in one cluster, checked and ready to be written. */
+/** A validated request to change the desired state of an app in one cluster. */
 export interface Wish {
   readonly kind: 'deploy' | 'rollback' | 'scale' | 'undeploy';
   readonly manner?: Manner;
   readonly target: Target;
   readonly app: App;
-  /** Whether this request makes the app. */
+  /** True if this request creates the app. */
   readonly makesApp?: boolean;
-  /** The version this request makes, if it does. */
+  /** The writes that create the version, if it is new. */
   readonly versionWrites?: readonly Write[];
 }
 
 /**
- * Writes what is wanted and the operation that brings it about. A running operation of the same app and cluster is
+ * Writes the desired state and the operation that applies it. If an operation is already running for this app and cluster:
  *
- * - joined when it wants the same and has not given that up: the request is answered with it, nothing is written;
- * - superseded otherwise: it fails as `superseded`, and what it would have restored is what the new one restores, for
- *   that is the last state known to work.
+ * - If it has the same goal and is not reverting or being cancelled, it is returned and nothing is written.
+ * - Otherwise it fails as `superseded`. The new operation inherits its `previous`, which is the last known good state.
  *
- * What is wanted and reached already is answered with an operation that has succeeded.
+ * If the desired state is already reached, the result is an operation that has succeeded.
  */
 export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): Verdict {
   const { kind, target, app } = wish;
   const primaryKey = appRecords.key(app.group, app.name);
   const current = app.deployments.find(({ cluster }) => cluster === target.cluster);
   if (current === undefined && app.deployments.length >= limits.deploymentsPerApp) {
-    const detail = `The app is deployed in ${limits.deploymentsPerApp} clusters, the most it may be. Undeploy it somewhere first.`;
-    return refuse('conflict', detail, [{ pointer: '/cluster', detail: 'one deployment too many' }]);
+    return refuse('conflict', msg('apps.too-many-deployments', { max: limits.deploymentsPerApp }), [
+      { pointer: '/cluster', detail: msg('apps.field-too-many-deployments') },
+    ]);
   }
   const running = current === undefined ? undefined : runningOperation(view, current);
   if (running !== undefined && current?.rollout?.reverting === undefined && isSameWish(running, wish)) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
   if (running !== undefined && wish.manner?.ifRunning === 'refuse') {
-    const detail = `Operation ${running.id} (${running.kind}) of this app is under way. Wait for it, abort it, or supersede it.`;
-    return refuse('in-progress', detail);
+    return refuse(
+      'in-progress',
+      msg('apps.operation-in-progress', { id: running.id, kind: operationKindName(running.kind) }),
+    );
   }
   const start = rolloutOf(wish, current, running, context);
   if (start === undefined && (wish.manner?.canary ?? wish.manner?.hold) !== undefined) {
-    const detail = 'No other version runs in this cluster, so there is nothing to roll out step by step.';
-    return refuse('conflict', detail, [{ pointer: '/canary', detail: 'nothing else runs' }]);
+    return refuse('conflict', msg('apps.nothing-to-roll-out'), [
+      { pointer: '/canary', detail: msg('apps.field-nothing-to-roll-out') },
+    ]);
   }
   const refused = start && (refusePolicy(start.policy) ?? refuseWaits(start));
   if (refused !== undefined) return refused;
@@ -173,7 +180,7 @@ export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): V
     return { ok: true, writes, body: done, primaryKey, operation: done };
   }
   const rollout = start === undefined ? undefined : startRollout(start);
-  // Also one that only changes how many of what people go back to already.
+  // A request that only changes the replica count of a running rollback is still a rollback.
   const isWayBack = kind === 'rollback' || (running?.kind === 'rollback' && current?.version === target.version);
   const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? homesLeft(app, target.cluster);
   const wanted: Deployment = {
@@ -194,7 +201,7 @@ export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): V
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 
-/** How the version that runs is exchanged for the wanted one; undefined when nothing runs that could go on meanwhile. */
+/** Returns the options of the rollout to start, or undefined if no other version is running that could serve meanwhile. */
 function rolloutOf(
   { kind, target, app, manner = {} }: Wish,
   current: Deployment | undefined,
@@ -210,8 +217,9 @@ function rolloutOf(
 }
 
 /**
- * What a rollout falls back to. Over another one that is under way it is what that one came from, unless people go back there themselves,
- * or are on their way back from there to what worked before.
+ * Returns the state that a new rollout reverts to. If it supersedes another rollout, that is normally the origin of that rollout.
+ * It is the deployed version instead if the other rollout is reverting, if the new one targets its origin, or if it is a rollback
+ * to a known good version.
  */
 function originFor(target: Target, current: Deployment, running: AppOperationRecord | undefined): RolloutOrigin {
   const { version, replicas, rollout, reached = [] } = current;
@@ -222,20 +230,21 @@ function originFor(target: Target, current: Deployment, running: AppOperationRec
   return isLeaving && version !== target.version ? deployed : rollout.from;
 }
 
-/** Refuses a rollout that could not wait where it is asked to. */
+/** Refuses `hold` without blue-green, and more canaries than replicas. */
 function refuseWaits({ canary, hold, policy, replicas }: Start): Refused | undefined {
   if (hold === true && policy.strategy !== 'blue-green') {
-    const detail = 'Only a blue-green rollout can hold before the old containers go. Others wait after their canaries.';
-    return refuse('invalid-request', detail, [{ pointer: '/hold', detail: 'only with strategy blue-green' }]);
+    return refuse('invalid-request', msg('apps.hold-needs-blue-green'), [
+      { pointer: '/hold', detail: msg('apps.field-hold-needs-blue-green') },
+    ]);
   }
   const canaries = canary?.count ?? 0;
   if (canaries <= replicas) return undefined;
-  return refuse('invalid-request', `There can't be ${canaries} canaries among ${plural(replicas, 'replica')}.`, [
-    { pointer: '/canary/count', detail: 'more than there are replicas' },
+  return refuse('invalid-request', msg('apps.too-many-canaries', { canaries, replicas }), [
+    { pointer: '/canary/count', detail: msg('apps.field-too-many-canaries') },
   ]);
 }
 
-/** A rollout goes on with another number of replicas, and so does its operation. */
+/** Changes the replica count of a running rollout and of its operation. */
 function resizeRollout(app: App, deployment: Deployment, running: AppOperationRecord, context: DecideContext): Verdict {
   const primaryKey = appRecords.key(app.group, app.name);
   const operation: AppOperationRecord = { ...running, replicas: deployment.replicas };
@@ -248,7 +257,7 @@ function resizeRollout(app: App, deployment: Deployment, running: AppOperationRe
   };
 }
 
-/** The app with another deployment in place of the one in that cluster. */
+/** Returns the write that replaces the app's deployment in the same cluster. */
 export const withDeployment = (app: App, changed: Deployment, context: Pick<DecideContext, 'nowMs'>): Write => ({
   key: appRecords.key(app.group, app.name),
   value: {
@@ -272,7 +281,7 @@ function operationFor(
     kind: isRollout && wish.kind === 'deploy' ? 'upgrade' : changes && !isRollout ? 'deploy' : wish.kind,
     ...targetOf(wish.target),
     ...previousOf(current, running),
-    // A version that was rolled out stays, whatever comes of it: people want to see what differed.
+    // The version of a failed rollout is kept, so that users can compare it with the previous one.
     ...(isRollout ? {} : createdBy(wish, running)),
     ...reductionOf(current, wish.target),
   } as const;
@@ -281,21 +290,24 @@ function operationFor(
 
 const targetOf = ({ cluster, version, replicas }: Target): Target => ({ cluster, version, replicas });
 
-/** An undeploy also removes the deployment, so it is never the same as a scale to nothing. */
+/**
+ * Checks whether a request has the same goal as a running operation. Undeploying differs from scaling to 0: it deletes the
+ * deployment.
+ */
 const isSameWish = (running: AppOperationRecord, { kind, target }: Wish): boolean =>
   running.cancelRequested !== true &&
   (running.kind === 'undeploy') === (kind === 'undeploy') &&
   running.version === target.version &&
   running.replicas === target.replicas;
 
-/** After a failed or cancelled operation the deployment is tried again even if it is what is written already. */
+/** Checks whether the target is already deployed. After a failed or cancelled operation it is not, so the same request tries again. */
 function isReached(current: Deployment | undefined, target: Target, view: CatalogView): boolean {
   if (current?.version !== target.version || current.replicas !== target.replicas || isRolling(current)) return false;
   const last = readOperation(view, current.operationId);
   return last === undefined || last.state === 'succeeded';
 }
 
-/** What to restore when the new operation fails. */
+/** Returns the state to restore if the new operation fails. */
 function previousOf(
   current: Deployment | undefined,
   running: AppOperationRecord | undefined,
@@ -304,7 +316,7 @@ function previousOf(
   return current === undefined ? {} : { previous: { version: current.version, replicas: current.replicas } };
 }
 
-/** What to take back when the new operation fails: what this request makes, and what a superseded one made for it. */
+/** Returns what to delete if the new operation fails: the app and version created by it, or by the operation that it supersedes. */
 function createdBy(wish: Wish, running: AppOperationRecord | undefined): Pick<AppOperationRecord, 'created'> {
   const app = wish.makesApp === true || running?.created?.app === true;
   const isRunnings = running?.created?.version === true && running.version === wish.target.version;

@@ -1,4 +1,5 @@
 import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -7,19 +8,20 @@ import { operationRecords } from '../../catalog/records.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { hostIntentRecords, memberRecords } from '../../hosts/records.ts';
+import { alreadyEnded } from './messages.ts';
 import { readOperation } from './operations.ts';
 
 const DEADLINE_MS = 10 * 60_000;
 
-/** Reads an operation that moves containers. */
+/** Reads a drain or rebalance operation. */
 export function readMoveOperation(view: Pick<CatalogView, 'get'>, id: string): MoveOperationRecord | undefined {
   const operation = readOperation(view, id);
   return operation !== undefined && isMoveOperation(operation) ? operation : undefined;
 }
 
 /**
- * Empties a host: it gets no new containers, and the stewards of the apps on it replace theirs elsewhere. A drain under way is
- * joined, with the new deadline if one is given.
+ * Starts draining a host. The host is cordoned, and the steward of each app replaces its containers on other hosts. If the host
+ * is already being drained, that operation is returned, with the new deadline if the command has one.
  */
 export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, context: DecideContext): Verdict {
   const found = activeMember(view, command.hostId);
@@ -28,12 +30,7 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
   const before = intentOf(view, command.hostId);
   const running = before.drain === undefined ? undefined : readMoveOperation(view, before.drain.operationId);
   if (running?.state === 'running') return joined(running, command, context);
-  if (isLast(view, command.hostId)) {
-    return refuse(
-      'conflict',
-      `Every other host is cordoned or drained, so nothing could go anywhere. Uncordon one first.`,
-    );
-  }
+  if (isLast(view, command.hostId)) return refuse('conflict', msg('apps.drain-last-host'));
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const operation: MoveOperationRecord = {
     id,
@@ -70,7 +67,7 @@ function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, 
 const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, { nowMs }: DecideContext): string =>
   new Date(nowMs + deadlineMs).toISOString();
 
-/** Whether no other host takes containers. One that is drained, or being drained, is cordoned. */
+/** Checks whether every other host is cordoned. Draining and drained hosts are cordoned too. */
 function isLast(view: CatalogView, hostId: string): boolean {
   return view.list(memberRecords.prefix()).every(({ value: { hostId: id } }) => {
     const member = activeMember(view, id as HostId);
@@ -78,19 +75,19 @@ function isLast(view: CatalogView, hostId: string): boolean {
   });
 }
 
-/** The host goes back to what it was; what has moved stays where it is. Asked again, nothing changes. */
+/** Cancels a drain. The host returns to its earlier cordon state, and moved containers stay on their new hosts. Idempotent. */
 export function cancelDrain(command: CommandOf<'drain.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.hostId !== command.hostId) {
-    return refuse('not-found', `There is no operation ${command.operationId} that drains this host.`);
+    return refuse('not-found', msg('apps.drain-not-found', { id: command.operationId }));
   }
   return cancelMoves(before, key);
 }
 
-/** Asks for the end of an operation that moves containers. */
+/** Requests the cancellation of a drain or rebalance. */
 export function cancelMoves(before: MoveOperationRecord, primaryKey: string): Verdict {
-  if (before.state !== 'running') return refuse('conflict', `Operation ${before.id} has ${before.state} already.`);
+  if (before.state !== 'running') return refuse('conflict', alreadyEnded(before.id, before.state));
   const operation: MoveOperationRecord = { ...before, cancelRequested: true };
   const writes = before.cancelRequested === true ? [] : [{ key: primaryKey, value: operation }];
   return { ok: true, writes, body: operation, primaryKey, operation };

@@ -1,49 +1,50 @@
 import type { FieldError } from '../../../protocol/errors.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 
-/** The kernel's own: an engine mounts nothing there, or hides what programs need. */
+/** Kernel file systems. Docker either refuses to mount there, or the mount would hide files that programs need. */
 const KERNEL_PATHS = ['/proc', '/sys', '/dev'];
 /** Linux's NAME_MAX. */
 const NAME_BYTES = 255;
 
 const utf8 = new TextEncoder();
 
-/** The parts of a path in the container; `/a//b/.` has those of `/a/b`. */
+/** Splits a container path into its segments. `/a//b/.` and `/a/b` give the same result. */
 export const pathParts = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
-/** What is wrong with where files are to be, beyond the schema: pointers into a command whose field `spec` it is. */
+/** Validates the paths of a spec's files beyond the schema. The pointers start at the command's `spec` field. */
 export function pathFaults({ files = [], volumes = [] }: VersionSpec): FieldError[] {
   const targets = volumes.map(({ target }) => `/${pathParts(target).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
   return files.flatMap(({ path }, index): FieldError[] => {
-    const detail = pathFault(path, { paths, targets, isTwice: seen.has(path) });
+    const detail = pathError(path, { paths, targets, isTwice: seen.has(path) });
     seen.add(path);
     return detail === undefined ? [] : [{ pointer: `/spec/files/${index}/path`, detail }];
   });
 }
 
-interface Surroundings {
+interface PathContext {
   readonly paths: ReadonlySet<string>;
   readonly targets: readonly string[];
   readonly isTwice: boolean;
 }
 
-function pathFault(path: string, { paths, targets, isTwice }: Surroundings): string | undefined {
+function pathError(path: string, { paths, targets, isTwice }: PathContext): Message | undefined {
   const parts = pathParts(path);
   const plain = `/${parts.join('/')}`;
-  if (parts.includes('..')) return 'must not contain ".."';
-  if (plain === '/') return 'names no file';
-  if (plain !== path) return `write it as ${plain}`;
+  if (parts.includes('..')) return msg('apps.field-path-parent');
+  if (plain === '/') return msg('apps.field-path-root');
+  if (plain !== path) return msg('apps.field-path-not-normalized', { path: plain });
   if (parts.some((part) => utf8.encode(part).length > NAME_BYTES))
-    return `a name in it is longer than ${NAME_BYTES} bytes`;
-  if (isTwice) return `${path} is there twice`;
-  const kernels = KERNEL_PATHS.find((place) => isAtOrUnder(path, place));
-  if (kernels !== undefined) return `nothing can be mounted under ${kernels}`;
+    return msg('apps.field-path-name-too-long', { max: NAME_BYTES });
+  if (isTwice) return msg('apps.field-duplicate', { value: path });
+  const kernelPath = KERNEL_PATHS.find((place) => isAtOrUnder(path, place));
+  if (kernelPath !== undefined) return msg('apps.field-path-kernel', { path: kernelPath });
   const above = foldersOf(parts).find((folder) => paths.has(folder));
-  if (above !== undefined) return `is under ${above}, which is a file`;
+  if (above !== undefined) return msg('apps.field-path-under-file', { path: above });
   const target = targets.find((place) => isAtOrUnder(path, place) || isAtOrUnder(place, path));
-  return target === undefined ? undefined : `collides with the volume at ${target}`;
+  return target === undefined ? undefined : msg('apps.field-path-overlaps-volume', { path: target });
 }
 
 const isAtOrUnder = (path: string, place: string): boolean => path === place || path.startsWith(`${place}/`);

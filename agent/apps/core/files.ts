@@ -1,28 +1,29 @@
 import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { fileRecords, versionRecords } from '../records.ts';
 
-/** Everybody may read it and nobody may write it, which nobody could anyway. */
+/** The default file mode. Files are mounted read-only, so write permission would have no effect. */
 const MODE = '0444';
-/** So many arguments a call can have anywhere. */
+/** Bytes per `String.fromCharCode` call, safely below the argument limit of any JavaScript engine. */
 const CHUNK_BYTES = 8_192;
 
 const utf8 = new TextEncoder();
 
-/** Files as their version keeps them, and the writes of contents that go with it. */
+/** The files of a version as they are stored, and the writes that store their contents. */
 export interface KeptFiles {
-  /** In the order of their paths; undefined when there are none, so that such a spec hashes as it always did. */
+  /** Sorted by path. Undefined if there are no files, so that an empty list does not change the spec hash. */
   readonly files: StoredFile[] | undefined;
   readonly writes: readonly Write[];
   readonly fieldErrors: readonly FieldError[];
 }
 
 /**
- * Takes the contents out of a spec. Every content is written again, also one that is there: on the other side of a partition
- * it may just have been deleted, and the later write wins.
+ * Moves the file contents of a spec into records of their own. Existing contents are written again, because the other side of a
+ * partition may just have deleted them, and the later write wins.
  */
 export function keepFiles(
   view: CatalogView,
@@ -47,14 +48,14 @@ export function keepFiles(
   }
   const totalBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
   if (totalBytes > limits.versionFileBytes) {
-    const detail = `${totalBytes} bytes in all, more than the ${limits.versionFileBytes} that a version may have`;
+    const detail = msg('apps.field-files-too-large', { size: totalBytes, max: limits.versionFileBytes });
     fieldErrors.push({ pointer: '/spec/files', detail });
   }
   files.sort((a, b) => compareText(a.path, b.path));
   return { files, writes: [...writes.values()], fieldErrors };
 }
 
-/** Bytes of all contents of an app once these writes are made. */
+/** Returns the total size of an app's file contents after these writes. */
 export function appFileBytes(
   view: CatalogView,
   app: { readonly group: string; readonly name: string },
@@ -67,7 +68,7 @@ export function appFileBytes(
   return [...held.values()].reduce((sum, record) => sum + record.sizeBytes, 0);
 }
 
-/** Keys of the contents of an app that no other of its versions names: they go with it. */
+/** Returns the keys of the file contents that no other version of the app uses. They are deleted with this version. */
 export function keysOnlyOf(
   view: Pick<CatalogView, 'list'>,
   { group, name }: { readonly group: string; readonly name: string },
@@ -83,7 +84,7 @@ export function keysOnlyOf(
     .filter((key) => !named.has(key));
 }
 
-/** Root's files are written as such by leaving the owner out, so that equal files are equal. */
+/** Omits a `uid` or `gid` of 0, so that equivalent specs have the same hash. */
 const storedFile = (
   { path, mode = MODE, uid = 0, gid = 0 }: FileSpec,
   sha256: string,
@@ -99,7 +100,7 @@ const storedFile = (
 
 type Content =
   | { readonly ok: true; readonly sha256: string; readonly record: FileRecord }
-  | { readonly ok: false; readonly field: string; readonly detail: string };
+  | { readonly ok: false; readonly field: string; readonly detail: Message };
 
 function readContent(
   view: CatalogView,
@@ -109,26 +110,30 @@ function readContent(
 ): Content {
   const { content, contentBase64, sha256 } = spec;
   if ([content, contentBase64, sha256].filter((each) => each !== undefined).length !== 1) {
-    return { ok: false, field: '', detail: 'give one of content, contentBase64 and sha256' };
+    return { ok: false, field: '', detail: msg('apps.field-one-content') };
   }
   if (sha256 !== undefined) {
     const record = view.get(fileRecords.key(app.group, app.name, sha256));
     if (record !== undefined) return { ok: true, sha256, record };
-    return { ok: false, field: '/sha256', detail: 'no version of this app has that content: give the content itself' };
+    return { ok: false, field: '/sha256', detail: msg('apps.field-unknown-digest') };
   }
   const field = content === undefined ? '/contentBase64' : '/content';
   const bytes = content === undefined ? fromBase64(contentBase64 ?? '') : fromText(content);
   if (bytes === undefined)
-    return { ok: false, field, detail: content === undefined ? 'not base64' : 'not Unicode text' };
+    return {
+      ok: false,
+      field,
+      detail: msg(content === undefined ? 'apps.field-not-base64' : 'apps.field-not-unicode'),
+    };
   if (bytes.length > limits.fileBytes) {
-    const detail = `${bytes.length} bytes, more than the ${limits.fileBytes} that a file may have`;
+    const detail = msg('apps.field-file-too-large', { size: bytes.length, max: limits.fileBytes });
     return { ok: false, field, detail };
   }
   const record = { group: app.group, app: app.name, sizeBytes: bytes.length, contentBase64: toBase64(bytes) };
   return { ok: true, sha256: context.hash(bytes), record };
 }
 
-/** A lone surrogate would become another character in silence. */
+/** Rejects lone surrogates, which the encoder would silently replace. */
 const fromText = (text: string): Uint8Array | undefined => (text.isWellFormed() ? utf8.encode(text) : undefined);
 
 function fromBase64(text: string): Uint8Array | undefined {

@@ -1,4 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import {
@@ -14,16 +15,16 @@ import { appRecords, groupRecords } from '../records.ts';
 export const readGroup = (view: CatalogView, name: string): Group | undefined => view.get(groupRecords.key(name));
 
 export const noSuchGroup = (name: string): Refused =>
-  refuse('not-found', `There is no group "${name}". Create it first.`, [
-    { pointer: '/group', detail: `no group "${name}"` },
+  refuse('not-found', msg('apps.group-not-found-create', { group: name }), [
+    { pointer: '/group', detail: msg('apps.field-no-group', { group: name }) },
   ]);
 
-/** Creates a group or changes what the command names; what it leaves out stays as it is. */
+/** Creates or updates a group. Settings that the command omits keep their values. */
 export function putGroup(command: CommandOf<'group.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = groupRecords.key(command.group);
   const before = readGroup(view, command.group);
   if (before === undefined && view.list(groupRecords.prefix()).length >= limits.groups) {
-    return refuse('conflict', `The mesh has ${limits.groups} groups, the most it may have. Delete one first.`);
+    return refuse('conflict', msg('apps.too-many-groups', { max: limits.groups }));
   }
   const group: Group = {
     ...(before ?? { name: command.group, createdAt: timestamp(context) }),
@@ -43,8 +44,9 @@ export function deleteGroup(command: CommandOf<'group.delete'>, view: CatalogVie
   if (group === undefined) return noSuchGroup(command.group);
   const apps = view.list(appRecords.prefix(command.group)).map(({ value }) => value.name);
   if (apps.length > 0) {
-    const named = apps.slice(0, 5).join(', ') + (apps.length > 5 ? ` and ${apps.length - 5} more` : '');
-    return refuse('conflict', `Group "${command.group}" still has ${named}. Delete its apps first.`);
+    const first = apps.slice(0, 5);
+    const named = apps.length > 5 ? msg('apps.and-more', { items: first, count: apps.length - 5 }) : first;
+    return refuse('conflict', msg('apps.group-not-empty', { group: command.group, apps: named }));
   }
   return { ok: true, writes: [{ key, value: undefined }], body: group, primaryKey: key };
 }

@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { copyDetail, fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { ContainerState, Liveness } from '../../../protocol/schemas/host.ts';
 import type { AppOperation, AppOperationRecord, OperationStep } from '../../../protocol/schemas/operation.ts';
@@ -6,20 +7,20 @@ import { assertNever } from '../../lib/core/context.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { isRolling, type Rolling, viewOf } from './rollout/rollout.ts';
 
-/** A container as its host reports it, and where that is. */
+/** A container as reported by its host, with that host's id and name. */
 export interface LocatedContainer extends ContainerState {
   readonly hostId: HostId;
   readonly hostName: string;
-  /** Containers on a dead host, or one that left, don't count. */
+  /** Containers on hosts that are dead or have left are ignored. */
   readonly hostStatus?: Liveness;
 }
 
 /**
- * The operation as people watch it: its record plus one step per replica, composed from what hosts report right now.
- * Nobody writes progress. `done` of `total` counts replicas that work and containers that are gone.
+ * Builds the API view of an app operation: its record, plus one step per replica. Progress is never stored. It is computed from
+ * the hosts' current reports. `done` counts the ready replicas and the removed containers.
  *
- * A finished operation no longer changes: a succeeded one shows where its containers are that are still there, a failed or
- * cancelled one what failed.
+ * The counts of a finished operation no longer change. A succeeded operation lists its remaining containers, and a failed or
+ * cancelled one lists its failures.
  */
 export function composeOperation(
   record: AppOperationRecord,
@@ -41,17 +42,17 @@ export function composeOperation(
   };
 }
 
-/** What else there is to know of an operation. */
+/** Optional context for the view of an operation. */
 export interface OperationSurroundings {
   readonly steward?: HostId | undefined;
-  /** What it is to bring about, as the app has it now. */
+  /** The current state of the deployment that the operation changes. */
   readonly deployment?: Deployment | undefined;
   readonly nameOf?: ((hostId: HostId) => string | undefined) | undefined;
 }
 
 /**
- * One line for each replica: its new container, or the old one that waits for its turn; and one for each old one that is on its
- * way out. `done` counts new ones that work.
+ * Returns the progress of a rollout. Each replica has one step, for its new container or for the old one that is waiting to be
+ * replaced. Each container being removed has a step too. `done` counts the new containers that are ready.
  */
 function rollingProgress(
   { version, replicas, rollout }: Rolling,
@@ -70,14 +71,19 @@ function rollingProgress(
     .slice(0, Math.max(0, replicas - keep.length))
     .map((container): OperationStep => {
       const failed = failures.findLast(({ replica }) => replica === container.replica);
-      const detail = `v${container.version} runs${failed === undefined ? '' : `; v${version} failed: ${failed.detail}`}`;
-      return { ...stepOf(container), step: 'waiting', detail };
+      const old = container.version;
+      const message =
+        failed === undefined
+          ? msg('apps.step-old-version', { old })
+          : msg('apps.step-old-version-failed', { old, version, reason: fromDetail(failed) });
+      const { codedDetail: _replaced, ...step } = stepOf(container);
+      return { ...step, step: 'waiting', ...toDetail(message) };
     });
   for (const { replica } of waiting) taken.add(replica);
   const free = freeNumbers(taken);
   const nowhere = Array.from(
     { length: Math.max(0, replicas - keep.length - waiting.length) },
-    // Those whose turn has not come are not looked for a place for.
+    // Replicas that the rollout has not opened yet are not being auctioned.
     (_, index): OperationStep => ({
       replica: free(),
       step: keep.length + index < rollout.open ? 'auction' : 'waiting',
@@ -88,7 +94,7 @@ function rollingProgress(
   return { steps, done: steps.filter(({ step }) => step === 'healthy').length, total: replicas };
 }
 
-/** Whether it is one of the operation's app in a cluster, on a host that counts. */
+/** Matches the containers of the operation's app in a cluster, except on hosts that are dead or have left. */
 const isIn =
   (record: AppOperationRecord, cluster: string) =>
   (container: LocatedContainer): boolean =>
@@ -110,7 +116,7 @@ function progress(
 ): Progress {
   const wanted = isRemoval(record) ? 0 : (record.replicas ?? 0);
   const { keep, surplus } = split(containers, wanted);
-  // Where nothing is to be taken away, what is over are failed containers that others replaced: no step of anybody's.
+  // If the operation removes nothing, surplus containers are failed ones that were replaced. They get no step.
   const leaving = record.toRemove === undefined && !isRemoval(record) ? [] : surplus;
   switch (record.state) {
     case 'running':
@@ -129,7 +135,7 @@ function progress(
 
 const isRemoval = (record: AppOperationRecord): boolean => record.kind === 'undeploy' || record.kind === 'delete-app';
 
-/** Whether the operation is about this container: a deploy or scale about those of its version, a removal about all. */
+/** Matches the containers that an operation affects: those of its version for a deploy or scale, and all of them for a removal. */
 const isInReach =
   (record: AppOperationRecord) =>
   (container: LocatedContainer): boolean =>
@@ -139,7 +145,7 @@ const isInReach =
     container.hostStatus !== 'dead' &&
     container.hostStatus !== 'left';
 
-/** The containers that stand for the wanted replicas, one per replica number while there are enough, and the others. */
+/** Splits containers into the most advanced one of each desired replica, and the rest. */
 function split(containers: readonly LocatedContainer[], wanted: number) {
   const best = new Map<number, LocatedContainer>();
   for (const container of [...containers].sort(byProgress)) {
@@ -170,7 +176,7 @@ function running(
   return { steps, done, total: steps.length };
 }
 
-/** Counts up through the numbers that are not taken. */
+/** Returns a function that yields the unused replica numbers in ascending order. */
 function freeNumbers(taken: ReadonlySet<number>): () => number {
   let next = 0;
   return () => {
@@ -183,9 +189,17 @@ const failedSteps = (
   record: AppOperationRecord,
   nameOf: NonNullable<OperationSurroundings['nameOf']>,
 ): OperationStep[] =>
-  record.failures.map(({ replica, containerId, hostId, detail }) => {
+  record.failures.map((failure) => {
+    const { replica, containerId, hostId } = failure;
     const hostName = nameOf(hostId);
-    return { replica, containerId, hostId, ...(hostName === undefined ? {} : { hostName }), step: 'failed', detail };
+    return {
+      replica,
+      containerId,
+      hostId,
+      ...(hostName === undefined ? {} : { hostName }),
+      step: 'failed',
+      ...copyDetail(failure),
+    };
   });
 
 function stepOf(container: LocatedContainer): OperationStep {
@@ -196,18 +210,18 @@ function stepOf(container: LocatedContainer): OperationStep {
     hostName: container.hostName,
     step: stepName(container),
     phase: container.phase,
-    ...(container.reason === undefined ? {} : { detail: container.reason.detail }),
+    ...(container.reason === undefined ? {} : copyDetail(container.reason)),
     ...(container.pull === undefined ? {} : { pull: container.pull }),
   };
 }
 
-/** All worked when the operation succeeded. Word of that may come here before the last word of a container's host. */
+/** All replicas were ready when the operation succeeded, even if the latest report of their host has not arrived here yet. */
 const reached = ({ replica, id, hostId, hostName }: LocatedContainer): OperationStep => ({
   ...{ replica, containerId: id, hostId, hostName },
   step: 'healthy',
 });
 
-/** One stopped on purpose counts as having reached its goal, as it does for the controller. */
+/** A container that a user stopped counts as `healthy`, as it does for the controller. */
 function stepName(container: LocatedContainer): OperationStep['step'] {
   if (container.ready || container.wanted === 'stopped') return 'healthy';
   switch (container.phase) {
@@ -235,7 +249,7 @@ function stepName(container: LocatedContainer): OperationStep['step'] {
   }
 }
 
-/** How far a container is; a failed one stands for its replica only until another takes its place. */
+/** Ranks steps from most to least advanced. A failed container represents its replica only until it is replaced. */
 const rank: Record<OperationStep['step'], number> = {
   healthy: 0,
   started: 1,

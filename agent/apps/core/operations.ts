@@ -1,4 +1,5 @@
 import type { OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -12,6 +13,7 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
+import { alreadyEnded } from './messages.ts';
 
 export const readOperation = (view: Pick<CatalogView, 'get'>, id: string): OperationRecord | undefined =>
   view.get(operationRecords.key(id as OperationId));
@@ -21,7 +23,7 @@ function readAppOperation(view: CatalogView, id: string): AppOperationRecord | u
   return operation === undefined || !isAppOperation(operation) ? undefined : operation;
 }
 
-/** The operation that is bringing a deployment about, if it has not finished. */
+/** Returns the operation of a deployment, if it is still running. */
 export function runningOperation(view: CatalogView, deployment: Deployment): AppOperationRecord | undefined {
   const operation = readAppOperation(view, deployment.operationId);
   return operation?.state === 'running' ? operation : undefined;
@@ -30,7 +32,7 @@ export function runningOperation(view: CatalogView, deployment: Deployment): App
 type Asked = Pick<AppOperationRecord, 'id' | 'kind'> &
   Partial<Pick<AppOperationRecord, 'cluster' | 'version' | 'replicas' | 'previous' | 'created' | 'toRemove'>>;
 
-/** A running operation of an app that has done nothing yet. */
+/** Creates the record of an app operation that has just started. */
 export function newOperation(app: App, asked: Asked, context: DecideContext): AppOperationRecord {
   return {
     ...asked,
@@ -46,31 +48,29 @@ export function newOperation(app: App, asked: Asked, context: DecideContext): Ap
   };
 }
 
-/** Ends a running operation because a later request wants something else of the same app and cluster. */
+/** Fails a running operation because a newer request for the same app and cluster has a different goal. */
 export function supersede(operation: AppOperationRecord, by: OperationId, context: DecideContext): Write {
-  const problem = problemOf('superseded', `Operation ${by} took its place.`, operation.id);
+  const problem = problemOf('superseded', msg('apps.superseded', { id: by }), operation.id);
   const value: AppOperationRecord = { ...operation, state: 'failed', finishedAt: timestamp(context), problem };
   return { key: operationRecords.key(operation.id), value };
 }
 
 /**
- * Asks for the end of a running operation; the app's controller then restores what was before. Asked again, nothing
- * changes. The removal of an app can't be cancelled: part of it is gone.
+ * Requests the cancellation of a running operation. The app's controller then restores the previous state. Idempotent. Deleting
+ * an app cannot be cancelled, because some of its containers may already be gone.
  */
 export function cancelOperation(command: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
   const key = operationRecords.key(command.operationId);
   const before = readAppOperation(view, command.operationId);
   if (before === undefined || before.group !== command.group || before.app !== command.app) {
-    return refuse('not-found', `There is no operation ${command.operationId} of "${command.group}/${command.app}".`);
+    const { operationId: id, group, app } = command;
+    return refuse('not-found', msg('apps.operation-not-found', { id, group, app }));
   }
   if (before.state !== 'running') {
-    const detail = `Operation ${before.id} has ${before.state} already; deploy or scale to change what runs.`;
-    return refuse('conflict', detail);
+    const sentences = [alreadyEnded(before.id, before.state), msg('apps.deploy-or-scale-instead')];
+    return refuse('conflict', msg('common.sentences', { sentences }));
   }
-  if (before.kind === 'delete-app') {
-    const detail = `The removal of an app can't be cancelled. Create the app again when operation ${before.id} is done.`;
-    return refuse('conflict', detail);
-  }
+  if (before.kind === 'delete-app') return refuse('conflict', msg('apps.cannot-cancel-deletion', { id: before.id }));
   const operation: AppOperationRecord = { ...before, cancelRequested: true };
   const writes = before.cancelRequested === true ? [] : [{ key, value: operation }];
   return { ok: true, writes, body: operation, primaryKey: key, operation };

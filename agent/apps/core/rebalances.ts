@@ -1,4 +1,5 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -7,7 +8,7 @@ import { operationRecords } from '../../catalog/records.ts';
 import { rebalanceRecord } from '../../hosts/records.ts';
 import { cancelMoves, readMoveOperation } from './drains.ts';
 
-/** Moves containers so that hosts are evenly used. One at a time in the mesh; one under way is answered. */
+/** Starts a rebalance. The mesh runs one at a time, so if one is already running, that operation is returned. */
 export function startRebalance(
   command: CommandOf<'rebalance.start'>,
   view: CatalogView,
@@ -40,11 +41,11 @@ export function startRebalance(
   return { ok: true, writes, body: operation, primaryKey: operationRecords.key(id), operation };
 }
 
-/** Containers that have not moved stay where they are. */
+/** Cancels a rebalance. Containers that have not moved yet stay where they are. */
 export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: CatalogView): Verdict {
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.kind !== 'rebalance') {
-    return refuse('not-found', `There is no operation ${command.operationId} that evens out hosts.`);
+    return refuse('not-found', msg('apps.rebalance-not-found', { id: command.operationId }));
   }
   return cancelMoves(before, operationRecords.key(command.operationId));
 }

@@ -1,4 +1,5 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import { phaseOf } from '../../../protocol/rollout-phase.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
@@ -19,8 +20,8 @@ import { isRolling, pause, type Rolling, release, resume, revert } from './rollo
 import { readVersion } from './versions.ts';
 
 /**
- * Goes back to an earlier version: a rollout that pauses when it fails, for there is nothing to go back to from there. Where the app
- * goes there already, that goes on.
+ * Rolls back to an earlier version. The rollback pauses if it fails, because it has no further fallback. If the app is already
+ * returning to that version, that rollout continues.
  */
 export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
@@ -33,30 +34,36 @@ export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, 
       : takeOver(app, deployment, operation, context);
   }
   const to = command.to ?? earlierVersion(deployment);
-  const name = `${app.group}/${app.name}`;
+  const names = { group: app.group, app: app.name };
   if (to === undefined) {
-    const detail = `"${name}" has run no other version in cluster "${command.cluster}". Name one: its versions are listed.`;
-    return refuse('conflict', detail, [{ pointer: '/to', detail: 'no earlier version was reached' }]);
+    return refuse('conflict', msg('apps.no-earlier-version', { ...names, cluster: command.cluster }), [
+      { pointer: '/to', detail: msg('apps.field-no-earlier-version') },
+    ]);
   }
   if (readVersion(view, app, to) === undefined) {
-    return refuse('not-found', `App "${name}" has no version ${to}.`, [{ pointer: '/to', detail: 'no such version' }]);
+    return refuse('not-found', msg('apps.version-not-found', { ...names, version: to }), [
+      { pointer: '/to', detail: msg('apps.field-no-version') },
+    ]);
   }
   const target = { cluster: command.cluster, version: to, replicas: deployment.replicas };
   return fulfil({ kind: 'rollback', target, app, manner: command }, view, context);
 }
 
-/** Whether it goes there already: by itself, for the new version does not work, or because somebody asked for it a moment ago. */
+/** Checks whether the app is already returning to the requested version, by an automatic revert or by an earlier rollback. */
 function isOnItsWay(
   { to }: CommandOf<'app.rollback'>,
   { version, rollout }: Deployment,
   operation: AppOperationRecord,
 ): boolean {
-  // One that people took back goes elsewhere by now.
+  // An aborted rollback no longer targets its own version.
   const isGoingBack = operation.kind === 'rollback' ? operation.version === version : rollout?.reverting !== undefined;
   return isGoingBack && rollout?.paused === undefined && (to ?? version) === version;
 }
 
-/** The way back goes on as people's own: it succeeds when it arrives, and what failed before it is superseded. */
+/**
+ * Turns an automatic revert into a rollback operation, which succeeds when the revert completes. The failed operation is
+ * superseded.
+ */
 function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, context: DecideContext): Verdict {
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const { cluster, version, replicas } = deployment;
@@ -71,29 +78,31 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
   return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };
 }
 
-/** Where a rollback goes unless somebody says: what a rollout under way came from, or what was reached before. */
+/**
+ * Returns the default target of a rollback: the origin of the rollout in progress, or else the last other version that was
+ * reached.
+ */
 function earlierVersion({ rollout, version, reached = [] }: Deployment): number | undefined {
   if (rollout !== undefined && rollout.reverting === undefined) return rollout.from.version;
   return reached.findLast((number) => number !== version);
 }
 
-/** Continues, pauses, resumes or aborts the rollout of an app in a cluster. Asked again, nothing changes. */
+/** Continues, pauses, resumes or aborts the rollout of an app in a cluster. Repeating `pause`, `resume` or `abort` has no effect. */
 export function actOnRollout(command: CommandOf<'app.rollout'>, view: CatalogView, context: DecideContext): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
   const operation = runningOperation(view, deployment);
   if (!isRolling(deployment) || operation === undefined) {
-    const detail = `No rollout of "${app.group}/${app.name}" is under way in cluster "${command.cluster}".`;
-    return refuse('conflict', detail);
+    return refuse('conflict', msg('apps.no-rollout', { group: app.group, app: app.name, cluster: command.cluster }));
   }
   if (command.operationId !== undefined && command.operationId !== operation.id) {
-    const detail = `Another rollout took the place of that one: to v${deployment.version}, by operation ${operation.id}.`;
-    return refuse('conflict', detail, [{ pointer: '/operationId', detail: `is ${operation.id} by now` }]);
+    return refuse('conflict', msg('apps.rollout-superseded', { version: deployment.version, id: operation.id }), [
+      { pointer: '/operationId', detail: msg('apps.field-current-operation', { id: operation.id }) },
+    ]);
   }
   if (command.action === 'abort' && readVersion(view, app, deployment.rollout.from.version) === undefined) {
-    const detail = `Version ${deployment.rollout.from.version}, which ran before, is gone. Deploy or roll back to another one.`;
-    return refuse('conflict', detail);
+    return refuse('conflict', msg('apps.previous-version-missing', { version: deployment.rollout.from.version }));
   }
   const changed = act(command.action, deployment, context);
   if ('ok' in changed) return changed;
@@ -109,17 +118,20 @@ function act(
   const { rollout, operationId } = deployment;
   switch (action) {
     case 'continue':
-      if (phaseOf(rollout) === 'paused') return refuse('conflict', 'The rollout is paused: resume it.');
-      if (rollout.holdAt === undefined)
-        return refuse('conflict', 'The rollout waits for nobody: there is nothing to continue.');
+      if (phaseOf(rollout) === 'paused') return refuse('conflict', msg('apps.continue-paused'));
+      if (rollout.holdAt === undefined) return refuse('conflict', msg('apps.continue-not-holding'));
       return release(deployment);
     case 'pause':
       if (rollout.paused !== undefined) return deployment;
-      return pause(deployment, 'operator', `by ${context.actorId}`, context.nowMs);
+      return pause(deployment, 'operator', msg('apps.paused-by', { actor: context.actorId }), context.nowMs);
     case 'resume':
       return rollout.paused === undefined ? deployment : resume(deployment, context.nowMs);
     case 'abort':
       if (rollout.reverting !== undefined) return deployment;
-      return revert(deployment, problemOf('cancelled', `Aborted by ${context.actorId}.`, operationId), context.nowMs);
+      return revert(
+        deployment,
+        problemOf('cancelled', msg('apps.aborted-by', { actor: context.actorId }), operationId),
+        context.nowMs,
+      );
   }
 }

@@ -1,14 +1,15 @@
 import type { FieldError } from '../../../protocol/errors.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
 import { pointerPart } from '../../../protocol/json-pointer.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { pathFaults, pathParts } from './file-paths.ts';
 
-/** Docker labels under this prefix are the agent's own. */
+/** Docker labels with this prefix are reserved for the agent. */
 const RESERVED_LABELS = 'shoal.';
 
-/** What is wrong with a spec beyond its schema: pointers into a command whose field `spec` it is. Empty when it is fine. */
+/** Validates a spec beyond its schema. Returns no errors if it is valid. The pointers start at the command's `spec` field. */
 export function specFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
   return [
     ...imageFaults(spec),
@@ -26,18 +27,17 @@ export function specFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | 
 
 function imageFaults({ image }: VersionSpec): FieldError[] {
   if (parseImageReference(image) !== undefined) return [];
-  return [{ pointer: '/spec/image', detail: 'not an image reference like nginx:1.27 or registry.example/team/web:2' }];
+  return [{ pointer: '/spec/image', detail: msg('apps.field-invalid-image') }];
 }
 
 function memoryFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
   if (spec.memoryBytes !== undefined || groupDefaultMemoryBytes !== undefined) return [];
-  const detail = 'missing: give memoryBytes here or defaultMemoryBytes in the group';
-  return [{ pointer: '/spec/memoryBytes', detail }];
+  return [{ pointer: '/spec/memoryBytes', detail: msg('apps.field-memory-required') }];
 }
 
 const protocolOf = (port: PortSpec): string => port.protocol ?? 'tcp';
 
-/** One container port is published once; one host port can't lead to two container ports. */
+/** Each container port and each host port may appear only once per protocol. */
 function portFaults(ports: readonly PortSpec[]): FieldError[] {
   const fieldErrors: FieldError[] = [];
   const inContainer = new Set<string>();
@@ -45,20 +45,26 @@ function portFaults(ports: readonly PortSpec[]): FieldError[] {
   for (const [index, port] of ports.entries()) {
     const container = `${port.container}/${protocolOf(port)}`;
     if (inContainer.has(container)) {
-      fieldErrors.push({ pointer: `/spec/ports/${index}/container`, detail: `port ${container} is published twice` });
+      fieldErrors.push({
+        pointer: `/spec/ports/${index}/container`,
+        detail: msg('apps.field-duplicate-port', { port: container }),
+      });
     }
     inContainer.add(container);
     if (port.host === undefined) continue;
     const host = `${port.host}/${protocolOf(port)}`;
     if (onHost.has(host)) {
-      fieldErrors.push({ pointer: `/spec/ports/${index}/host`, detail: `host port ${host} is used twice` });
+      fieldErrors.push({
+        pointer: `/spec/ports/${index}/host`,
+        detail: msg('apps.field-duplicate-host-port', { port: host }),
+      });
     }
     onHost.add(host);
   }
   return fieldErrors;
 }
 
-/** Two volumes can't be mounted at one place; `/data` and `/data/` are one place. */
+/** Two volumes cannot share a mount point. `/data` and `/data/` are the same mount point. */
 function volumeFaults(spec: VersionSpec): FieldError[] {
   const fieldErrors: FieldError[] = [];
   const targets = new Set<string>();
@@ -66,19 +72,19 @@ function volumeFaults(spec: VersionSpec): FieldError[] {
     const pointer = `/spec/volumes/${index}/target`;
     const parts = pathParts(volume.target);
     const target = `/${parts.join('/')}`;
-    if (parts.includes('..')) fieldErrors.push({ pointer, detail: 'must not contain ".."' });
-    else if (target === '/') fieldErrors.push({ pointer, detail: "a volume can't be mounted at the root" });
-    else if (targets.has(target)) fieldErrors.push({ pointer, detail: `${target} is mounted twice` });
+    if (parts.includes('..')) fieldErrors.push({ pointer, detail: msg('apps.field-path-parent') });
+    else if (target === '/') fieldErrors.push({ pointer, detail: msg('apps.field-volume-at-root') });
+    else if (targets.has(target))
+      fieldErrors.push({ pointer, detail: msg('apps.field-duplicate-mount', { path: target }) });
     targets.add(target);
   }
   return fieldErrors;
 }
 
 function perHostFaults(spec: VersionSpec): FieldError[] {
-  const fixed = spec.ports?.find((port) => port.host !== undefined);
-  if (fixed === undefined || spec.maxPerHost === undefined || spec.maxPerHost === 1) return [];
-  const detail = `host port ${fixed.host} is fixed, so a host can run one replica: leave maxPerHost out or make it 1`;
-  return [{ pointer: '/spec/maxPerHost', detail }];
+  const port = spec.ports?.find(({ host }) => host !== undefined)?.host;
+  if (port === undefined || spec.maxPerHost === undefined || spec.maxPerHost === 1) return [];
+  return [{ pointer: '/spec/maxPerHost', detail: msg('apps.field-max-per-host-fixed-port', { port }) }];
 }
 
 function spreadFaults({ spread = [] }: VersionSpec): FieldError[] {
@@ -86,7 +92,7 @@ function spreadFaults({ spread = [] }: VersionSpec): FieldError[] {
   return labels.flatMap((label, index) =>
     labels.indexOf(label) === index
       ? []
-      : [{ pointer: `/spec/spread/${index}/label`, detail: `${label} is named twice` }],
+      : [{ pointer: `/spec/spread/${index}/label`, detail: msg('apps.field-duplicate', { value: label }) }],
   );
 }
 
@@ -95,7 +101,7 @@ function healthFaults({ health }: VersionSpec): FieldError[] {
   const given = (['command', 'http', 'tcp', 'none'] as const).filter((way) => health[way] !== undefined);
   if (given.length === 1) return [];
   const pointer = given.length === 0 ? '/spec/health' : `/spec/health/${given[1]}`;
-  return [{ pointer, detail: 'give exactly one of command, http, tcp and none' }];
+  return [{ pointer, detail: msg('apps.field-one-health-check') }];
 }
 
 function labelFaults(spec: VersionSpec): FieldError[] {
@@ -103,6 +109,6 @@ function labelFaults(spec: VersionSpec): FieldError[] {
     .filter((label) => label.startsWith(RESERVED_LABELS))
     .map((label) => ({
       pointer: `/spec/labels/${pointerPart(label)}`,
-      detail: `labels under ${RESERVED_LABELS} are Shoal's own`,
+      detail: msg('apps.field-reserved-label', { prefix: RESERVED_LABELS }),
     }));
 }

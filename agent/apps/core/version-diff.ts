@@ -6,8 +6,8 @@ import { compareText } from '../../lib/core/order.ts';
 import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 
 /**
- * What differs between two versions of an app, of what hosts run: variables, labels and the like one by one, files by their
- * paths, other lists as a whole.
+ * Compares the resolved specs of two versions. Maps such as variables and labels are compared by key, files by path, and other
+ * lists as a whole.
  */
 export function diffVersions(from: Version, to: Version): VersionDiff {
   const before = leavesOf(from);
@@ -22,7 +22,7 @@ export function diffVersions(from: Version, to: Version): VersionDiff {
   return { group: to.group, app: to.app, from: from.number, to: to.number, changes };
 }
 
-/** What a version says, by JSON pointer. */
+/** Flattens the resolved spec of a version into values by JSON pointer. */
 function leavesOf(version: Version): Map<string, object | string | number | boolean> {
   const { files = [], ...rest } = resolvedSpec(version);
   const leaves = new Map<string, object | string | number | boolean>();

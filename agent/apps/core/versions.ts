@@ -1,5 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
-import { formatMessage } from '../../../protocol/messages/message.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -20,17 +20,17 @@ import { appFileBytes, keepFiles } from './files.ts';
 import { readGroup } from './groups.ts';
 import { specFaults } from './spec-faults.ts';
 
-/** Hex digits of a spec's hash; 64 bits tell the versions of one app apart. */
+/** The length of a spec hash in hex digits. 64 bits are enough to distinguish the versions of one app. */
 const SPEC_HASH_DIGITS = 16;
 
 export const readVersion = (view: CatalogView, app: App, number: number): Version | undefined =>
   view.get(versionRecords.key(app.group, app.name, number));
 
-/** The newest version there is. Not always number `latestVersion`: one made by a deploy that failed is gone again. */
+/** Returns the newest existing version. Its number may be below `app.latestVersion`, because a failed deploy deletes its version. */
 export const latestVersion = (view: CatalogView, app: App): Version | undefined =>
   view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
 
-/** A version to use: an existing one, or a new one with its writes and the app that counts it. */
+/** An existing version, or a new one with its writes and the updated app. */
 export interface ChosenVersion {
   readonly ok: true;
   readonly version: Version;
@@ -38,13 +38,13 @@ export interface ChosenVersion {
   readonly writes: readonly Write[];
 }
 
-/** A spec as people write it, and what the member that took the request found its image to stand for. */
+/** A spec as the user sent it, with its image as resolved by the member that received the request. */
 export interface Asked {
   readonly spec: VersionSpec;
   readonly resolvedImage?: string | undefined;
 }
 
-/** The app's next version, or its latest or a deployed one when the spec, the memory it comes to and the image's digest are the same. */
+/** Creates the app's next version. Reuses the latest or a deployed version if its spec, memory limit and image digest are the same. */
 export function nextVersion(
   view: CatalogView,
   app: App,
@@ -56,8 +56,8 @@ export function nextVersion(
   const fieldErrors = [...specFaults(spec, groupMemoryBytes), ...fileFaults];
   const memoryBytes = spec.memoryBytes ?? groupMemoryBytes;
   if (fieldErrors.length > 0 || memoryBytes === undefined) {
-    const named = fieldErrors.map(({ pointer, detail }) => `${pointer}: ${formatMessage(detail)}`).join('; ');
-    return refuse('invalid-request', `The spec can't be used. ${named}.`, fieldErrors);
+    const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
+    return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);
   }
   const { files: _contents, ...others } = spec;
   const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };
@@ -68,11 +68,12 @@ export function nextVersion(
   if (same !== undefined) return { ok: true, version: same, app, writes: [] };
   const number = app.latestVersion + 1;
   if (number > limits.versionsPerApp) {
-    return refuse('conflict', `The app has ${limits.versionsPerApp} versions, the most it may have. Use a new app.`);
+    return refuse('conflict', msg('apps.too-many-versions', { max: limits.versionsPerApp }));
   }
   if (contents.length > 0 && appFileBytes(view, app, contents) > limits.appFileBytes) {
-    const detail = `The files of the app's versions would take more than ${limits.appFileBytes} bytes in all. Use a new app.`;
-    return refuse('too-large', detail, [{ pointer: '/spec/files', detail: 'too much with those of earlier versions' }]);
+    return refuse('too-large', msg('apps.app-files-too-large', { max: limits.appFileBytes }), [
+      { pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') },
+    ]);
   }
   const version: Version = {
     group: app.group,
@@ -92,7 +93,7 @@ export function nextVersion(
   };
 }
 
-/** Makes the next version of an app. The latest or a deployed one is answered when nothing differs from it. */
+/** Creates the next version of an app, or returns the latest or a deployed version if it is identical. */
 export function createVersion(
   command: CommandOf<'version.create'>,
   view: CatalogView,

@@ -1,5 +1,6 @@
 import { staleReason } from '../../../protocol/container-status.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -18,10 +19,11 @@ import type { Log } from '../../lib/log.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { readMoveOperation } from '../core/drains.ts';
+import { operationEnded, operationKindName } from '../core/messages.ts';
 import { judgeMoves, type MoveJudgement, type SeenContainer } from '../core/moves/judge.ts';
 import { seeMoves } from './move-sight.ts';
 
-/** Deadlines pass without anybody telling. */
+/** Drains and rebalances are checked this often, because no event signals that a deadline has passed. */
 const SWEEP_MS = 5_000;
 const SOON_MS = 50;
 const RETRY_MS = 1_000;
@@ -35,13 +37,13 @@ export interface MoveControllerParts {
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether this member knows enough to act. */
+  /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
 }
 
 /**
- * Ends drains and rebalances, as the steward of the host or of the rebalance. The moves themselves are made by the stewards of
- * the apps, who see what has to leave where. All it needs is in the catalog and in host records, so an heir goes on anywhere.
+ * Enforces the deadlines of drains and rebalances and ends them, on the steward of the host or of the rebalance. The stewards of
+ * the apps move the containers. All state is in the catalog and the host records, so a new steward can continue at any point.
  */
 export class MoveController {
   readonly #parts: MoveControllerParts;
@@ -51,7 +53,7 @@ export class MoveController {
   constructor(parts: MoveControllerParts) {
     this.#parts = parts;
     this.#rounds = new ReconcileLoop({
-      ...{ clock: parts.clock, log: parts.log, what: 'moving drains and rebalances on' },
+      ...{ clock: parts.clock, log: parts.log, what: 'reconciling drains and rebalances' },
       ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {
         for (const { stewardKey, operationId } of this.#own()) await this.#judge(stewardKey, operationId);
@@ -69,12 +71,12 @@ export class MoveController {
     this.#rounds.stop();
   }
 
-  /** A host told something new, or what people want of hosts changed. */
+  /** Schedules a round, because a host record or the desired state of a host changed. */
   wake(): void {
     this.#rounds.wake();
   }
 
-  /** Those under way that this member is the steward of. */
+  /** Returns the running drains and rebalances that this member is the steward of. */
   #own(): readonly { stewardKey: string; operationId: OperationId }[] {
     const { catalog, view, selfId, isReady } = this.#parts;
     if (!isReady()) return [];
@@ -87,7 +89,7 @@ export class MoveController {
     return [...drains, ...moves].filter(({ stewardKey }) => view.stewardOf(stewardKey) === selfId);
   }
 
-  /** What drained hosts still have: they were out of reach at the deadline, and are back. */
+  /** Returns the containers left on drained hosts that were unreachable at the deadline and have come back. */
   #leftovers(): readonly SeenContainer[] {
     const { catalog, view, selfId, isReady } = this.#parts;
     if (!isReady()) return [];
@@ -105,7 +107,7 @@ export class MoveController {
     await steward.change(stewardKey, () => {
       const view = catalogViewOf(catalog);
       const record = readMoveOperation(view, operationId);
-      // Its record is gone or ended on another side: nothing is under way any more.
+      // The operation record is gone, or the operation ended on the other side of a partition.
       if (record?.state !== 'running') return this.#over(stewardKey, undefined);
       judgement = judgeMoves(record, seeMoves(record, this.#parts, clock.nowMs()));
       return this.#writesOf(stewardKey, record, judgement);
@@ -134,7 +136,7 @@ export class MoveController {
     }
   }
 
-  /** What people want of the host, or of the rebalance, once it is over. */
+  /** Returns the writes that clear a finished drain from the host's intent, or delete the record of a finished rebalance. */
   #over(stewardKey: string, end: Extract<MoveJudgement, { kind: 'end' }> | undefined): readonly Write[] {
     if (stewardKey === rebalanceRecord.key()) return [{ key: stewardKey, value: undefined }];
     const hostId = stewardKey.slice(hostIntentRecords.prefix().length) as HostId;
@@ -155,11 +157,14 @@ export class MoveController {
     if (judgement.kind !== 'end') return;
     const { events, view } = this.#parts;
     const { kind, state, problem, id, hostId, moves, unmoved } = judgement.record;
-    const host = hostId === undefined ? '' : ` of ${view.host(hostId)?.name ?? hostId}`;
-    const moved = `${moves.length - unmoved.length} of ${moves.length} containers moved`;
+    const name =
+      hostId === undefined
+        ? operationKindName(kind)
+        : msg('apps.operation-of', { kind: operationKindName(kind), subject: view.host(hostId)?.name ?? hostId });
+    const moved = msg('apps.containers-moved', { count: moves.length - unmoved.length, total: moves.length });
     events.record({
       kind: `operation.${state}`,
-      message: `${kind}${host} ${state}: ${problem?.detail ?? moved}`,
+      message: operationEnded(name, state, problem === undefined ? moved : fromDetail(problem)),
       operation: id,
       ...(hostId === undefined ? {} : { host: hostId }),
     });
@@ -171,9 +176,10 @@ export class MoveController {
     const stop = (hostId: HostId, id: ContainerId) =>
       hosts.power(hostId, id, 'remove', { why: 'drain deadline', signal });
     const results = await Promise.allSettled(containers.map(({ hostId, id }) => stop(hostId, id)));
-    // Not lost: it is in its host's record, so the next look asks again.
+    // The container stays in its host's record, so the next round retries.
     for (const result of results) {
-      if (result.status === 'rejected') log.debug({ error: result.reason }, 'a container could not be stopped now');
+      if (result.status === 'rejected')
+        log.debug({ error: result.reason }, 'failed to remove a container after the drain deadline; will retry');
     }
   }
 }

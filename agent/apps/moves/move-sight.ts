@@ -10,7 +10,7 @@ export interface MoveSightParts {
   readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
 }
 
-/** What this member sees of an operation that moves containers. */
+/** Collects this member's observed state for a drain or rebalance. */
 export function seeMoves(
   { hostId }: Pick<MoveOperationRecord, 'hostId'>,
   parts: MoveSightParts,
@@ -20,7 +20,8 @@ export function seeMoves(
   const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
-  // With its engine lost nothing can be removed there any more, and what works elsewhere counts as moved.
+  // A host whose engine is lost counts as dead: nothing can be removed there, so containers with a ready replacement count as
+  // moved.
   const asItStands = (c: Container): Container =>
     c.hostId === hostId ? { ...c, hostStatus: view.effectiveStatusOf(hostId).hostStatus } : c;
   return {
@@ -33,7 +34,7 @@ export function seeMoves(
             name: host.name,
             status: host.status,
             isEngineAway: host.status === 'alive' && host.record?.engine.state === 'unreachable',
-            // A host without a store of blobs has none to hand over.
+            // A host without a blob store has no blobs to hand over.
             blobsLeftBytes: host.record !== undefined && blobs === undefined ? 0 : blobs?.leftBytes,
           },
     hasOtherHosts: view.hosts().some((other) => other.hostId !== hostId && other.status === 'alive' && !other.cordoned),

@@ -18,7 +18,7 @@ export interface RebalancePlanParts {
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
 }
 
-/** The moves that would even hosts out, as this member sees the mesh. Containers with volumes stay, and so do stopped ones. */
+/** Proposes the moves that would balance the hosts, from this member's view. Stopped containers and those with volumes never move. */
 export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: number): readonly Move[] {
   const taking = view
     .hosts()
@@ -70,8 +70,8 @@ export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: n
 }
 
 /**
- * Whether a container's rules let it go from a host with these labels to one with those. Who spreads an app by a rule of its own may
- * want uneven shares, so its containers stay among hosts that are alike in that.
+ * Checks whether a container's placement rules allow a move between hosts with these labels. An app with its own spread rules may
+ * be uneven on purpose, so its containers move only between hosts with the same values for those labels.
  */
 function mayMove(
   rules: Requirement,

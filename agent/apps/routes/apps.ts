@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { msg } from '../../../protocol/messages/message.ts';
 import { App, AppChange } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
@@ -39,7 +40,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     (request, reply) => {
       const { group, app: name } = request.params;
-      return sendItem(reply, platform.app(group, name), `app "${group}/${name}"`);
+      return sendItem(reply, platform.app(group, name), msg('apps.noun-app', { group, app: name }));
     },
   );
 
@@ -71,7 +72,8 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('app.delete', 'app'),
       schema: {
         operationId: 'deleteApp',
-        description: 'Removes its containers, then the app with its versions. Named volumes stay on their hosts.',
+        description:
+          "Removes the app's containers, then deletes the app and its versions. Named volumes stay on their hosts.",
         tags,
         params,
         response: responses({ 202: ref(Operation) }),

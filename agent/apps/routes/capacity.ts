@@ -12,7 +12,7 @@ export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'getCapacity',
         description:
-          'How many more replicas of a size, or of an app, would fit, and what limits each host. Nothing is reserved.',
+          'Estimates how many more replicas of a given size or app would fit, and what limits each host. Reserves nothing.',
         tags: ['hosts'],
         querystring: CapacityRequest,
         response: responses({ 200: ref(CapacityResponse) }),

@@ -1,11 +1,13 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Deployment, DeployRequest, ScaleRequest } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import { actorOf, noSuch } from '../../http/command.ts';
+import { actorOf } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -36,7 +38,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request) => {
       const { group, app: name } = request.params;
       const found = platform.app(group, name);
-      if (found === undefined) throw noSuch(`app "${group}/${name}"`);
+      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
       return pageOfItems(found.item.deployments, ({ cluster }) => cluster, request.query);
     },
   );
@@ -48,10 +50,9 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'deploy',
         description:
-          'Makes the app too when it does not exist and a spec is given. A running operation of the app in this ' +
-          'cluster is joined when it wants the same, and superseded when it wants something else. Over running replicas of ' +
-          'another version it is a rollout: in batches, each once the one before works. All hosts run what the image of a ' +
-          'spec stands for now.',
+          'Deploys an app, and creates it first if it does not exist and a spec is given. A running operation of the app in this ' +
+          'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
+          'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
         tags,
         params,
         body: ref(DeployRequest),
@@ -71,12 +72,12 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'planDeployment',
         description:
-          'What `deploy` would do now with the same body, and the same problems: where each missing replica would go, which ' +
-          'hosts refuse and why, by the word of the hosts themselves, or how it would roll out. Nothing is changed or reserved.',
+          'A dry run of `deploy`, with the same body and the same errors. Returns the host for each missing replica, the reasons ' +
+          'given by hosts that refuse, and the batches of the rollout. Changes and reserves nothing.',
         tags,
         params,
         querystring: query({
-          withGroup: flag('as if the group had been made first, when there is none'),
+          withGroup: flag('If the group does not exist, plan as if it had been created.'),
         }),
         body: ref(DeployRequest),
         response: responses({ 200: ref(DeploymentPlan) }),
@@ -115,7 +116,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 };
 
-/** What is asked for, with what its image stands for now. */
+/** Builds the deploy command, with the image resolved to its current digest. */
 async function commandOf(
   platform: AppsPlatform,
   app: Type.Static<typeof params>,

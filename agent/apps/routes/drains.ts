@@ -1,10 +1,11 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { DrainRequest, RebalanceRequest } from '../../../protocol/schemas/move.ts';
 import { Move, Operation } from '../../../protocol/schemas/operation.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { force, query, ref, responses } from '../../http/schemas.ts';
@@ -12,10 +13,14 @@ import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
 const params = Type.Object({
-  host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'host id or name' }),
+  host: Type.String({
+    pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$',
+    maxLength: 80,
+    description: 'The id or name of the host.',
+  }),
 });
 const tags = ['hosts'];
-/** Moves of one rebalance unless more are asked for. */
+/** The default for `maxMoves`. */
 const MOVES = 50;
 
 export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
@@ -28,8 +33,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       schema: {
         operationId: 'drainHost',
         description:
-          'Empties a host: it gets no new containers, each of its containers stops once another works in its place, and its ' +
-          'images are handed over. After the deadline what remains is stopped. A drain under way is answered.',
+          'Cordons a host, replaces its containers on other hosts, and hands over its images. Each container stops once its ' +
+          'replacement is ready, or at the deadline. If the host is already being drained, returns that operation.',
         tags,
         params,
         body: ref(DrainRequest),
@@ -55,7 +60,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       config: requires('drain.cancel', 'host'),
       schema: {
         operationId: 'cancelDrain',
-        description: 'The host is as before; what has moved stays where it is.',
+        description:
+          'Cancels the drain and restores the earlier cordon state. Containers that have moved do not move back.',
         tags,
         params,
         response: responses({ 202: ref(Operation) }),
@@ -63,7 +69,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const { id, name, drainedBy } = find(context, request.params.host);
-      if (drainedBy === undefined) throw new ShoalError('conflict', `Host "${name}" is not being drained.`);
+      if (drainedBy === undefined) throw new ShoalError('conflict', msg('apps.host-not-draining', { host: name }));
       return runOperation(platform, request, reply, { kind: 'drain.cancel', hostId: id, operationId: drainedBy });
     },
   );
@@ -74,7 +80,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       config: requires('host.remove', 'host'),
       schema: {
         operationId: 'removeHost',
-        description: 'A drained host leaves the mesh for good; with `force` any host, and what runs there is lost.',
+        description:
+          'Permanently removes a drained host from the mesh. With `force`, removes any host, and its containers are lost.',
         tags,
         params,
         querystring: query(force),
@@ -95,7 +102,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'planRebalance',
-        description: 'The moves that would spread apps and use hosts evenly, and why. Nothing is moved.',
+        description:
+          'Returns the moves that would spread apps and balance the hosts, with the reason for each. Moves nothing.',
         tags,
         querystring: query({ maxMoves: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.moves })) }),
         response: responses({ 200: Type.Object({ moves: Type.Array(ref(Move)) }) }),
@@ -111,7 +119,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       schema: {
         operationId: 'rebalance',
         description:
-          'Moves containers as planned, at the pace of their apps, replacements first. One under way is answered.',
+          "Makes the planned moves at the pace of each app's rollout policy, starting replacements first. If a rebalance is already running, returns that operation.",
         tags,
         body: ref(RebalanceRequest),
         response: responses({ 202: ref(Operation) }),
@@ -126,6 +134,6 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
 
 function find({ platform }: RouteContext<AppsPlatform>, idOrName: string): Host {
   const host = platform.host(idOrName);
-  if (host === undefined) throw noSuch(`host "${idOrName}"`);
+  if (host === undefined) throw new ShoalError('not-found', msg('apps.host-not-found', { host: idOrName }));
   return host;
 }

@@ -1,14 +1,15 @@
 import { isUtf8 } from 'node:buffer';
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { FileDigest } from '../../../protocol/schemas/file.ts';
-import { noSuch } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 
-/** Whoever made a version chose the bytes: a browser is to save them, and neither guess what they are nor run them. */
+/** File contents are untrusted. These headers make a browser download them, without sniffing their type or running them. */
 const harmless = {
   'content-disposition': 'attachment',
   'content-security-policy': "default-src 'none'; sandbox",
@@ -17,7 +18,7 @@ const harmless = {
 } as const;
 
 const bytes = {
-  description: 'The file as it is',
+  description: 'The raw content of the file.',
   content: {
     'text/plain': { schema: Type.String() },
     'application/octet-stream': { schema: Type.String() },
@@ -34,7 +35,7 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'getFile',
-        description: 'The content of files of versions, by its digest.',
+        description: 'Returns the content of a configuration file by its SHA-256 digest.',
         tags: ['versions'],
         params: Type.Object({ group: Name, app: Name, sha256: FileDigest }),
         response: responses({ 200: bytes }),
@@ -43,7 +44,8 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request, reply) => {
       const { group, app: name, sha256 } = request.params;
       const content = platform.file(group, name, sha256);
-      if (content === undefined) throw noSuch(`file ${sha256} of "${group}/${name}"`);
+      if (content === undefined)
+        throw new ShoalError('not-found', msg('apps.file-not-found', { group, app: name, sha256 }));
       return reply.headers(harmless).header('etag', `"${sha256}"`).type(typeOf(content)).send(content);
     },
   );

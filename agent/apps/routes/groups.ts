@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Group, GroupChange } from '../../../protocol/schemas/group.ts';
 import { run, sendItem } from '../../http/command.ts';
@@ -37,7 +38,8 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('read', 'group'),
       schema: { operationId: 'getGroup', tags, params, response: responses({ 200: ref(Group) }) },
     },
-    (request, reply) => sendItem(reply, platform.group(request.params.group), `group "${request.params.group}"`),
+    (request, reply) =>
+      sendItem(reply, platform.group(request.params.group), msg('apps.noun-group', { group: request.params.group })),
   );
 
   app.put(
@@ -68,7 +70,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('group.delete', 'group'),
       schema: {
         operationId: 'deleteGroup',
-        description: 'Refused while the group has apps.',
+        description: 'Deletes a group. Fails if the group still has apps.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

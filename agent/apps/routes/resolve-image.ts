@@ -1,17 +1,18 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { resolvedImage } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { AppsPlatform, ResolvedImage } from '../api.ts';
 
-/** Time for other registries to say what an image stands for. Milliseconds; the command that follows needs its own. */
+/** The timeout for resolving an image at an upstream registry. The command that follows has its own timeout. */
 const RESOLVE_MS = 15_000;
 
 /**
- * What the image that a request names stands for now, as commands carry it. Nothing when it names none, and when only engines
- * know it.
+ * Resolves the image of a request to the `resolvedImage` field of a command. Returns no field if the request has no image, or if
+ * the image exists only in Docker engines.
  *
- * @throws ShoalError as resolveImage, at `/image` or `/spec/image`
+ * @throws ShoalError like `resolveImage`, with a pointer to `/image` or `/spec/image`
  */
 export async function resolveSpec(
   platform: Pick<AppsPlatform, 'images'>,
@@ -25,9 +26,9 @@ export async function resolveSpec(
 }
 
 /**
- * What an image stands for now; undefined when only engines know it.
+ * Resolves an image to its current digest. Returns undefined if the image exists only in Docker engines.
  *
- * @param pointer where the request names it
+ * @param pointer the JSON pointer to the image in the request
  * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable, invalid-request
  */
 export async function resolveImage(
@@ -42,13 +43,12 @@ export async function resolveImage(
   } catch (error) {
     const isLate = deadline.aborted || (error instanceof ShoalError && error.code === 'timeout');
     if (!isLate) throw error instanceof ShoalError ? refusal(error, pointer) : error;
-    const detail = `No registry said in time what "${image}" stands for; nothing was changed.`;
-    throw refusal(new ShoalError('upstream-unavailable', detail), pointer);
+    throw refusal(new ShoalError('upstream-unavailable', msg('apps.resolve-timed-out', { image })), pointer);
   }
 }
 
-/** Whoever resolves an image does not know where the request named it. */
+/** Points the error at the image field of the request, which the resolver does not know. */
 function refusal(error: ShoalError, pointer: string): ShoalError {
-  const detail = error.fieldErrors[0]?.detail ?? 'could not be resolved';
-  return new ShoalError(error.code, error.message, { fieldErrors: [{ pointer, detail }], cause: error });
+  const detail = error.fieldErrors[0]?.detail ?? msg('apps.field-unresolved');
+  return new ShoalError(error.code, error.codedMessage, { fieldErrors: [{ pointer, detail }], cause: error });
 }

@@ -19,8 +19,8 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'rollBack',
         description:
-          'Rolls out an earlier version; without `to` the one that was reached before what runs now, or that a rollout ' +
-          'under way came from. When it fails it pauses: there is nothing to go back to from there.',
+          'Rolls out an earlier version. The default for `to` is the version that a running rollout started from, or else the ' +
+          'previous successfully deployed version. A rollback that fails pauses, because it has no further fallback.',
         tags,
         params,
         body: ref(RollbackRequest),
@@ -40,8 +40,8 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'actOnRollout',
         description:
-          '`continue` after the canaries, or before the old containers of a blue-green rollout go; `pause` opens no further ' +
-          'batch; `resume`; `abort` goes back to what ran before.',
+          '`continue` proceeds after the canaries, or removes the old containers of a blue-green rollout. `pause` starts no more ' +
+          'batches until `resume`. `abort` restores the previous version.',
         tags,
         params: Type.Object({ ...params.properties, action: RolloutAction }),
         body: ref(RolloutRequest),

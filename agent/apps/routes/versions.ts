@@ -1,10 +1,11 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -19,7 +20,8 @@ const path = '/v1/groups/:group/apps/:app/versions';
 
 export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   const versionsOf = ({ group, app: name }: { group: string; app: string }): readonly Version[] => {
-    if (platform.app(group, name) === undefined) throw noSuch(`app "${group}/${name}"`);
+    if (platform.app(group, name) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
     return platform.versions(group, name);
   };
 
@@ -29,7 +31,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'listVersions',
-        description: 'Newest first.',
+        description: 'Lists the versions of an app, newest first.',
         tags,
         params,
         querystring: query(pageQuery),
@@ -53,7 +55,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request) => {
       const { number } = request.params;
       const found = versionsOf(request.params).find((version) => version.number === Number(number));
-      if (found === undefined) throw noSuch(`version ${number} of "${request.params.group}/${request.params.app}"`);
+      if (found === undefined) throw versionNotFound(request.params, number);
       return found;
     },
   );
@@ -64,7 +66,8 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'diffVersions',
-        description: 'What differs between two versions: variables, labels and files one by one, contents by digest.',
+        description:
+          'Compares two versions. Variables, labels and files are compared one by one, and file contents by digest.',
         tags,
         params: Type.Object({ ...params.properties, from: numberText, to: numberText }),
         response: responses({ 200: ref(VersionDiff) }),
@@ -73,9 +76,8 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request) => {
       const { group, app: name, from, to } = request.params;
       const numbers = new Set(versionsOf(request.params).map(({ number }) => number));
-      const missing = [from, to].find((number) => !numbers.has(Number(number)));
       const found = platform.diffVersions(group, name, Number(from), Number(to));
-      if (found === undefined) throw noSuch(`version ${missing} of "${group}/${name}"`);
+      if (found === undefined) throw versionNotFound(request.params, numbers.has(Number(from)) ? to : from);
       return found;
     },
   );
@@ -87,8 +89,8 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'createVersion',
         description:
-          'Versions never change, nor what their image stands for. When nothing differs from the latest one or one that runs, that is ' +
-          'answered. The contents of files are kept apart: a version shows their digests.',
+          'Creates an immutable version, with its image pinned to a digest. If the latest or a deployed version is identical, ' +
+          'returns that one instead. File contents are stored separately, and the version lists their digests.',
         tags,
         params,
         body: ref(VersionRequest),
@@ -107,11 +109,14 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 };
 
-/** Padded, so that the order of keys is the order of numbers. */
+const versionNotFound = ({ group, app }: Type.Static<typeof params>, version: string): ShoalError =>
+  new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
+
+/** Pads the version number, so that keys sort in numeric order. */
 const keyOf = (version: Version): string => String(version.number).padStart(6, '0');
 
 function numberOf(body: unknown): number {
   if (typeof body === 'object' && body !== null && 'number' in body && typeof body.number === 'number')
     return body.number;
-  throw new ShoalError('internal', 'a created version has no number');
+  throw new ShoalError('internal', msg('apps.version-without-number'));
 }

@@ -3,7 +3,7 @@ import type { RolloutAction } from '../../../protocol/schemas/app.ts';
 import type { RolloutView } from '../../../protocol/schemas/rollout.ts';
 import { call } from '../../api/client.ts';
 import type { Tone } from '../../format/tone.ts';
-import { detailText, t } from '../../text/text.ts';
+import { apiText, detailText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
@@ -27,7 +27,7 @@ interface RolloutPanelProps {
 
 /** Shows a rollout's phase and progress, with buttons to pause, resume, continue or abort it. */
 export function RolloutPanel({ group, app, cluster, operationId, rollout }: RolloutPanelProps) {
-  const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, reverting } = rollout;
+  const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
   const actions: readonly RolloutAction[] =
     phase === 'holding'
       ? ['continue', 'abort']
@@ -67,7 +67,7 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
       <div class="stack">
         {reverting !== undefined && <ProblemBox problem={reverting} />}
         {paused !== undefined && <p class="note">{detailText(paused)}</p>}
-        {stopFirst !== undefined && <p class="note">{stopFirst}</p>}
+        {stopFirst !== undefined && <p class="note">{apiText(stopFirst, codedStopFirst)}</p>}
         <Facts
           facts={[
             [t('rollout.strategy'), strategy],

@@ -7,7 +7,7 @@ import type { PlacedContainer } from '../../../agent/hosts/core/placed-container
 import { problemOf } from '../../../protocol/problem.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4'];
-/** Containers of an app in any mess: versions, hosts, health and numbers as they come. */
+/** An arbitrary container: any version, host, readiness and replica number. */
 const container = fc
   .record({
     replica: fc.nat({ max: 6 }),
@@ -56,8 +56,8 @@ const working = (slots: readonly Slot[], gone: ReadonlySet<string> = new Set()) 
   slots.filter(({ fit, outgoing }) => [fit, outgoing].some((c) => works(c) && c !== undefined && !gone.has(c.id)))
     .length;
 
-describe('containers sorted into replicas', () => {
-  it('are each in one place, and there are as many replicas as wanted, each number once', () => {
+describe('arrangeSlots', () => {
+  it('assigns each container once, and returns one slot per desired replica with a unique number', () => {
     fc.assert(
       fc.property(world, (given) => {
         const { slots, excess } = arrange(given);
@@ -71,8 +71,8 @@ describe('containers sorted into replicas', () => {
   });
 });
 
-describe('an exchange', () => {
-  it('never takes away what works below what may be missing', () => {
+describe('planReplacements', () => {
+  it('never makes more replicas unavailable than maxUnavailable allows', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
@@ -90,7 +90,7 @@ describe('an exchange', () => {
     );
   });
 
-  it('never stops first what has to leave its host', () => {
+  it('never stops a moving container first', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
@@ -107,7 +107,7 @@ describe('an exchange', () => {
     );
   });
 
-  it('begins with no more than a batch, and with nothing of another version while it is paused', () => {
+  it('starts at most one batch, and only moves while the rollout is paused', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
@@ -137,7 +137,7 @@ describe('a rollout', () => {
       return { cluster: 'default', version: 2, replicas, operationId: 'op', rollout: startRollout(start) };
     });
 
-  it('is never open for more replicas than there are, whatever is done to it', () => {
+  it('never has more open replicas than replicas', () => {
     const steps = fc.array(fc.oneof(fc.constantFrom('revert', 'resume'), fc.integer({ min: 0, max: 9 })), {
       maxLength: 6,
     });

@@ -28,7 +28,7 @@ function make(world: World, spec: Partial<VersionSpec>): Version | undefined {
 }
 
 describe('files of any version', () => {
-  it('that are accepted can all be mounted at once, and every content comes back as it was', () => {
+  it('can all be mounted together if they are accepted, and keep their contents', () => {
     fc.assert(
       fc.property(files, (asked) => {
         const world = newApp();
@@ -46,7 +46,7 @@ describe('files of any version', () => {
     );
   });
 
-  it('are the same version in any order, and when they are named by digest', () => {
+  it('give the same version in any order, and when given by digest', () => {
     fc.assert(
       fc.property(files, (asked) => {
         const world = newApp();
@@ -58,7 +58,7 @@ describe('files of any version', () => {
     );
   });
 
-  it('a difference of two versions is empty only when they are the same, and turned round it is the other way', () => {
+  it('give an empty diff only for equal versions, and the inverse diff when swapped', () => {
     const spec = fc.record({ files, env: fc.dictionary(fc.constantFrom('A', 'B'), fc.string({ maxLength: 2 })) });
     fc.assert(
       fc.property(spec, spec, (one, other) => {

@@ -11,7 +11,7 @@ const names = { group: 'web', app: 'shop', cluster: 'default' } as const;
 const count = fc.integer({ min: 0, max: 4 });
 const image = fc.constantFrom('nginx:1', 'nginx:2', 'nginx:3');
 
-/** A request, or what the controller does to the operation that runs. */
+/** A request, or an action of the controller on the running operation. */
 type Act = Command | 'succeed' | 'fail' | 'cancel' | 'forget';
 const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({
@@ -61,8 +61,8 @@ function finishDeletion(world: World, { id }: AppOperationRecord): void {
   world.change(`operations/${id}`, { state: 'succeeded' });
 }
 
-/** Shows that whatever is asked in whatever order, one operation at most is bringing a deployment about. */
-it('the catalog stays coherent under any sequence of requests', () => {
+/** For any sequence of requests, a deployment has at most one running operation. */
+it('the catalog stays consistent under any sequence of requests', () => {
   fc.assert(
     fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
       const world = newWorld();
@@ -86,8 +86,7 @@ it('the catalog stays coherent under any sequence of requests', () => {
   );
 });
 
-/** Shows that deciding is a function: the catalog is not touched, and the same question has the same answer. */
-it('a decision changes nothing by itself', () => {
+it('deciding a command does not modify the catalog', () => {
   fc.assert(
     fc.property(fc.array(act, { maxLength: 10 }), act, (acts, last) => {
       const world = newWorld();
@@ -100,8 +99,7 @@ it('a decision changes nothing by itself', () => {
   );
 });
 
-/** Shows that progress never promises more than there is to do, however many containers are about. */
-it('done is at most total, and a running deploy has a step for every replica it wants', () => {
+it('done is at most total, and a running deploy has a step for every desired replica', () => {
   const container = fc.record({
     replica: fc.integer({ min: 0, max: 5 }),
     version: fc.integer({ min: 1, max: 2 }),

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { begin, deployOf, onMesh, seeds } from '../framework/agent-scenario.ts';
 
-/** A replica that is awarded and not yet reported counts as there for 12 s. */
+/** Well below the 12 s for which an unreported award counts as a replica. */
 const SOON_MS = 5_000;
 
 describe('a deploy after one that failed', () => {
-  it('of the same name is not held up by what the first one was awarded', async () => {
+  it('is not delayed by the pending awards of the first one', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ hosts: 3, latencyMs: 200, seed }, async (mesh) => {
         const fails = deployOf('web', 1, { restart: 'never', command: ['sh', '-c', 'exit 4'] });

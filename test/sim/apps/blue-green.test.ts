@@ -16,13 +16,13 @@ const versions = (mesh: MemoryMesh, hosts = mesh.hosts) =>
   onEngines(mesh, 'web', hosts)
     .map((line) => line.split(' ')[1])
     .sort();
-/** Fewest containers of a version that work, by the word of the hosts that run. */
+/** Counts the ready containers of a version, as reported by the running hosts. */
 const working = (mesh: MemoryMesh, version: number) =>
   mesh.running
     .flatMap(({ number, id }) => mesh.host(number).platform.containers({ app: 'web', host: id }))
     .filter((c) => c.version === version && c.ready).length;
 
-/** Has all of green beside all of blue. Answers the operation, which waits there. */
+/** Starts a blue-green rollout and waits until it holds with both versions complete. Returns the operation id. */
 async function holding(mesh: MemoryMesh): Promise<string> {
   await deployed(mesh, 1, deployOf('web', REPLICAS));
   const upgrade = deployOf('web', REPLICAS, { image: 'test:2' });
@@ -31,8 +31,8 @@ async function holding(mesh: MemoryMesh): Promise<string> {
   return id;
 }
 
-describe('blue and green', () => {
-  it('stay beside each other until somebody says so', async () => {
+describe('a blue-green rollout', () => {
+  it('keeps both versions running until a user continues it', async () => {
     await onMesh(five, async (mesh) => {
       const id = await holding(mesh);
       await mesh.advance(30_000);
@@ -44,7 +44,7 @@ describe('blue and green', () => {
     });
   });
 
-  it('tell whoever watches that they wait for a word', async () => {
+  it('notifies watchers when it starts holding', async () => {
     await onMesh(five, async (mesh) => {
       let told: string | undefined;
       mesh.host(3).platform.watch((topics) => {
@@ -57,32 +57,35 @@ describe('blue and green', () => {
     });
   });
 
-  it.each(['continue', 'abort'] as const)('are both whole while hosts are drained, then: %s', async (end) => {
-    for (const seed of seeds(3)) {
-      await onMesh({ ...five, seed }, async (mesh) => {
-        const id = await holding(mesh);
-        const least = { v1: REPLICAS, v2: REPLICAS };
-        for (const number of [2, 4]) {
-          const draining = await drain(mesh, 1, number);
-          await mesh.until('the end of the drain', () => {
-            least.v1 = Math.min(least.v1, working(mesh, 1));
-            least.v2 = Math.min(least.v2, working(mesh, 2));
-            return mesh.host(1).platform.operation(draining)?.state === 'succeeded';
-          });
-          expect(mesh.host(number).engine.containers).toEqual([]);
-        }
-        expect(least, `seed ${seed}`).toEqual({ v1: REPLICAS, v2: REPLICAS });
-        await mesh.advance(30_000);
-        expect(versions(mesh), `seed ${seed}`).toEqual(both);
-        await act(mesh, 2, end);
-        await mesh.finished(1, id);
-        await settledAt(mesh, 'web', REPLICAS);
-        expect(versions(mesh), `seed ${seed}`).toEqual(Array(REPLICAS).fill(end === 'continue' ? 'v2' : 'v1'));
-      });
-    }
-  });
+  it.each(['continue', 'abort'] as const)(
+    'keeps both versions complete while hosts are drained, then handles %s',
+    async (end) => {
+      for (const seed of seeds(3)) {
+        await onMesh({ ...five, seed }, async (mesh) => {
+          const id = await holding(mesh);
+          const least = { v1: REPLICAS, v2: REPLICAS };
+          for (const number of [2, 4]) {
+            const draining = await drain(mesh, 1, number);
+            await mesh.until('the end of the drain', () => {
+              least.v1 = Math.min(least.v1, working(mesh, 1));
+              least.v2 = Math.min(least.v2, working(mesh, 2));
+              return mesh.host(1).platform.operation(draining)?.state === 'succeeded';
+            });
+            expect(mesh.host(number).engine.containers).toEqual([]);
+          }
+          expect(least, `seed ${seed}`).toEqual({ v1: REPLICAS, v2: REPLICAS });
+          await mesh.advance(30_000);
+          expect(versions(mesh), `seed ${seed}`).toEqual(both);
+          await act(mesh, 2, end);
+          await mesh.finished(1, id);
+          await settledAt(mesh, 'web', REPLICAS);
+          expect(versions(mesh), `seed ${seed}`).toEqual(Array(REPLICAS).fill(end === 'continue' ? 'v2' : 'v1'));
+        });
+      }
+    },
+  );
 
-  it('are both whole again after a host was lost', async () => {
+  it('restores both versions after a host is lost', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         const id = await holding(mesh);

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh, seeds } from '../framework/agent-scenario.ts';
 
-/** Slots of one replica's size in the mesh: 4 hosts with room for 4 each. */
+/** The number of replicas that fit in the mesh: 4 on each of 4 hosts. */
 const SLOTS = 16;
 const small = { hosts: 4, memoryBytes: 256 * MiB, latencyMs: 2 };
 
-/** Begins deploys of these sizes at the same instant, each through another agent, and tells how each ended. */
+/** Starts deploys of these sizes at the same time through different agents, and returns their final states. */
 async function race(mesh: MemoryMesh, sizes: readonly number[]): Promise<string[]> {
   const begun = sizes.map((size, index) => mesh.begin((index % 4) + 1, deployOf(`app-${index}`, size)));
   const results = await mesh.settle(Promise.all(begun));
@@ -18,7 +18,7 @@ async function race(mesh: MemoryMesh, sizes: readonly number[]): Promise<string[
 const replicasOf = (mesh: MemoryMesh, app: number): number => onEngines(mesh, `app-${app}`).length;
 
 describe('deploys that compete for the last memory', () => {
-  it('all succeed when all fit, to the last slot', async () => {
+  it('all succeed if they fit exactly', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...small, seed }, async (mesh) => {
         expect(await race(mesh, [8, 8]), `seed ${seed}`).toEqual(['succeeded', 'succeeded']);
@@ -27,7 +27,7 @@ describe('deploys that compete for the last memory', () => {
     }
   });
 
-  it('end with one whole app and nothing of the other when only one fits', async () => {
+  it('leave one complete app and nothing of the other if only one fits', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...small, seed }, async (mesh) => {
         expect((await race(mesh, [10, 10])).sort(), `seed ${seed}`).toEqual(['failed', 'succeeded']);
@@ -39,7 +39,7 @@ describe('deploys that compete for the last memory', () => {
     }
   });
 
-  it('fill the mesh as far as whole apps fit', async () => {
+  it('fill the mesh with as many complete apps as fit', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...small, seed }, async (mesh) => {
         const ends = await race(mesh, [4, 4, 4, 4, 4, 4]);
@@ -51,7 +51,7 @@ describe('deploys that compete for the last memory', () => {
     }
   });
 
-  it('get different host ports, and as many replicas as hosts can publish one port', async () => {
+  it('get distinct automatic host ports, and one replica per host with a fixed port', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...small, seed }, async (mesh) => {
         const automatic = [{ container: 80 }];
@@ -66,8 +66,8 @@ describe('deploys that compete for the last memory', () => {
   });
 });
 
-describe('the room that is told', () => {
-  it('is what an app may have by all its rules, company too', async () => {
+describe('the capacity estimate', () => {
+  it('respects all placement rules of an app, including affinity', async () => {
     await onMesh(small, async (mesh) => {
       await deployed(mesh, 1, deployOf('cache', 1));
       const near = { affinity: [{ app: 'cache', rule: 'with', required: true }] } as const;

@@ -35,7 +35,7 @@ describe('a deploy through any agent', () => {
     expect(places()).toEqual(['h1', 'h2', 'h3', 'h4', 'h5']);
   });
 
-  it('is refused as a whole when not all replicas fit, and leaves nothing', async () => {
+  it('fails and leaves nothing if not all replicas fit', async () => {
     await start(3, 128 * MiB);
     const { operationId = '' } = await mesh.run(1, {
       kind: 'app.deploy',

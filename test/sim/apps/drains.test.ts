@@ -26,7 +26,7 @@ const isOver = (mesh: MemoryMesh, via: number, id: string) => () =>
 const hostOf = (mesh: MemoryMesh, via: number, number: number) => mesh.host(via).platform.host(mesh.host(number).id);
 
 describe('a drain', () => {
-  it('moves everything off the host, each replica working elsewhere before it stops here', async () => {
+  it('moves every container off the host, and stops each only after its replacement is ready', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -46,7 +46,7 @@ describe('a drain', () => {
     }
   });
 
-  it('of some hosts of many, of many apps, misses no replica at any moment', async () => {
+  it('of several hosts with many apps keeps every replica running at all times', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, hosts: 12, seed }, async (mesh) => {
         const apps = Array.from({ length: 4 }, (_, index) => `app${index}`);
@@ -64,7 +64,7 @@ describe('a drain', () => {
     }
   });
 
-  it('moves a single replica without a moment in which none works', async () => {
+  it('moves a single replica without downtime', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('one', 1));
       const number = mesh.hosts.find(({ engine }) => engine.containers.length > 0)?.number ?? 1;
@@ -75,7 +75,7 @@ describe('a drain', () => {
     });
   });
 
-  it('of several hosts at once moves nothing onto another of them', async () => {
+  it('of several hosts at once moves nothing between them', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 5));
       const [first, second] = [await drain(mesh, 1, 2), await drain(mesh, 3, 4)];
@@ -97,7 +97,7 @@ describe('a drain', () => {
     });
   });
 
-  it('starts replacements first also where a rollout may run nothing in excess, and keeps what finds no room', async () => {
+  it('starts replacements first even with maxSurge 0, and keeps containers that fit nowhere else', async () => {
     await onMesh({ ...five, hosts: 3, memoryBytes: 256 * MiB }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { memoryBytes: 100 * MiB }));
       await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout: { maxSurge: 0 } });
@@ -112,7 +112,7 @@ describe('a drain', () => {
     });
   });
 
-  it('names what blocks it, and goes on when that is gone', async () => {
+  it('reports what blocks it, and continues when the cause is gone', async () => {
     await onMesh({ ...five, hosts: 2, memoryBytes: 256 * MiB }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2, { memoryBytes: 150 * MiB }));
       const id = await drain(mesh, 1, 2);
@@ -128,7 +128,7 @@ describe('a drain', () => {
     });
   });
 
-  it('keeps containers with their volumes, says so, and stops them at the deadline', async () => {
+  it('keeps containers with their volumes, reports why, and stops them at the deadline', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data' }] }));
       const before = onEngines(mesh, 'db');
@@ -143,7 +143,7 @@ describe('a drain', () => {
         unmoved: [{ outcome: 'lost' }],
       });
       expect(mesh.host(2).engine.containers).toEqual([]);
-      // Its home is its home: it comes back there and nowhere else.
+      // The replica comes back only on the host that holds its volumes.
       await mesh.advance(20_000);
       expect(replicasOn(mesh, 'db')).toHaveLength(2);
       await mesh.run(1, { kind: 'host.set', hostId: mesh.host(2).id, cordoned: false });
@@ -152,7 +152,7 @@ describe('a drain', () => {
     });
   });
 
-  it('is cancelled: the host is as before, what has moved stays', async () => {
+  it('can be cancelled, which uncordons the host and leaves moved containers where they are', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 10));
       const id = await drain(mesh, 1, 2);
@@ -165,7 +165,7 @@ describe('a drain', () => {
     });
   });
 
-  it('goes on when the steward of the host dies, and when the agent of the host does', async () => {
+  it('continues if the steward of the host or the agent on the host dies', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -186,7 +186,7 @@ describe('a drain', () => {
     }
   });
 
-  it('goes on while a rollout is paused, and a scale does not wait for what can not leave', async () => {
+  it('continues while a rollout is paused, and a stuck container does not block scaling', async () => {
     await onMesh({ ...five, hosts: 3, memoryBytes: 256 * MiB }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { memoryBytes: 32 * MiB }));
       await begin(mesh, 1, { ...deployOf('web', 3, { image: 'test:2', memoryBytes: 32 * MiB }), canary: { count: 1 } });
@@ -211,7 +211,7 @@ describe('a drain', () => {
     });
   });
 
-  it('of a host that dies ends once everything works elsewhere', async () => {
+  it('of a host that dies ends once all replacements are ready', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -229,7 +229,7 @@ describe('a drain', () => {
     }
   });
 
-  it('ends at the deadline when its engine or its agent is away, and what stayed there is stopped once that is back', async () => {
+  it('ends at the deadline if the engine or agent is down, and stops the remaining containers when it is back', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, hosts: 3, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data' }] }));
@@ -241,7 +241,7 @@ describe('a drain', () => {
         await mesh.until('the end', isOver(mesh, 1, id), 60_000);
         expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({
           state: 'failed',
-          problem: { detail: expect.stringContaining('is stopped once it is back') },
+          problem: { detail: expect.stringContaining('will be stopped when it is back') },
           unmoved: [{ outcome: 'stayed' }],
         });
         expect(home.engine.containers).toHaveLength(1);
@@ -255,7 +255,7 @@ describe('a drain', () => {
     }
   });
 
-  it('that left images on that host alone does not let it go yet', async () => {
+  it('does not allow removing the host while it has the only copy of an image', async () => {
     await onMesh({ hosts: 2, linkBytesPerS: 1 * MiB }, async (mesh) => {
       mesh.kill(2);
       await mesh.advance(10_000);
@@ -280,7 +280,7 @@ describe('a drain', () => {
     });
   });
 
-  it('is refused when nobody else could take anything', async () => {
+  it('is refused if no other host accepts containers', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       await mesh.run(1, { kind: 'host.set', hostId: mesh.host(3).id, cordoned: true });
       await drain(mesh, 1, 1);
@@ -307,7 +307,7 @@ describe('a drain', () => {
 });
 
 describe('a host that leaves', () => {
-  it('has to be drained first, and is out of the mesh for good', async () => {
+  it('must be drained first, and is removed permanently', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const hostId = mesh.host(3).id;
@@ -316,7 +316,7 @@ describe('a host that leaves', () => {
       await mesh.run(1, { kind: 'host.remove', hostId });
       await mesh.until('gone', () => mesh.host(2).platform.host(hostId) === undefined);
       const told = () => mesh.host(1).platform.events({ kind: 'host.removed' });
-      await mesh.until('it to be told', () => told().length > 0);
+      await mesh.until('the event', () => told().length > 0);
       expect(told()).toMatchObject([{ message: 'h3 was removed from the mesh' }]);
       await settledAt(mesh, 'web', 3, mesh.hosts.slice(0, 2));
     });
@@ -324,7 +324,7 @@ describe('a host that leaves', () => {
 });
 
 describe('a lost host', () => {
-  it('with volumes is waited for', async () => {
+  it('is waited for if it holds volumes', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data' }] }));
       const before = onEngines(mesh, 'db');
@@ -341,7 +341,7 @@ describe('a lost host', () => {
 });
 
 describe('a rebalance', () => {
-  it('leaves an app as it is spread by its own weights', async () => {
+  it("keeps the spread that an app's own weights ask for", async () => {
     await onMesh({ ...five, hosts: 2 }, async (mesh) => {
       const spread = [{ label: 'host', weights: { h1: 2, h2: 1 } }];
       await deployed(mesh, 1, deployOf('web', 6, { spread }));
@@ -351,7 +351,7 @@ describe('a rebalance', () => {
     });
   });
 
-  it('spreads what came together while hosts were away, replacements first, and then has nothing to do', async () => {
+  it('spreads replicas that piled up on one host, starts replacements first, and then proposes no more moves', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         const others = [2, 3, 4, 5];
@@ -362,7 +362,7 @@ describe('a rebalance', () => {
         for (const number of others)
           await mesh.run(1, { kind: 'host.set', hostId: mesh.host(number).id, cordoned: false });
         await mesh.advance(30_000);
-        expect(mesh.host(1).engine.containers, 'nothing moves unasked').toHaveLength(5);
+        expect(mesh.host(1).engine.containers, 'nothing moves without a request').toHaveLength(5);
         const moves = [...mesh.host(1).platform.rebalancePlan(50)];
         expect(moves.length).toBeGreaterThanOrEqual(3);
         const id = await begin(mesh, 1, { kind: 'rebalance.start', moves });

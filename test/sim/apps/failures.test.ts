@@ -7,7 +7,7 @@ const three = { hosts: 3, latencyMs: 2, registry: ['slow:1'] };
 
 const faults: Record<string, { readonly change: Partial<VersionSpec>; readonly code: string; readonly says: RegExp }> =
   {
-    'an image that nobody has': { change: { image: 'nobody/has:1' }, code: 'image-not-found', says: /nobody\/has:1/ },
+    'a missing image': { change: { image: 'missing/image:1' }, code: 'image-not-found', says: /missing\/image:1/ },
     'a command that exits at once': {
       change: { command: ['sh', '-c', 'echo no such file; exit 3'] },
       code: 'container-exited',
@@ -20,14 +20,14 @@ const faults: Record<string, { readonly change: Partial<VersionSpec>; readonly c
     },
   };
 
-/** Containers, claims and reservations that are left in the mesh. */
+/** Returns the memory that is still claimed or reserved in the mesh. */
 const left = (mesh: MemoryMesh): number =>
   mesh
     .host(1)
     .platform.hosts()
     .reduce((sum, { capacity }) => sum + capacity.promisedBytes + capacity.heldBytes, 0);
 
-describe('a deploy that can not work', () => {
+describe('a deploy that cannot succeed', () => {
   for (const [what, { change, code, says }] of Object.entries(faults)) {
     it(`${what}: fails with the reason and leaves nothing`, async () => {
       for (const seed of seeds(2)) {
@@ -35,7 +35,7 @@ describe('a deploy that can not work', () => {
           const operation = await mesh.finished(1, await begin(mesh, 1, deployOf('web', 2, change)));
           expect(operation, `seed ${seed}`).toMatchObject({ state: 'failed', problem: { code } });
           expect(operation.problem?.detail).toMatch(says);
-          // Another host hears of it a little later.
+          // Other hosts learn of it a little later.
           const isGone = () => left(mesh) === 0 && mesh.host(2).platform.app('team', 'web') === undefined;
           await mesh.until('nothing left', isGone, 15_000);
           expect(mesh.host(2).platform.versions('team', 'web')).toEqual([]);
@@ -43,7 +43,7 @@ describe('a deploy that can not work', () => {
       }
     });
 
-    it(`${what}: leaves the version before as it was`, async () => {
+    it(`${what}: leaves the previous version running`, async () => {
       await onMesh(three, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
         const before = onEngines(mesh, 'web');
@@ -58,7 +58,7 @@ describe('a deploy that can not work', () => {
   }
 });
 
-describe('a change of mind', () => {
+describe('cancelling and superseding', () => {
   const slow = { image: 'slow:1' };
 
   it('a cancelled first deploy leaves nothing', async () => {
@@ -77,7 +77,7 @@ describe('a change of mind', () => {
     }
   });
 
-  it('a cancelled update goes back to what was before', async () => {
+  it('a cancelled upgrade restores the previous version', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -92,7 +92,7 @@ describe('a change of mind', () => {
     }
   });
 
-  it('a newer deploy takes the place of one that is under way', async () => {
+  it('a newer deploy supersedes a running one', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         const first = await begin(mesh, 1, deployOf('web', 3, slow));

@@ -33,7 +33,7 @@ const holders = (mesh: MemoryMesh, app: string, content: string): string[] =>
     .map(({ name }) => name);
 
 describe('configuration files in a mesh', () => {
-  it('are read in every container, and a change of one rolls out like any other', async () => {
+  it('are readable in every container, and a change is rolled out', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ hosts: 3, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3, { command: script(), files: files('one') }));
@@ -48,17 +48,17 @@ describe('configuration files in a mesh', () => {
     }
   });
 
-  it('are taken back on every member with the deploy that brought them, and go with their app', async () => {
+  it('are deleted on every member with a failed first deploy, and with their app', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ hosts: 3, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 2, { command: script(), files: files('one') }));
         const failing = { command: script('exit 1'), files: files('bad') };
         const first = await mesh.finished(1, await begin(mesh, 1, deployOf('first', 2, failing)));
         expect(first.state).toBe('failed');
-        await mesh.until('no member has what it brought', () => holders(mesh, 'first', 'bad').length === 0);
+        await mesh.until('no member has its content', () => holders(mesh, 'first', 'bad').length === 0);
         const upgrade = await mesh.finished(1, await begin(mesh, 1, deployOf('web', 2, failing)));
         expect(upgrade.state).toBe('failed');
-        // A version that was rolled out in vain stays, to be compared.
+        // The version of a failed rollout is kept, so that users can compare it.
         for (const content of ['one', 'bad']) expect(holders(mesh, 'web', content)).toEqual(['h1', 'h2', 'h3']);
         await settledAt(mesh, 'web', 2);
         await mesh.finished(2, await begin(mesh, 2, { kind: 'app.delete', group: 'team', app: 'web' }));
@@ -68,7 +68,7 @@ describe('configuration files in a mesh', () => {
     }
   });
 
-  it('whose content is lost everywhere fail the deploy with the file and the reason', async () => {
+  it('fail the deploy, naming the file and the reason, if their content is lost on every member', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 1, { command: script(), files: files('one') }));
       await deployed(mesh, 1, deployOf('web', 1, { command: script(), files: files('two') }));
@@ -86,13 +86,13 @@ describe('configuration files in a mesh', () => {
       const operation = await mesh.finished(2, await begin(mesh, 2, { ...deploy, version: 1 }));
       expect(operation).toMatchObject({ state: 'failed', problem: { code: 'create-failed' } });
       expect(operation.problem?.detail).toContain(
-        'cannot get the file /etc/app.conf: no member that answers has its content',
+        'cannot get the file /etc/app.conf: no reachable member has its content',
       );
       await settledAt(mesh, 'web', 1);
     });
   });
 
-  it('are there again when a host comes back with its disk empty, also from others', async () => {
+  it('are fetched from other members when a host comes back without them', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { command: script(), files: files('one') }));
       mesh.kill(2);

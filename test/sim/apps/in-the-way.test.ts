@@ -16,7 +16,7 @@ import {
 } from '../framework/agent-scenario.ts';
 import { watching } from '../framework/watch-app.ts';
 
-/** Hosts that take nothing, hosts that are lost and requests that overlap: what a deploy, a rollout or a drain finds in its way. */
+// Obstacles for deploys, rollouts and drains: cordoned hosts, lost hosts and overlapping requests.
 
 const hosts = (count: number) => ({ hosts: count, latencyMs: 2, registry: ['slow:1'] });
 const ports = [{ container: 80, host: 8_080 }];
@@ -59,7 +59,7 @@ describe('a cordoned host', () => {
   it.each([
     ['a fixed port', { ports }],
     ['volumes', { volumes }],
-  ])('keeps its replica when a new version with %s can not start there', async (_, change) => {
+  ])('keeps its replica if a new version with %s cannot start there', async (_, change) => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, change));
       const before = onEngines(mesh, 'web');
@@ -75,11 +75,11 @@ describe('a cordoned host', () => {
   });
 });
 
-describe('a deploy over one that has not ended', () => {
+describe('a deploy during an unfinished deploy', () => {
   it.each([
-    ['a fixed port', { ports }],
+    ['one fixed port', { ports }],
     ['memory for one of them', { memoryBytes: 600 * MiB }],
-  ])('takes its place where there is only %s', async (_, change) => {
+  ])('replaces it if there is only %s', async (_, change) => {
     await onMesh(hosts(1), async (mesh) => {
       await begin(mesh, 1, deployOf('web', 1, { ...change, image: 'slow:1' }));
       await mesh.advance(200);
@@ -90,7 +90,7 @@ describe('a deploy over one that has not ended', () => {
   });
 });
 
-it('a deploy over one that has not ended fails at once where no host will ever take it', async () => {
+it('a deploy during an unfinished deploy fails at once if no host can take it', async () => {
   await onMesh(hosts(2), async (mesh) => {
     await begin(mesh, 1, deployOf('web', 2, { ports, image: 'slow:1' }));
     await mesh.advance(200);
@@ -100,7 +100,7 @@ it('a deploy over one that has not ended fails at once where no host will ever t
   });
 });
 
-it('an upgrade that also adds replicas begins where old containers have to stop first', async () => {
+it('an upgrade that also adds replicas succeeds when old containers must stop first', async () => {
   await onMesh(hosts(3), async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 2, { volumes }));
     const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
@@ -108,7 +108,7 @@ it('an upgrade that also adds replicas begins where old containers have to stop 
   });
 });
 
-it('an upgrade of containers that are younger than they must be to count goes on', async () => {
+it('an upgrade proceeds when the old containers are younger than minHealthyMs', async () => {
   await onMesh(hosts(6), async (mesh) => {
     const rollout = { batch: 2, minHealthyMs: 60_000 };
     await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
@@ -121,7 +121,7 @@ it('an upgrade of containers that are younger than they must be to count goes on
 describe('a replica that waits for its lost host', () => {
   const never = { kind: 'app.put', group: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } } as const;
 
-  it('does not keep others from being drained', async () => {
+  it('does not block the drain of other replicas', async () => {
     await onMesh(hosts(4), async (mesh) => {
       await mesh.run(1, never);
       await deployed(mesh, 1, deployOf('web', 4));
@@ -134,7 +134,7 @@ describe('a replica that waits for its lost host', () => {
     });
   });
 
-  it('is left out of an upgrade, and gets the new version when its host is back', async () => {
+  it('is skipped by an upgrade, and gets the new version when its host is back', async () => {
     await onMesh(hosts(4), async (mesh) => {
       await mesh.run(1, never);
       await deployed(mesh, 1, deployOf('web', 4));
@@ -148,7 +148,7 @@ describe('a replica that waits for its lost host', () => {
     });
   });
 
-  it('counts as missing where old containers have to stop first, and the reason says so', async () => {
+  it('counts as unavailable when old containers must stop first, and the problem reports it', async () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { volumes }));
       lose(mesh, 3);
@@ -156,12 +156,14 @@ describe('a replica that waits for its lost host', () => {
       const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 900_000);
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
-      expect(operation(mesh, 1, id).problem?.detail).toMatch(/wait for a lost host: 1\..*Rolled back to version 1/);
+      expect(operation(mesh, 1, id).problem?.detail).toMatch(
+        /1 replica is waiting for a lost host\.\nRolled back to version 1/,
+      );
       expect(seen.minReady).toBe(2);
     });
   });
 
-  it('keeps no way back from its end', async () => {
+  it('does not keep a revert from finishing', async () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { volumes }));
       const id = await begin(mesh, 1, upgradeOf(3, { volumes }));
@@ -176,7 +178,7 @@ describe('a replica that waits for its lost host', () => {
     });
   });
 
-  it('proves nothing when it is the only one', async () => {
+  it('does not prove a new version if it is the only replica', async () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 1, { volumes }));
       const lost = hostOf(mesh, 0);
@@ -192,7 +194,7 @@ describe('a replica that waits for its lost host', () => {
     });
   });
 
-  it('is begun anew elsewhere when its new container was lost in the middle of an exchange', async () => {
+  it('is recreated on another host if its new container is lost during a replacement', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await mesh.run(1, never);
       await deployed(mesh, 1, deployOf('web', 4));
@@ -213,7 +215,7 @@ describe('a rollback', () => {
   const crashing = deployOf('web', 4, { command: ['sh', '-c', 'exit 3'] });
   const isGoingBack = (mesh: MemoryMesh, id: string) => () => operation(mesh, 1, id).rollout?.phase === 'reverting';
 
-  it('while the rollout goes back by itself goes no further than that, and succeeds', async () => {
+  it('during an automatic revert keeps the same target, and succeeds', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       await deployed(mesh, 1, upgradeOf(4));
@@ -226,7 +228,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('asked for twice is one', async () => {
+  it('is one operation if requested twice', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       await deployed(mesh, 1, upgradeOf(4));
@@ -237,7 +239,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('is not what a deploy of the version that failed is taken for', async () => {
+  it('is not joined by a new deploy of the failed version', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const id = await begin(mesh, 1, crashing);
@@ -246,7 +248,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('by itself is not paused by one failure, however often the new version had failed', async () => {
+  it('that is automatic is not paused by one failure, however often the new version failed', async () => {
     await onMesh(hosts(5), async (mesh) => {
       let failures = 0;
       for (const { engine } of mesh.hosts) {
@@ -270,7 +272,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('that is taken back is no success, and what was there before is restored', async () => {
+  it('that is aborted does not succeed, and the earlier state is restored', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       await deployed(mesh, 1, upgradeOf(4));
@@ -288,8 +290,8 @@ describe('a rollback', () => {
   });
 });
 
-describe('a drain in a rollout', () => {
-  it('is no fault of the new version where what runs it finds no other host', async () => {
+describe('a drain during a rollout', () => {
+  it('does not fail the rollout if an updated replica finds no other host', async () => {
     await onMesh(hosts(4), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4, { ports }));
       const id = await begin(mesh, 1, upgradeOf(4, { ports }));
@@ -307,7 +309,7 @@ describe('a drain in a rollout', () => {
     });
   });
 
-  it('that was paused half-way goes on all the same', async () => {
+  it('continues while the rollout is paused', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       await begin(mesh, 1, upgradeOf(4));
@@ -319,7 +321,7 @@ describe('a drain in a rollout', () => {
     });
   });
 
-  it('that goes slowly does not wait for it', async () => {
+  it('does not wait for a slow rollout', async () => {
     await onMesh(hosts(6), async (mesh) => {
       const rollout = { batch: 1, minHealthyMs: 120_000 };
       await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
@@ -333,7 +335,7 @@ describe('a drain in a rollout', () => {
     });
   });
 
-  it('that finds no host is told once, and tried with pauses', async () => {
+  it('records one event if it finds no host, and retries with backoff', async () => {
     await onMesh(hosts(2), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2, { ports }));
       await drain(mesh, 1, 2);
@@ -344,7 +346,7 @@ describe('a drain in a rollout', () => {
   });
 });
 
-describe('a container that people stopped', () => {
+describe('a container that a user stopped', () => {
   it('is stopped on its new host too when its host is drained', async () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
@@ -366,8 +368,8 @@ describe('a container that people stopped', () => {
   });
 });
 
-describe('a scale that is taken back at once', () => {
-  it('leaves what works alone', async () => {
+describe('a scale that is reversed at once', () => {
+  it('keeps the running containers', async () => {
     await onMesh(hosts(5), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const before = onEngines(mesh, 'web');

@@ -24,7 +24,7 @@ async function healed(mesh: MemoryMesh): Promise<void> {
   await mesh.until('one view of all members', () => views().size === 1, 10_000);
 }
 
-/** Nobody writes any more. */
+/** Checks that no member writes any more. */
 async function calm(mesh: MemoryMesh): Promise<void> {
   await mesh.advance(8_000);
   const before = mesh.hosts.map(({ disk }) => disk.writes);
@@ -33,7 +33,7 @@ async function calm(mesh: MemoryMesh): Promise<void> {
 }
 
 describe('a partition', () => {
-  it('the larger side replaces what it lost, the smaller one nothing; after it every replica runs once', async () => {
+  it('makes only the larger side replace lost replicas, and every replica runs once after it heals', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -47,7 +47,7 @@ describe('a partition', () => {
     }
   });
 
-  it('serves both sides: what each deploys runs there, and everywhere once after it', async () => {
+  it('lets both sides deploy, and each app runs once after it heals', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         mesh.partition(minority, majority);
@@ -63,7 +63,7 @@ describe('a partition', () => {
     }
   });
 
-  it('made an app by one name on both sides: what the later one runs goes on, the other one goes', async () => {
+  it('with the same app name created on both sides keeps the containers of the later app', async () => {
     for (const seed of seeds(12)) {
       await onMesh({ hosts: 3, latencyMs: 2, seed }, async (mesh) => {
         mesh.partition([3], [1, 2]);
@@ -86,7 +86,7 @@ describe('a partition', () => {
     }
   });
 
-  it('scaled on both sides: the later scale wins, the other is kept in the history and told of', async () => {
+  it('with a scale on both sides keeps the later one, and reports the conflict', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -107,7 +107,7 @@ describe('a partition', () => {
     }
   });
 
-  it('during a rollout that one side finishes and the other then pauses: the rollout is over', async () => {
+  it('ends a rollout that one side finished and the other then paused', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -134,7 +134,7 @@ describe('a partition', () => {
     }
   });
 
-  it('made the same new app on both sides: one of them is the app, nothing of the other is left', async () => {
+  it('with the same app deployed on both sides leaves one app and no running operations', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         mesh.partition(minority, majority);
@@ -154,7 +154,7 @@ describe('a partition', () => {
     }
   });
 
-  it('gave the next version number to two specs: all replicas end up with the one that is the version', async () => {
+  it('with the same version number for two specs ends with all replicas on the winning spec', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 2));
@@ -162,13 +162,13 @@ describe('a partition', () => {
         await mesh.advance(12_000);
         await deployed(mesh, 1, deployOf('web', 2, { image: 'test:2', env: { SIDE: 'left' } }));
         await deployed(mesh, 3, deployOf('web', 2, { image: 'test:2', env: { SIDE: 'right' } }));
-        // A later write of the app on the other side: app and version have winners on different sides.
+        // A later write of the app on the other side, so that the app and the version win on different sides.
         await deployed(mesh, 1, scaleOf('web', 3));
         await healed(mesh);
         await settledAt(mesh, 'web', 3);
         const hashes = () =>
           new Set(mesh.hosts.flatMap(({ engine }) => engine.containers.map((c) => c.labels['shoal.spec-hash'])));
-        // The others are exchanged one after the other, each once its replacement works.
+        // The losing containers are replaced one at a time, each after its replacement is ready.
         await mesh.until('one spec', () => hashes().size === 1);
         await calm(mesh);
         const [, second] = mesh.host(1).platform.versions('team', 'web');
@@ -177,7 +177,7 @@ describe('a partition', () => {
     }
   });
 
-  it('deleted on one side and deployed on the other: the later word counts, for all of it', async () => {
+  it('with a delete on one side and a deploy on the other applies the later change in full', async () => {
     for (const seed of seeds(3)) {
       for (const isDeletedLast of [true, false]) {
         await onMesh({ ...hosts, seed }, async (mesh) => {
@@ -204,7 +204,7 @@ describe('a partition', () => {
     }
   });
 
-  it('that comes and goes while apps are scaled leaves every app at its last size', async () => {
+  it('that flaps while apps are scaled leaves every app at its last size', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         for (const app of ['a', 'b', 'c']) await deployed(mesh, 1, deployOf(app, 2));
@@ -227,8 +227,8 @@ describe('a partition', () => {
   });
 });
 
-describe('two hosts that cannot hear each other, though the others hear both', () => {
-  it('are alive for everybody, and each takes commands for apps whose steward is the other', async () => {
+describe('two hosts that cannot reach each other, while the others reach both', () => {
+  it('are alive for every member, and each accepts commands for apps whose steward is the other', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...hosts, seed }, async (mesh) => {
         mesh.partition([1], [2]);

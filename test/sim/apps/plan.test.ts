@@ -14,7 +14,7 @@ const planOf = (mesh: MemoryMesh, via: number, command: Deploy, withGroup = fals
   return mesh.settle(mesh.host(via).platform.plan(command, context));
 };
 
-/** What people can see of a mesh: every record of the API, and what each host has promised or holds. */
+/** Returns what users can see of a mesh: the records in the API, and the memory that each host holds for auctions. */
 const visible = (mesh: MemoryMesh) => {
   const { platform } = mesh.host(1);
   return structuredClone({
@@ -27,7 +27,7 @@ const visible = (mesh: MemoryMesh) => {
   });
 };
 
-/** Hosts that differ in free memory, so that no choice is left to chance. */
+/** Gives the hosts different amounts of free memory, so that no placement is decided at random. */
 async function uneven(mesh: MemoryMesh): Promise<void> {
   for (const [index, sizeMiB] of [120, 240, 360, 480].entries()) {
     await deployed(mesh, 1, deployOf(`fill-${index}`, 1, { memoryBytes: sizeMiB * MiB }));
@@ -51,8 +51,8 @@ const placesOf = ({ auctions }: DeploymentPlan): string[] =>
     .flatMap(({ version, placed }) => placed.map(({ replica, hostName }) => `${replica}@${hostName} v${version}`))
     .sort();
 
-describe('a plan', () => {
-  it('is what the deploy then does, whatever its rules, and leaves nothing', async () => {
+describe('a dry run', () => {
+  it('matches the real deploy for any placement rules, and changes nothing', async () => {
     for (const seed of seeds(20)) {
       await onMesh({ hosts: 4, memoryBytes: 1024 * MiB, latencyMs: 2, seed }, async (mesh) => {
         await uneven(mesh);
@@ -81,7 +81,7 @@ describe('a plan', () => {
     }
   });
 
-  it('over another version is the rollout: the order of its batches, and where the first one goes', async () => {
+  it('of an upgrade shows the batches of the rollout and the hosts for the first batch', async () => {
     for (const seed of seeds(5)) {
       await onMesh({ hosts: 4, memoryBytes: 1024 * MiB, latencyMs: 2, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 4));
@@ -97,7 +97,7 @@ describe('a plan', () => {
     }
   });
 
-  it('says when old containers have to stop first, and when that is not allowed', async () => {
+  it('shows when old containers must stop first, and when that is not allowed', async () => {
     await onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
       const ports = [{ container: 80, host: 8_080 }];
       await deployed(mesh, 1, deployOf('web', 2, { ports }));
@@ -110,7 +110,7 @@ describe('a plan', () => {
     });
   });
 
-  it('names a host that does not answer, and what goes when there are to be fewer', async () => {
+  it('lists a host that does not respond, and the containers that scaling down would remove', async () => {
     await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const { spec: _same, ...one } = deployOf('web', 1);
@@ -125,7 +125,7 @@ describe('a plan', () => {
     });
   });
 
-  it('is refused as the deploy would be, and knows a group that is made first', async () => {
+  it('is refused like the real deploy, and can assume that the group exists', async () => {
     await onMesh({ hosts: 2 }, async (mesh) => {
       const elsewhere = { ...deployOf('web', 1), group: 'new' };
       await expect(planOf(mesh, 1, elsewhere)).rejects.toMatchObject({ code: 'not-found' });

@@ -21,7 +21,7 @@ const noneRunning = (mesh: MemoryMesh): boolean =>
     .every(({ state }) => state !== 'running');
 
 describe('commands that race', () => {
-  it('scales up and down through different agents end at the size that is written', async () => {
+  it('concurrent scales through different agents end at the stored size', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
@@ -37,7 +37,7 @@ describe('commands that race', () => {
     }
   });
 
-  it('a delete during a deploy wins, whenever it comes', async () => {
+  it('a delete during a deploy always wins', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         const deploy = await begin(mesh, 1, deployOf('web', 5));
@@ -53,7 +53,7 @@ describe('commands that race', () => {
     }
   });
 
-  it('an undeploy takes the app out of its cluster and leaves the app', async () => {
+  it('an undeploy removes the deployment and keeps the app', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       await deployed(mesh, 2, { kind: 'app.undeploy', group: 'team', app: 'web', cluster: 'default' });
@@ -85,8 +85,8 @@ describe('commands that race', () => {
   });
 });
 
-describe('an app made again under the name of a deleted one', () => {
-  it('has nothing to do with it: a host that was away does not bring the old one back', async () => {
+describe('an app recreated with the name of a deleted one', () => {
+  it('is independent of it: a returning host does not bring back the old containers', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));

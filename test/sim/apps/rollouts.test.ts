@@ -23,12 +23,12 @@ const operation = (mesh: MemoryMesh, via: number, id: string) => mesh.host(via).
 const known = (mesh: MemoryMesh, via: number, id: string) =>
   mesh.host(via).platform.operation(id) as AppOperation | undefined;
 const phase = (mesh: MemoryMesh, via: number, id: string) => known(mesh, via, id)?.rollout?.phase;
-/** A member that has not heard of it yet says nothing of its end. */
+/** Returns false while the member has not received the operation yet. */
 const isOver = (mesh: MemoryMesh, via: number, id: string) => () =>
   (known(mesh, via, id)?.state ?? 'running') !== 'running';
 const versions = (mesh: MemoryMesh) => onEngines(mesh, 'web').map((line) => line.split(' ')[1]);
 const all = (count: number, version: string) => Array(count).fill(version);
-/** A host that runs so many containers, none of them new. */
+/** Returns a host that runs `count` old containers and no new ones. */
 const withOld = (mesh: MemoryMesh, count: number): number =>
   mesh.hosts.find(
     ({ name }) =>
@@ -37,7 +37,7 @@ const withOld = (mesh: MemoryMesh, count: number): number =>
   )?.number ?? 0;
 
 describe('a rollout', () => {
-  it('goes in batches, and neither misses a replica nor has more than a batch in excess', async () => {
+  it('runs in batches, keeps all replicas ready, and surges by at most one batch', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -55,7 +55,7 @@ describe('a rollout', () => {
     }
   });
 
-  it('leaves the replicas spread as they were', async () => {
+  it('keeps the replicas spread across hosts', async () => {
     for (const seed of seeds(10)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -68,7 +68,7 @@ describe('a rollout', () => {
     }
   });
 
-  it('stops first where nothing may run in excess, and misses no more than it may', async () => {
+  it('stops old containers first with maxSurge 0, and respects maxUnavailable', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 6));
       const id = await begin(mesh, 1, upgradeOf(6, { rollout: { maxSurge: 0, maxUnavailable: 2, batch: 2 } }));
@@ -79,20 +79,21 @@ describe('a rollout', () => {
     });
   });
 
-  it('stops first where a fixed port leaves no other way, and says so', async () => {
+  it('stops old containers first if a fixed port requires it, and reports why', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       const ports = [{ container: 80, host: 8_080 }];
       await deployed(mesh, 1, deployOf('web', 3, { ports }));
       const id = await begin(mesh, 1, upgradeOf(3, {}, { ports }));
       await mesh.until('stop first', () => operation(mesh, 1, id).rollout?.stopFirst !== undefined);
       expect(operation(mesh, 1, id).rollout?.stopFirst).toMatch(/8080/);
+      expect(operation(mesh, 1, id).rollout?.codedStopFirst).toMatchObject({ code: 'common.labelled' });
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id).state).toBe('succeeded');
       expect(seen.minReady).toBe(2);
     });
   });
 
-  it('goes back when that is not allowed to miss a replica', async () => {
+  it('reverts if it would have to stop containers first with maxUnavailable 0', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       const ports = [{ container: 80, host: 8_080 }];
       await deployed(mesh, 1, deployOf('web', 3, { ports }));
@@ -105,7 +106,7 @@ describe('a rollout', () => {
     });
   });
 
-  it('grows an app in its turn', async () => {
+  it('adds new replicas batch by batch', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const id = await begin(mesh, 1, upgradeOf(6, { rollout: { batch: 1 } }));
@@ -118,7 +119,7 @@ describe('a rollout', () => {
 });
 
 describe('canaries', () => {
-  it('wait for a word, heal in the version that they had, and go on', async () => {
+  it('wait for continue, while lost old replicas are recreated with the old version', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const id = await begin(mesh, 1, upgradeOf(4, { canary: { replicas: [2] } }));
@@ -147,7 +148,7 @@ describe('canaries', () => {
     });
   });
 
-  it('are refused where nothing else runs', async () => {
+  it('are refused if no other version is running', async () => {
     await onMesh(five, async (mesh) => {
       await expect(mesh.run(1, { ...deployOf('web', 2), canary: { count: 1 } })).rejects.toMatchObject({
         code: 'conflict',
@@ -156,31 +157,31 @@ describe('canaries', () => {
     });
   });
 
-  it('are refused by a number that no replica has', async () => {
+  it('are refused if the replica number does not exist', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       await expect(mesh.run(2, upgradeOf(3, { canary: { replicas: [1, 9] } }))).rejects.toMatchObject({
         code: 'invalid-request',
-        message: expect.stringMatching(/no replica 9 .*There are: 0, 1, 2\./),
+        message: expect.stringMatching(/no replica 9 .*Choose from: 0, 1, 2\./),
       });
       expect(versions(mesh)).toEqual(all(3, 'v1'));
     });
   });
 });
 
-describe('a version that does not work', () => {
+describe('a broken version', () => {
   const faults: Record<string, { readonly change: Partial<VersionSpec>; readonly code: string }> = {
     'exits at once': { change: { command: ['sh', '-c', 'exit 3'] }, code: 'container-exited' },
-    'never gets healthy': {
+    'never becomes healthy': {
       change: { health: { command: ['false'], intervalMs: 500, retries: 2 } },
       code: 'container-unhealthy',
     },
-    'works for a moment': { change: { command: ['sh', '-c', 'sleep 2; exit 1'] }, code: 'container-exited' },
-    'has an image that nobody has': { change: { image: 'nobody/has:1' }, code: 'image-not-found' },
-    'needs more memory than there is': { change: { memoryBytes: 2_000 * MiB }, code: 'unplaceable' },
+    'runs only briefly': { change: { command: ['sh', '-c', 'sleep 2; exit 1'] }, code: 'container-exited' },
+    'has a missing image': { change: { image: 'missing/image:1' }, code: 'image-not-found' },
+    'needs more memory than any host has': { change: { memoryBytes: 2_000 * MiB }, code: 'unplaceable' },
   };
   for (const [what, { change, code }] of Object.entries(faults)) {
-    it(`${what}: goes back without missing a replica, and says why`, async () => {
+    it(`${what}: reverts with all replicas ready, and reports why`, async () => {
       for (const seed of seeds(2)) {
         await onMesh({ ...five, seed }, async (mesh) => {
           await deployed(mesh, 1, deployOf('web', 6));
@@ -198,7 +199,7 @@ describe('a version that does not work', () => {
     });
   }
 
-  it('works for some seconds, again and again: goes back before all run it', async () => {
+  it('crashes every few seconds: reverts before it reaches all replicas', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 8));
       const before = onEngines(mesh, 'web');
@@ -212,7 +213,7 @@ describe('a version that does not work', () => {
     });
   });
 
-  it('pauses where the app says so, and goes back on demand', async () => {
+  it('pauses with onFailure pause, and reverts on abort', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const change = { command: ['sh', '-c', 'exit 3'] };
@@ -227,7 +228,7 @@ describe('a version that does not work', () => {
     });
   });
 
-  it('does not come to work in time: goes back', async () => {
+  it('does not become ready in time: reverts', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const change = { health: { command: ['false'], intervalMs: 60_000, retries: 50 } };
@@ -239,8 +240,8 @@ describe('a version that does not work', () => {
   });
 });
 
-describe('people in a rollout', () => {
-  it('pause and resume it', async () => {
+describe('users during a rollout', () => {
+  it('can pause and resume it', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 6));
       const id = await begin(mesh, 1, upgradeOf(6, { rollout: { batch: 1 } }));
@@ -256,7 +257,7 @@ describe('people in a rollout', () => {
     });
   });
 
-  it('roll back to what ran before, and to any version', async () => {
+  it('can roll back to the previous version, or to any version', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       for (const memoryBytes of [65 * MiB, 66 * MiB]) await deployed(mesh, 1, upgradeOf(4, {}, { memoryBytes }));
@@ -269,7 +270,7 @@ describe('people in a rollout', () => {
     });
   });
 
-  it('are refused or take over, as they ask, when another one is under way', async () => {
+  it('can choose whether a new deploy is refused or supersedes it', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const first = await begin(mesh, 1, upgradeOf(4, { canary: { count: 1 } }));
@@ -284,7 +285,7 @@ describe('people in a rollout', () => {
     });
   });
 
-  it('scale while it goes on', async () => {
+  it('can scale the app', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const id = await begin(mesh, 1, upgradeOf(4, { rollout: { batch: 1 } }));
@@ -297,8 +298,8 @@ describe('people in a rollout', () => {
   });
 });
 
-describe('when hosts die in a rollout', () => {
-  it('the heir of its steward finishes it, whenever that dies', async () => {
+describe('when hosts die during a rollout', () => {
+  it('the next steward finishes it', async () => {
     for (const seed of seeds(10)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -319,7 +320,7 @@ describe('when hosts die in a rollout', () => {
     }
   });
 
-  it('the heir of its steward takes a bad version back, whenever that dies', async () => {
+  it('the next steward reverts a broken version', async () => {
     for (const seed of seeds(8)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -337,7 +338,7 @@ describe('when hosts die in a rollout', () => {
     }
   });
 
-  it('it never takes away more than it may, also while others are lost', async () => {
+  it('the rollout makes no further replicas unavailable', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -355,7 +356,7 @@ describe('when hosts die in a rollout', () => {
     }
   });
 
-  it('canaries wait on, also where the others have no room for what was lost', async () => {
+  it('it keeps holding after the canaries, even if the lost replicas fit on no other host', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, hosts: 3, seed }, async (mesh) => {
         const big = { memoryBytes: 500 * MiB };
@@ -386,7 +387,7 @@ describe('when hosts die in a rollout', () => {
     }
   });
 
-  it('a canary that waited for long is made anew elsewhere, and waits on', async () => {
+  it('a lost canary is recreated on another host, and the rollout keeps holding', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       const id = await begin(mesh, 1, upgradeOf(4, { canary: { count: 1 } }));
@@ -406,7 +407,7 @@ describe('when hosts die in a rollout', () => {
   });
 
   it.each(seeds(8))(
-    'a partition of which one side finished it misses no new replica after it (seed %i)',
+    'no new replica is lost after a partition in which one side finished it (seed %i)',
     async (seed) => {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));

@@ -30,7 +30,7 @@ const stateOf = (mesh: MemoryMesh, via: number, id: string) =>
   mesh.host(via).platform.operation(id)?.state ?? 'running';
 const over = (mesh: MemoryMesh, via: number, ids: readonly string[], deadlineMs = 240_000) =>
   mesh.until('the end of all operations', () => ids.every((id) => stateOf(mesh, via, id) !== 'running'), deadlineMs);
-/** Every replica once, all of one version, and nothing changes any more. */
+/** Checks that every replica runs once, that all run the same version, and that this stays so. */
 async function calm(mesh: MemoryMesh, count: number): Promise<void> {
   await settledAt(mesh, 'web', count);
   await mesh.advance(20_000);
@@ -39,7 +39,7 @@ async function calm(mesh: MemoryMesh, count: number): Promise<void> {
 }
 
 describe('a drain', () => {
-  it('waits for an engine that went away, and goes on when it is back', async () => {
+  it('waits for an unreachable Docker engine, and continues when it is back', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -56,7 +56,7 @@ describe('a drain', () => {
     }
   });
 
-  it('of a host whose engine stays away ends once everything works elsewhere', async () => {
+  it('of a host whose engine stays down ends once all replacements are ready', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -70,7 +70,7 @@ describe('a drain', () => {
     }
   });
 
-  it('finds another place when the host that took a container is lost', async () => {
+  it('finds another host if the host of a replacement is lost', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 5));
@@ -92,7 +92,7 @@ describe('a drain', () => {
     }
   });
 
-  it('in a partition is over on both sides after the heal, and nothing is doubled', async () => {
+  it('during a partition ends on both sides after it heals, without duplicates', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
@@ -110,8 +110,8 @@ describe('a drain', () => {
   });
 });
 
-describe('several operators at once, on different nodes', () => {
-  it('upgrade, drain, scale and roll back: every operation ends, and the mesh comes to rest in one state', async () => {
+describe('several operators at once, on different hosts', () => {
+  it('upgrade, drain, scale and roll back: every operation ends, and the mesh converges', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6));
@@ -141,7 +141,7 @@ describe('several operators at once, on different nodes', () => {
 });
 
 describe('the timeline', () => {
-  it('is the same on every host after a heal, with what happened on both sides, in one order', async () => {
+  it('is the same on every host after a partition heals, with the events of both sides in one order', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         mesh.partition([1, 2], [3, 4, 5]);

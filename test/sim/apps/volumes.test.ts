@@ -22,14 +22,14 @@ const hostsOf = (mesh: MemoryMesh): string[] =>
     .map((line) => line.replace(/ .*$/, ''))
     .sort();
 
-/** This host gets no image any more; the others do. */
+/** Makes every image pull on this host fail. */
 function breakPulls({ engine }: MemoryHost): void {
   engine.pull = async () => {
-    throw new ShoalError('image-not-found', 'the registry does not answer');
+    throw new ShoalError('image-not-found', 'the registry is not responding');
   };
 }
 
-/** The number of the host that is about to run the only replica, while it fetches the image. */
+/** Returns the number of the host that has claimed the only replica and is still pulling the image. */
 async function claimedAt(mesh: MemoryMesh): Promise<number> {
   const at = () => mesh.host(1).platform.containers({ app: 'db' })[0]?.hostId;
   await mesh.until('the claim', () => at() !== undefined);
@@ -37,21 +37,21 @@ async function claimedAt(mesh: MemoryMesh): Promise<number> {
 }
 
 describe('a replica with volumes', () => {
-  it('is deployed again where they are, however long it was not deployed', async () => {
+  it('returns to the host of its volumes after an undeploy', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('db', 2, { volumes }));
         const before = hostsOf(mesh);
         await mesh.finished(1, await begin(mesh, 1, { kind: 'app.undeploy', ...db }));
         await settledAt(mesh, 'db', 0);
-        await mesh.finished(2, await begin(mesh, 2, { kind: 'app.deploy', ...db, image: 'nobody/has:1' }));
+        await mesh.finished(2, await begin(mesh, 2, { kind: 'app.deploy', ...db, image: 'missing/image:1' }));
         await deployed(mesh, 3, { kind: 'app.deploy', ...db, version: 1, replicas: 2 });
         expect(hostsOf(mesh), `seed ${seed}`).toEqual(before);
       });
     }
   });
 
-  it('that never ran on a host has none there, and is tried on others', async () => {
+  it('is not tied to a host on which it never started', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         for (const host of mesh.hosts.slice(0, 2)) breakPulls(host);
@@ -62,7 +62,7 @@ describe('a replica with volumes', () => {
     }
   });
 
-  it('does not wait for a host that was lost before it ran there', async () => {
+  it('does not wait for a host that was lost before the replica started there', async () => {
     await onMesh(five, async (mesh) => {
       const id = await begin(mesh, 1, deployOf('db', 1, { image: 'slow:1', volumes }));
       const lost = await claimedAt(mesh);
@@ -74,7 +74,7 @@ describe('a replica with volumes', () => {
     });
   });
 
-  it('that began on both sides of a partition stays where its home is from then on', async () => {
+  it('stays at its recorded volume location after it started on both sides of a partition', async () => {
     for (const seed of seeds(5)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         const id = await begin(mesh, 1, deployOf('db', 1, { image: 'slow:1', volumes }));
@@ -92,7 +92,7 @@ describe('a replica with volumes', () => {
     }
   });
 
-  it('keeps its version where it may not be missing for a moment', async () => {
+  it('keeps its version if maxUnavailable is 0', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('db', 1, { volumes }));
       const before = onEngines(mesh, 'db');

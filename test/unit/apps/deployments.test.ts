@@ -17,20 +17,20 @@ function started(world: World, command: Parameters<World['do']>[0]): AppOperatio
   return operation;
 }
 
-/** The controller's part: the operation reached its goal. */
+/** Ends an operation, as the controller would. */
 const finish = (world: World, { id }: AppOperationRecord, state: AppOperationRecord['state'] = 'succeeded') =>
   world.change<AppOperationRecord>(`operations/${id}`, { state });
 
 const deploymentsOf = (world: World) => world.get<App>('apps/web/shop')?.deployments;
 
-/** The controller's part again: something became of the deployment. */
+/** Changes the deployment, as the controller would. */
 function change(world: World, how: (deployment: Deployment) => Partial<Deployment>): void {
   const deployments = (deploymentsOf(world) ?? []).map((deployment) => ({ ...deployment, ...how(deployment) }));
   world.change<App>('apps/web/shop', { deployments });
 }
 
 describe('deploy', () => {
-  it('makes app, version, deployment and operation in one step', () => {
+  it('creates the app, version, deployment and operation in one step', () => {
     const world = newWorld();
     const operation = started(world, deploy(3));
     expect(operation).toMatchObject({ kind: 'deploy', state: 'running', version: 1, replicas: 3, cluster: 'default' });
@@ -49,7 +49,7 @@ describe('deploy', () => {
     const edge = started(world, { ...deploy(1), cluster: 'edge' });
     const next = started(world, deploy(2, '2'));
     expect(next).toMatchObject({ kind: 'upgrade', previous: { version: 1, replicas: 3 } });
-    // What was rolled out stays to be looked at, whatever comes of it.
+    // The version of a rollout is kept even if the rollout fails.
     expect(next).not.toHaveProperty('created');
     expect(deploymentsOf(world)).toMatchObject([
       { cluster: 'default', version: 2, replicas: 2 },
@@ -57,7 +57,7 @@ describe('deploy', () => {
     ]);
   });
 
-  it('refuses a pace at which nothing can be exchanged, wherever its parts come from', () => {
+  it('refuses maxSurge 0 with maxUnavailable 0, whether they come from the app or the request', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const refusal = {
@@ -72,7 +72,7 @@ describe('deploy', () => {
     expect(world.ask(deploy(3, '2'))).toMatchObject({ ok: true });
   });
 
-  it('refuses a rollout that could not wait where it is asked to', () => {
+  it('refuses hold without blue-green, and more canaries than replicas', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     expect(world.ask({ ...deploy(3, '2'), hold: true })).toMatchObject({
@@ -89,8 +89,8 @@ describe('deploy', () => {
     });
   });
 
-  describe('over a rollback under way', () => {
-    /** Version 2 is deployed and given up for version 1; `reached` are those that ever worked. */
+  describe('during a rollback', () => {
+    /** Rolls back from version 2 to version 1. `reached` lists the versions that were deployed successfully. */
     function rollingBack(reached: readonly number[]): World {
       const world = newWorld();
       finish(world, started(world, deploy(3)));
@@ -100,13 +100,13 @@ describe('deploy', () => {
       return world;
     }
 
-    it('falls back to where people go, not to what they are leaving', () => {
+    it('reverts to the target of the rollback, not to the version being left', () => {
       const world = rollingBack([1]);
       started(world, deploy(3, '3'));
       expect(deploymentsOf(world)).toMatchObject([{ version: 3, rollout: { from: { version: 1 } } }]);
     });
 
-    it('falls back to what they left when where they go does not work, or never did', () => {
+    it('reverts to the version being left if the target of the rollback failed or was never reached', () => {
       const untried = rollingBack([2]);
       started(untried, deploy(3, '3'));
       expect(deploymentsOf(untried)).toMatchObject([{ version: 3, rollout: { from: { version: 2 } } }]);
@@ -118,14 +118,14 @@ describe('deploy', () => {
       expect(deploymentsOf(failed)).toMatchObject([{ version: 3, rollout: { from: { version: 2 } } }]);
     });
 
-    it('stays one when only the number of replicas changes: it pauses when it fails', () => {
+    it('remains a rollback that pauses on failure if only the replica count changes', () => {
       const world = rollingBack([1]);
       started(world, { kind: 'app.deploy', ...inDefault, version: 1, replicas: 5 });
       expect(deploymentsOf(world)).toMatchObject([{ version: 1, replicas: 5, rollout: { onFailure: 'pause' } }]);
     });
   });
 
-  it('keeps what is deployed unless told otherwise, whatever was made or tried since', () => {
+  it('defaults to the deployed version, even if newer versions exist', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     world.do({ kind: 'version.create', ...names, spec: spec('2') });
@@ -133,14 +133,14 @@ describe('deploy', () => {
       version: 1,
       replicas: 4,
     });
-    // What runs is no news either.
+    // The spec of the deployed version does not create a new version.
     expect(started(world, deploy(5))).toMatchObject({ version: 1, replicas: 5 });
     expect(world.get<App>('apps/web/shop')?.latestVersion).toBe(2);
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
     expect(started(world, { kind: 'app.deploy', ...names, cluster: 'edge' })).toMatchObject({ version: 2 });
   });
 
-  it('lets nobody act on a rollout that took the place of the one that they saw', () => {
+  it('refuses an action on a rollout that has been superseded', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const seen = started(world, { ...deploy(3, '2'), canary: { count: 1 } });
@@ -153,7 +153,7 @@ describe('deploy', () => {
     expect(world.ask(abort)).toMatchObject({ ok: true });
   });
 
-  it('of what is wanted and reached already succeeds at once and changes nothing', () => {
+  it('succeeds at once and changes nothing if the desired state is already reached', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const before = world.get('apps/web/shop');
@@ -162,15 +162,18 @@ describe('deploy', () => {
     expect(world.get('apps/web/shop')).toEqual(before);
   });
 
-  it.each(['failed', 'cancelled'] as const)('of what is written already is tried again after it %s', (state) => {
-    const world = newWorld();
-    finish(world, started(world, deploy(3)), state);
-    expect(started(world, deploy(3))).toMatchObject({ state: 'running' });
-  });
+  it.each(['failed', 'cancelled'] as const)(
+    'retries the same desired state after an operation ended as %s',
+    (state) => {
+      const world = newWorld();
+      finish(world, started(world, deploy(3)), state);
+      expect(started(world, deploy(3))).toMatchObject({ state: 'running' });
+    },
+  );
 });
 
 describe('while an operation runs', () => {
-  it('the same wish joins it', () => {
+  it('a request with the same goal joins it', () => {
     const world = newWorld();
     const first = started(world, deploy(3));
     const verdict = world.do(deploy(3));
@@ -178,7 +181,7 @@ describe('while an operation runs', () => {
     expect(world.do(scale(3)).operation?.id).toBe(first.id);
   });
 
-  it('another wish supersedes it and takes over what to restore', () => {
+  it('a request with another goal supersedes it and inherits the state to restore', () => {
     const world = newWorld();
     finish(world, started(world, deploy(1)));
     const second = started(world, deploy(2, '2'));
@@ -196,7 +199,7 @@ describe('while an operation runs', () => {
     expect(world.do(deploy(3)).operation?.id).not.toBe(first.id);
   });
 
-  it('an undeploy is not the same as a scale to nothing', () => {
+  it('an undeploy does not join a scale to 0', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const scaled = started(world, scale(0));
@@ -208,7 +211,7 @@ describe('while an operation runs', () => {
 });
 
 describe('cancel', () => {
-  it('is noted once, and refused when the operation is over or of another app', () => {
+  it('is recorded once, and is refused if the operation has ended or belongs to another app', () => {
     const world = newWorld();
     const { id } = started(world, deploy(3));
     const cancel = { kind: 'operation.cancel', ...names, operationId: id } as const;
@@ -221,7 +224,7 @@ describe('cancel', () => {
 });
 
 describe('delete', () => {
-  it('supersedes what runs, wants nothing any more, and is answered again with the same operation', () => {
+  it('supersedes running operations, scales to 0, and returns the same operation when repeated', () => {
     const world = newWorld();
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
     finish(world, started(world, deploy(3)));
@@ -234,7 +237,7 @@ describe('delete', () => {
     expect(world.do({ kind: 'app.delete', ...names })).toMatchObject({ writes: [], operation: { id: operation.id } });
   });
 
-  it('can not be cancelled, and the app can not be changed meanwhile', () => {
+  it('cannot be cancelled, and blocks other changes to the app', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const { id } = started(world, { kind: 'app.delete', ...names });

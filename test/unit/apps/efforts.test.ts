@@ -6,8 +6,8 @@ import type { Deployment } from '../../../protocol/schemas/app.ts';
 
 const deployment = (operationId: string): Deployment => ({ cluster: 'default', version: 1, replicas: 1, operationId });
 
-describe('Efforts', () => {
-  it('waits about twice as long after each attempt in vain, up to a minute or so', async () => {
+describe('PlacementBackoff', () => {
+  it('doubles the delay after each failed attempt, up to about a minute', async () => {
     const clock = new FakeClock();
     const efforts = new Efforts(clock);
     for (const about of [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]) {
@@ -20,7 +20,7 @@ describe('Efforts', () => {
     }
   });
 
-  it('is not confused by a clock that is set back', () => {
+  it('is not affected when the wall clock is set back', () => {
     const clock = new FakeClock();
     const efforts = new Efforts(clock);
     efforts.failed();
@@ -28,7 +28,7 @@ describe('Efforts', () => {
     expect(efforts.waitMs()).toBeLessThanOrEqual(1_250);
   });
 
-  it('begins anew once the goal was reached', () => {
+  it('resets once the desired state is reached', () => {
     const efforts = new Efforts(new FakeClock());
     efforts.failed();
     expect(efforts.waitMs()).toBeGreaterThan(0);
@@ -36,13 +36,13 @@ describe('Efforts', () => {
     expect(efforts.waitMs()).toBe(0);
   });
 
-  it('knows what people were told last', () => {
+  it('detects a repeat of the last reported failure', () => {
     const efforts = new Efforts(new FakeClock());
     const heard = ['no memory', 'no memory', 'no port', 'no memory'].map((text) => efforts.isNews(text));
     expect(heard).toEqual([true, false, true, true]);
   });
 
-  it('lets an operation contend until all that others held is decided, with growing pauses, and the next one as long', async () => {
+  it('lets each operation retry with growing delays until competing reservations have expired', async () => {
     const clock = new FakeClock();
     const efforts = new Efforts(clock);
     for (const operation of [deployment('op_1'), deployment('op_2')]) {

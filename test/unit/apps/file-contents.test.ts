@@ -18,7 +18,7 @@ const others = ['a', 'b', 'c', 'd', 'e', 'f'].map(hostIdOf);
 
 type Answer = Uint8Array | undefined;
 
-/** One member's contents; `answerOf` plays the other members, and says nothing for one that is away. */
+/** Creates one member. `responseOf` simulates the other members, and returns undefined for an unreachable one. */
 function world(answerOf: (hostId: HostId, round: number) => Answer = () => undefined) {
   const member = new CatalogMember();
   const asked: HostId[] = [];
@@ -54,7 +54,7 @@ function world(answerOf: (hostId: HostId, round: number) => Answer = () => undef
 }
 
 describe('the content of a file', () => {
-  it("is this member's own when it has it, and given to others", async () => {
+  it('is read from the local catalog, and served to other members', async () => {
     const { member, fetch, asked, serve } = world();
     await member.put(key, record);
     expect(Buffer.from(await fetch())).toEqual(content);
@@ -64,7 +64,7 @@ describe('the content of a file', () => {
     await expect(serve({ ...name, sha256: '../x' })).rejects.toMatchObject({ code: 'invalid-request' });
   });
 
-  it('is found among the losers when a deletion won over the version that needs it', async () => {
+  it('is read from the conflict history if a deletion won against the version that needs it', async () => {
     const { member, contents } = world();
     await member.receive(key, record);
     await member.clock.advance(5);
@@ -75,25 +75,25 @@ describe('the content of a file', () => {
     expect(contents.held(name)).toEqual(content);
   });
 
-  it("comes from the app's steward or its heirs otherwise; what is not what its digest says counts as nothing", async () => {
+  it("is otherwise fetched from the app's steward or its successors, ignoring responses with the wrong digest", async () => {
     const ranked = rank(appRecords.key('team', 'web'), others, 4);
     const { fetch, asked } = world((hostId) => (hostId === ranked[2] ? content : Buffer.from('lies')));
     expect(Buffer.from(await fetch())).toEqual(content);
     expect(asked).toEqual(ranked.slice(0, 3));
   });
 
-  it('is asked for again when nobody has it yet', async () => {
+  it('is requested again if no member has it yet', async () => {
     const { fetch } = world((_hostId, round) => (round < 3 ? undefined : content));
     expect(Buffer.from(await fetch())).toEqual(content);
   });
 
-  it('that nobody has is said to be missing after a few rounds', async () => {
+  it('is reported as not found after a few rounds if no member has it', async () => {
     const { fetch, asked } = world();
     await expect(fetch()).rejects.toMatchObject({ code: 'not-found' });
     expect(asked).toHaveLength(12);
   });
 
-  it('that is not what its key says is not there', async () => {
+  it('is rejected if it does not match the digest in its key', async () => {
     const { member } = world();
     const lies = { ...record, contentBase64: Buffer.from('lies').toString('base64') };
     await expect(member.put(key, lies)).rejects.toMatchObject({ code: 'invalid-request' });

@@ -11,7 +11,7 @@ const create = async (ask: Ask, spec: object) =>
   ask({ method: 'POST', url: `${app}/versions`, payload: { spec: { image: 'nginx:1', ...spec } } });
 
 describe('files of a version', () => {
-  it('are shown by digest, and their content is given as bytes that no browser runs', async () => {
+  it('are listed by digest, and served with headers that stop a browser from running them', async () => {
     const { ask } = await openApi();
     await deploy(ask);
     const files = [
@@ -40,7 +40,7 @@ describe('files of a version', () => {
     expect([...bytes.rawPayload]).toEqual([0, 255]);
   });
 
-  it('of others are not there, and nobody reads them without a token', async () => {
+  it('are not served for another app, or without a token', async () => {
     const { ask, app: server } = await openApi();
     await deploy(ask);
     await create(ask, { files: [{ path: '/a', content: html }] });
@@ -51,12 +51,12 @@ describe('files of a version', () => {
   });
 
   it.each([
-    ['a mode that lets it run as somebody else', { path: '/a', content: '', mode: '4755' }, '/spec/files/0/mode'],
+    ['a setuid mode', { path: '/a', content: '', mode: '4755' }, '/spec/files/0/mode'],
     ['a relative path', { path: 'a', content: '' }, '/spec/files/0/path'],
     ['a line break in a path', { path: '/a\nb', content: '' }, '/spec/files/0/path'],
-    ['a field that there is not', { path: '/a', contents: '' }, '/spec/files/0/contents'],
-    ['an owner below root', { path: '/a', content: '', uid: -1 }, '/spec/files/0/uid'],
-    ['a way up', { path: '/a/../b', content: '' }, '/spec/files/0/path'],
+    ['an unknown field', { path: '/a', contents: '' }, '/spec/files/0/contents'],
+    ['a negative uid', { path: '/a', content: '', uid: -1 }, '/spec/files/0/uid'],
+    ['a ".." in the path', { path: '/a/../b', content: '' }, '/spec/files/0/path'],
     ['a digest that the app does not have', { path: '/a', sha256: sha256('x') }, '/spec/files/0/sha256'],
   ])('with %s are refused at that field', async (_what, file, pointer) => {
     const { ask } = await openApi();
@@ -66,7 +66,7 @@ describe('files of a version', () => {
     expect(answer.json()).toMatchObject({ code: 'invalid-request', errors: [{ pointer }] });
   });
 
-  it('more of them than a version may have are refused', async () => {
+  it('are refused above the limit per version', async () => {
     const { ask } = await openApi();
     await deploy(ask);
     const files = Array.from({ length: 65 }, (_, index) => ({ path: `/${index}`, content: '' }));
@@ -75,7 +75,7 @@ describe('files of a version', () => {
 });
 
 describe('the difference between versions', () => {
-  it('is told by pointer; of versions that are not there it is 404', async () => {
+  it('is listed by JSON pointer, and is a 404 if a version does not exist', async () => {
     const { ask } = await openApi();
     await deploy(ask);
     await create(ask, { env: { A: '1' }, files: [{ path: '/a', content: 'x' }] });

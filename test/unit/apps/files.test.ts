@@ -19,7 +19,7 @@ const make = (files: readonly FileSpec[], more: Partial<VersionSpec> = {}) =>
 const contents = () => world.list<FileRecord>('files/web/shop/').map(({ value }) => value.contentBase64);
 
 describe('the files of a version', () => {
-  it('are kept by digest, in the order of their paths; contents are records of their own', () => {
+  it('are stored by digest and sorted by path, with their contents in separate records', () => {
     const version = make([
       { path: '/etc/b', content: 'höhe = 1\n', mode: '0600', uid: 7 },
       { path: '/etc/a', contentBase64: 'AP8=', uid: 0, gid: 0 },
@@ -35,7 +35,7 @@ describe('the files of a version', () => {
     });
   });
 
-  it('make the same version again when they are the same, however they are written', () => {
+  it('reuse the existing version if they are equivalent', () => {
     const first = make([
       { path: '/a', content: 'x' },
       { path: '/b', content: 'y' },
@@ -50,14 +50,14 @@ describe('the files of a version', () => {
     expect(make([{ path: '/a', content: 'z', mode: '0400' }]).number).toBe(4);
   });
 
-  it('leave the hash of a version without files as it was', () => {
+  it('do not change the spec hash if the list is empty', () => {
     const create = (spec: VersionSpec) => world.do({ kind: 'version.create', ...app, spec }).body as Version;
     const without = create({ image: 'x:1' });
     expect(without.specHash).toBe(sha256(`{"image":"x:1","memoryBytes":${64 * 1024 ** 2}}`).slice(0, 16));
     expect(create({ image: 'x:1', files: [] })).toEqual(without);
   });
 
-  it('keep one content once, whatever mounts it', () => {
+  it('store identical content once', () => {
     make([
       { path: '/a', content: 'same' },
       { path: '/b', content: 'same', mode: '0400' },
@@ -66,7 +66,7 @@ describe('the files of a version', () => {
     expect(contents()).toEqual(['c2FtZQ==']);
   });
 
-  it('may be named by their digest only when the app has them', () => {
+  it('can be given by digest only if the app has that content', () => {
     const files = [{ path: '/a', sha256: sha256('x') }];
     const verdict = world.try({ kind: 'version.create', ...app, spec: { image: 'x:1', files } });
     expect(verdict).toMatchObject({ ok: false, fieldErrors: [{ pointer: '/spec/files/0/sha256' }] });
@@ -77,23 +77,27 @@ describe('files that are refused', () => {
   const file = (path: string): FileSpec => ({ path, content: '' });
   const volume = { name: 'data', target: '/data/' };
   const cases: readonly (readonly [what: string, files: readonly FileSpec[], pointer: string])[] = [
-    ['a way up', [file('/etc/../a')], '/spec/files/0/path'],
+    ['a path with ".."', [file('/etc/../a')], '/spec/files/0/path'],
     ['the root', [file('/')], '/spec/files/0/path'],
-    ['a path that is not plain', [file('/etc//a')], '/spec/files/0/path'],
+    ['a path that is not normalized', [file('/etc//a')], '/spec/files/0/path'],
     ['a path that ends like a directory', [file('/etc/')], '/spec/files/0/path'],
-    ['a name that no disk takes', [file(`/etc/${'ü'.repeat(128)}`)], '/spec/files/0/path'],
-    ['one path twice', [file('/a'), file('/b'), file('/a')], '/spec/files/2/path'],
+    ['a file name longer than 255 bytes', [file(`/etc/${'ü'.repeat(128)}`)], '/spec/files/0/path'],
+    ['a duplicate path', [file('/a'), file('/b'), file('/a')], '/spec/files/2/path'],
     ['a path under a file', [file('/a/b'), file('/a')], '/spec/files/0/path'],
     ['a path under a volume', [file('/data/x')], '/spec/files/0/path'],
     ['the path of a volume', [file('/data')], '/spec/files/0/path'],
-    ['what belongs to the kernel', [file('/proc/x')], '/spec/files/0/path'],
+    ['a path under /proc', [file('/proc/x')], '/spec/files/0/path'],
     ['no content', [{ path: '/a' }], '/spec/files/0'],
     ['two contents', [{ path: '/a', content: '', contentBase64: '' }], '/spec/files/0'],
-    ['what is not base64', [{ path: '/a', contentBase64: 'a' }], '/spec/files/0/contentBase64'],
-    ['what is not Unicode', [{ path: '/a', content: '\ud800' }], '/spec/files/0/content'],
-    ['a file too large', [{ path: '/a', content: 'ü'.repeat(limits.fileBytes / 2 + 1) }], '/spec/files/0/content'],
+    ['invalid base64', [{ path: '/a', contentBase64: 'a' }], '/spec/files/0/contentBase64'],
+    ['invalid Unicode', [{ path: '/a', content: '\ud800' }], '/spec/files/0/content'],
     [
-      'too much in all',
+      'a file above the size limit',
+      [{ path: '/a', content: 'ü'.repeat(limits.fileBytes / 2 + 1) }],
+      '/spec/files/0/content',
+    ],
+    [
+      'files above the size limit per version',
       ['/a', '/b', '/c', '/d', '/e'].map((path) => ({ path, content: 'x'.repeat(limits.fileBytes) })),
       '/spec/files',
     ],
@@ -110,7 +114,7 @@ describe('files that are refused', () => {
     expect(world.try({ kind: 'version.create', ...app, spec })).toMatchObject({ ok: false });
   });
 
-  it('more than an app may have, all versions together', () => {
+  it('files above the size limit for all versions of an app', () => {
     const versions = limits.appFileBytes / limits.versionFileBytes;
     const filesOf = (version: number) =>
       [0, 1, 2, 3].map((part) => ({ path: `/${part}`, content: `${version}.${part}.`.padEnd(limits.fileBytes, 'x') }));

@@ -17,7 +17,7 @@ interface Step {
   end(): void;
 }
 
-/** A fleet of apps that are deleted, one container each: a step begins, waits for the test, and asks a host to remove it. */
+/** Creates apps that are being deleted, with one container each. A step starts, waits for the test, and asks a host to remove it. */
 function world(apps: readonly string[]) {
   const clock = new FakeClock();
   const steps: Step[] = [];
@@ -67,7 +67,7 @@ function world(apps: readonly string[]) {
 }
 
 describe('FleetController', () => {
-  it('looks at every app at its start and every five seconds', async () => {
+  it('reconciles every app at start and every five seconds', async () => {
     const { clock, fleet, seen } = world(['team/a', 'team/b']);
     fleet.start();
     await clock.advance(4_000);
@@ -76,7 +76,7 @@ describe('FleetController', () => {
     expect(seen()).toEqual(['team/a', 'team/a', 'team/b', 'team/b']);
   });
 
-  it('takes one step at a time for an app, and one more when something changed meanwhile', async () => {
+  it('runs one step at a time per app, and one more if something changed during it', async () => {
     const { clock, fleet, steps, state } = world([]);
     state.isSlow = true;
     fleet.wake('team/a');
@@ -90,7 +90,7 @@ describe('FleetController', () => {
     expect(steps).toHaveLength(2);
   });
 
-  it('takes steps for at most 16 apps at once', async () => {
+  it('runs steps for at most 16 apps at a time', async () => {
     const apps = Array.from({ length: 40 }, (_, index) => `team/app-${index}`);
     const { clock, fleet, steps, state } = world(apps);
     state.isSlow = true;
@@ -103,14 +103,14 @@ describe('FleetController', () => {
     expect(new Set(steps.map(({ app }) => app)).size).toBe(40);
   });
 
-  it('looks at all apps once when much changes together', async () => {
+  it('coalesces a burst of changes into one step per app', async () => {
     const { clock, fleet, steps } = world(['team/a']);
     for (let change = 0; change < 200; change++) fleet.wakeAll();
     await clock.advance(100);
     expect(steps).toHaveLength(1);
   });
 
-  it('leaves apps of other stewards alone', async () => {
+  it('ignores the apps of other stewards', async () => {
     const { clock, fleet, seen, state } = world([]);
     const other = hostIdOf('other');
     state.alive = [self, other];
@@ -122,7 +122,7 @@ describe('FleetController', () => {
     expect(own.length).toBeLessThan(20);
   });
 
-  it('does nothing before it knows enough, and then what it was woken for', async () => {
+  it('waits until the member is ready, then handles the queued apps', async () => {
     const { clock, fleet, seen, state } = world([]);
     state.isReady = false;
     fleet.wake('team/a');
@@ -134,7 +134,7 @@ describe('FleetController', () => {
     expect(seen()).toEqual(['team/a', 'team/b']);
   });
 
-  it('comes back when a step asked for it, once for all wishes', async () => {
+  it('runs one step for several scheduled retries', async () => {
     const { clock, fleet, steps, state } = world([]);
     state.isHostAway = true;
     fleet.wake('team/a');
@@ -147,7 +147,7 @@ describe('FleetController', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('tries a step again that failed, and complains once', async () => {
+  it('retries a failed step and logs one warning', async () => {
     const { clock, fleet, steps, state, logged } = world([]);
     state.isBroken = true;
     fleet.wake('team/a');
@@ -159,7 +159,7 @@ describe('FleetController', () => {
     expect(steps).toHaveLength(5);
   });
 
-  it('stops when the step under way is over, and is not woken any more', async () => {
+  it('stops after the running step finishes, and ignores later changes', async () => {
     const { clock, fleet, steps, state } = world(['team/a']);
     state.isSlow = true;
     fleet.start();

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { judgeMoves, type MoveSight, replacementOf, type SeenContainer } from '../../../agent/apps/core/moves/judge.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Liveness } from '../../../protocol/schemas/host.ts';
+import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 
 const record: MoveOperationRecord = {
@@ -17,7 +20,7 @@ const record: MoveOperationRecord = {
   acceptedBy: 'h1' as HostId,
 };
 
-/** `h1/0` is replica 0 on h1, and works. */
+/** Returns a ready container. `h1/0` is replica 0 on h1. */
 function container(place: string, hostStatus: Liveness = 'alive'): SeenContainer {
   const [hostId = '', replica = '0'] = place.split('/');
   const made = { id: `ct_${place}` as ContainerId, hostId: hostId as HostId, hostName: hostId, hostStatus };
@@ -48,22 +51,36 @@ const stayed = (detail: string, isDrained: boolean) => ({
   record: { state: 'failed', unmoved: [{ outcome: 'stayed', detail }] },
 });
 const cases: readonly Case[] = [
-  { name: 'waits for what works on the host, replaced or not', replaced: true, expected: { kind: 'wait' } },
-  { name: 'stops what is left at the deadline', replaced: false, isLate: true, expected: { kind: 'expire' } },
   {
-    name: 'stops nothing where nothing could go',
+    name: 'waits while a container remains on the host, even if it is replaced',
+    replaced: true,
+    expected: { kind: 'wait' },
+  },
+  {
+    name: 'stops the remaining containers at the deadline',
+    replaced: false,
+    isLate: true,
+    expected: { kind: 'expire' },
+  },
+  {
+    name: 'stops nothing if no other host accepts containers',
     replaced: false,
     isLate: true,
     hasOtherHosts: false,
-    expected: stayed('no other host takes containers', false),
+    expected: stayed('no other host accepts containers', false),
   },
   {
-    name: 'of a dead host ends when everything works elsewhere',
+    name: 'of a dead host ends when all replacements are ready',
     status: 'dead',
     replaced: true,
     expected: { kind: 'end', isDrained: true, record: { state: 'succeeded', unmoved: [] } },
   },
-  { name: 'waits for a dead host that has the only one', status: 'dead', replaced: false, expected: { kind: 'wait' } },
+  {
+    name: 'waits for a dead host whose container has no replacement',
+    status: 'dead',
+    replaced: false,
+    expected: { kind: 'wait' },
+  },
   {
     name: 'waits for a dead host that has images to hand over',
     status: 'dead',
@@ -72,22 +89,25 @@ const cases: readonly Case[] = [
     expected: { kind: 'wait' },
   },
   {
-    name: 'says at the deadline what a dead host kept',
+    name: 'reports the containers left on a dead host at the deadline',
     status: 'dead',
     replaced: false,
     isLate: true,
-    expected: stayed('h1 is dead: what it has is stopped once it is back', true),
+    expected: stayed('h1 is dead, so its containers will be stopped when it is back', true),
   },
   {
-    name: 'ends at the deadline when the engine of the host is gone: what it has is stopped later',
+    name: 'ends at the deadline if the Docker engine is unreachable, and leaves the containers to be stopped later',
     isEngineAway: true,
     replaced: false,
     isLate: true,
-    expected: stayed('the Docker engine of h1 does not answer: what it has is stopped once it is back', true),
+    expected: stayed(
+      'the Docker engine on h1 is not responding, so its containers will be stopped when it is back',
+      true,
+    ),
   },
 ];
 
-describe('the judge of a drain', () => {
+describe('a drain', () => {
   it.each(cases)(
     '$name',
     ({
@@ -110,11 +130,11 @@ describe('the judge of a drain', () => {
     },
   );
 
-  it('remembers what it stopped when the engine goes in the midst of that', () => {
+  it('keeps the list of stopped containers if the engine becomes unreachable while they stop', () => {
     const lost = {
       containerId: 'ct_h1/0' as ContainerId,
       outcome: 'lost' as const,
-      detail: 'no replacement worked in time',
+      detail: 'no replacement became ready in time',
     };
     const sight: MoveSight = {
       containers: [container('h1/0'), container('h1/1')],
@@ -128,9 +148,28 @@ describe('the judge of a drain', () => {
       record: { unmoved: [lost, { containerId: 'ct_h1/1', outcome: 'stayed' }] },
     });
   });
+
+  it.each([
+    { count: 2, isCoded: true },
+    { count: 250, isCoded: false },
+  ])('stays within the record limit with $count stuck containers', ({ count, isCoded }) => {
+    const containers = Array.from({ length: count }, (_, replica) => container(`h1/${replica}`));
+    const reason = toDetail(msg('common.labelled', { label: 'h2', text: 'x'.repeat(600) }));
+    const decision = judgeMoves(record, {
+      containers,
+      stuck: new Map(containers.map(({ id }) => [id, reason as StuckRecord])),
+      host: { name: 'h1', status: 'alive', isEngineAway: false, blobsLeftBytes: 0 },
+      hasOtherHosts: true,
+      nowMs: 60_000,
+    });
+    const unmoved = decision.kind === 'expire' ? decision.unmoved : [];
+    expect(unmoved.map(({ detail }) => detail)).toEqual(Array(count).fill(reason.detail));
+    expect(unmoved[0]?.codedDetail).toEqual(isCoded ? reason.codedDetail : undefined);
+    expect(JSON.stringify({ ...record, unmoved }).length).toBeLessThan(limits.recordBytes);
+  });
 });
 
-it('a replacement is of the same version where blue and green run beside each other', () => {
+it('prefers a replacement of the same version during a blue-green rollout', () => {
   const blue = container('h1/0');
   const green = { ...container('h2/0'), version: 2 };
   const moved = { ...container('h3/0'), version: 1 };

@@ -50,23 +50,23 @@ const container = (change: Partial<LocatedContainer> = {}): LocatedContainer => 
   ...change,
 });
 
-/** `replica:step`, then how far it is. */
+/** Formats the steps as `replica:step`, followed by the progress. */
 function shown(operation: AppOperationRecord, containers: readonly LocatedContainer[]): string {
   const { steps, done, total } = composeOperation(operation, containers);
   return `${steps.map(({ replica, step }) => `${replica}:${step}`).join(' ')} (${done}/${total})`;
 }
 
-describe('a container becomes the step that people know', () => {
+describe('the step of a container', () => {
   const rows: [string, Partial<LocatedContainer>, string][] = [
     ['claimed', { phase: 'claimed', ready: false }, 'reserved'],
     ['pulling', { phase: 'pulling', ready: false, pull: { bytes: 1, totalBytes: 2 } }, 'pulling'],
-    ['creating, image was there', { phase: 'creating', ready: false }, 'reserved'],
+    ['creating, with the image already present', { phase: 'creating', ready: false }, 'reserved'],
     ['creating, image just pulled', { phase: 'creating', ready: false, pull: { bytes: 2, totalBytes: 2 } }, 'pulling'],
     ['created', { phase: 'creating', ready: false, engineId: 'e' }, 'created'],
     ['starting', { phase: 'starting', ready: false, engineId: 'e' }, 'started'],
     ['running, not healthy yet', { phase: 'running', ready: false, health: 'starting' }, 'started'],
     ['running and ready', { phase: 'running' }, 'healthy'],
-    ['stopped on purpose', { phase: 'stopped', ready: false, wanted: 'stopped' }, 'healthy'],
+    ['stopped by a user', { phase: 'stopped', ready: false, wanted: 'stopped' }, 'healthy'],
     ['stopped by itself', { phase: 'stopped', ready: false }, 'started'],
     ['waiting to be restarted', { phase: 'backoff', ready: false }, 'backoff'],
     ['failed', { phase: 'failed', ready: false }, 'failed'],
@@ -78,7 +78,7 @@ describe('a container becomes the step that people know', () => {
   });
 });
 
-describe('what counts', () => {
+describe('the steps of an operation', () => {
   const three = [0, 1, 2].map((replica) => container({ replica }));
   const rows: {
     name: string;
@@ -88,35 +88,35 @@ describe('what counts', () => {
   }[] = [
     { name: 'nothing is placed', containers: [], shows: '0:auction 1:auction 2:auction (0/3)' },
     {
-      name: 'one works, one was claimed',
+      name: 'one replica is ready and one is claimed',
       containers: [container({ replica: 2 }), container({ replica: 0, phase: 'claimed', ready: false })],
       shows: '0:reserved 1:auction 2:healthy (1/3)',
     },
     {
-      name: 'old versions, other clusters and an earlier app of the name do not',
+      name: 'old versions, other clusters and an earlier app with the same name are ignored',
       containers: [container({ version: 1 }), container({ cluster: 'edge' }), container({ appUid: 'ap_0' })],
       shows: '0:auction 1:auction 2:auction (0/3)',
     },
     {
-      name: 'a container on a dead host does not, on a suspected one it does',
+      name: 'a container on a dead host is ignored, but one on a suspect host counts',
       operation: { replicas: 2 },
       containers: [container({ hostStatus: 'dead' }), container({ replica: 1, hostStatus: 'suspect' })],
       shows: '0:auction 1:healthy (1/2)',
     },
     {
-      name: 'a failed container only until another takes its place',
+      name: 'a failed container is shown only until it is replaced',
       operation: { replicas: 1 },
       containers: [container({ phase: 'failed', ready: false }), container({ phase: 'pulling', ready: false })],
       shows: '0:pulling (0/1)',
     },
     {
-      name: 'scaling down: what stays, what goes and what is gone',
+      name: 'scaling down shows kept, removing and removed containers',
       operation: { kind: 'scale', replicas: 1, toRemove: 3 },
       containers: [container(), container({ replica: 2, phase: 'removing' })],
       shows: '0:healthy 1:removed 2:removing 3:removed (3/4)',
     },
     {
-      name: 'scaling down to replicas that are not the first',
+      name: 'scaling down keeps replicas with higher numbers',
       operation: { kind: 'scale', replicas: 2, toRemove: 1 },
       containers: [container({ replica: 0 }), container({ replica: 4 })],
       shows: '0:healthy 1:removed 4:healthy (3/3)',
@@ -128,7 +128,7 @@ describe('what counts', () => {
       shows: '0:removing 1:removing 2:removed (1/3)',
     },
     {
-      name: 'a deleted app in all its clusters',
+      name: 'deleting an app covers all its clusters',
       operation: { kind: 'delete-app', toRemove: 2 },
       containers: [container({ cluster: 'edge' })],
       shows: '0:removing 1:removed (1/2)',
@@ -140,7 +140,7 @@ describe('what counts', () => {
       shows: '0:healthy (3/3)',
     },
     {
-      name: 'a succeeded operation is known before the last word of a host',
+      name: 'a succeeded operation shows all replicas as healthy before the last host report arrives',
       operation: { state: 'succeeded', replicas: 2 },
       containers: [container(), container({ replica: 1, phase: 'starting', ready: false })],
       shows: '0:healthy 1:healthy (2/2)',
@@ -176,7 +176,7 @@ it('keeps the record and adds the steward', () => {
   expect(composeOperation(record(), [])).not.toHaveProperty('steward');
 });
 
-it('of a rollout says what failed before, and looks for no place for replicas whose turn has not come', () => {
+it('shows earlier failures of a rollout, and no auction for replicas that are not open yet', () => {
   const failure = { replica: 0, hostId: hostB, containerId: 'ct_1' as ContainerId, at: '', code: 'x', detail: 'why' };
   const from = { version: 1, replicas: 2 };
   const rollout = startRollout({ from, replicas: 4, policy: {}, canary: { count: 1 }, nowMs: 0 });
@@ -185,8 +185,8 @@ it('of a rollout says what failed before, and looks for no place for replicas wh
   const old = [0, 1].map((replica) => container({ replica, version: 1 }));
   const upgrade = record({ kind: 'upgrade', replicas: 4, failures: [failure as never] });
   expect(composeOperation(upgrade, old, { deployment }).steps).toMatchObject([
-    { replica: 0, step: 'waiting', detail: 'v1 runs; v2 failed: why' },
-    { replica: 1, step: 'waiting', detail: 'v1 runs' },
+    { replica: 0, step: 'waiting', detail: 'running v1; v2 failed: why' },
+    { replica: 1, step: 'waiting', detail: 'running v1' },
     { replica: 2, step: 'auction' },
     { replica: 3, step: 'waiting' },
   ]);

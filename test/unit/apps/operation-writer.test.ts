@@ -56,7 +56,7 @@ const operation: AppOperationRecord = {
   decisions: [],
   failures: [],
 };
-const problem = problemOf('unplaceable', 'no room', operation.id);
+const problem = problemOf('unplaceable', 'no capacity', operation.id);
 
 function fileOf(content: string) {
   const sha256 = createHash('sha256').update(content).digest('hex');
@@ -96,7 +96,7 @@ async function world(change: { app?: Partial<App>; operation?: Partial<AppOperat
 }
 
 describe('an operation that fails', () => {
-  it('leaves what was before, without the version it made', async () => {
+  it('restores the previous deployment and deletes the version that it created', async () => {
     const { writer, read, told, ...w } = await world();
     await writer.fail(w.app, w.operation, problem);
     expect(read.app()?.deployments).toMatchObject([{ version: 1, replicas: 2 }]);
@@ -105,7 +105,7 @@ describe('an operation that fails', () => {
     expect(told.map(({ kind }) => kind)).toEqual(['operation.failed']);
   });
 
-  it('takes the app with it that it made', async () => {
+  it('deletes the app that it created', async () => {
     const created = { app: true, version: true };
     const { previous: _, ...first } = operation;
     const { member, writer, read, app: made } = await world();
@@ -115,7 +115,7 @@ describe('an operation that fails', () => {
     expect(read.versions()).toEqual([]);
   });
 
-  it('takes the contents of files with it that only its version has', async () => {
+  it('deletes the file contents that only its version uses', async () => {
     const { member, writer, read: _, ...w } = await world();
     const [both, second] = ['both', 'second'].map(fileOf);
     if (both === undefined || second === undefined) throw new Error('no files');
@@ -142,14 +142,14 @@ describe('an operation that fails', () => {
     expect(read.versions()).toEqual([1, 2]);
   });
 
-  it('touches nothing when it was superseded meanwhile', async () => {
+  it('changes nothing if it has been superseded', async () => {
     const { writer, read, told, ...w } = await world({ operation: { state: 'failed' } });
     await writer.fail(w.app, { ...w.operation, state: 'running' }, problem);
     expect(read.app()).toEqual(app);
     expect(told).toEqual([]);
   });
 
-  it('ends all the same when its app is gone or was made anew, and leaves the new one alone', async () => {
+  it('still ends if its app was deleted or recreated, and does not change the new app', async () => {
     for (const uid of ['ap_2', undefined]) {
       const { member, writer, read, ...w } = await world();
       const anew = uid === undefined ? undefined : { ...app, uid, deployments: [] };
@@ -162,7 +162,7 @@ describe('an operation that fails', () => {
 });
 
 describe('an operation that succeeds', () => {
-  it('drops the deployment when it was to undeploy', async () => {
+  it('deletes the deployment if it is an undeploy', async () => {
     const { writer, read, ...w } = await world({ operation: { kind: 'undeploy' } });
     await writer.succeed(w.app, w.operation);
     expect(read.app()?.deployments).toEqual([]);
@@ -170,17 +170,17 @@ describe('an operation that succeeds', () => {
   });
 });
 
-describe('the end of an app', () => {
+describe('the deletion of an app', () => {
   const deleting: Partial<App> = { state: 'deleting', deletedBy: opId(2), deployments: [] };
 
-  it('takes its records away and closes the operation', async () => {
+  it('deletes its records and ends the operation', async () => {
     const { writer, read, told, ...w } = await world({ app: deleting, operation: { kind: 'delete-app' } });
     await writer.finishDeletion(w.app);
     expect([read.app(), read.versions(), read.operation()?.state]).toEqual([undefined, [], 'succeeded']);
     expect(told).toMatchObject([{ kind: 'app.deleted' }]);
   });
 
-  it('is off when the app is wanted again, or is another one by now', async () => {
+  it('is skipped if the app is active again or was recreated', async () => {
     for (const now of [{ state: 'active' as const }, { ...deleting, uid: 'ap_2' }]) {
       const { member, writer, read, told, ...w } = await world({ app: deleting });
       const { deletedBy: _, ...rest } = w.app;
@@ -232,7 +232,7 @@ describe('the record of an operation', () => {
       reason: { code: 'container-exited', detail: 'ö'.repeat(4_000) },
     }) as unknown as PlacedContainer;
 
-  it('stays within what a record may have, and keeps the newest', async () => {
+  it('stays within the size limit and keeps the newest entries', async () => {
     const { writer, read } = await world();
     for (let round = 0; round < 24; round++) await writer.addDecisions(operation, [decision(round)]);
     await writer.addFailures(
@@ -247,7 +247,7 @@ describe('the record of an operation', () => {
     expect(record?.failures.at(-1)).toMatchObject({ replica: 39 });
   });
 
-  it('holds a failure once, and none of another operation', async () => {
+  it('lists each failure once, and ignores those of other operations', async () => {
     const { writer, read } = await world();
     await writer.addFailures(operation, [failed(1)]);
     const all = await writer.addFailures(operation, [failed(1), { ...failed(2), operationId: opId(1) }]);
@@ -255,7 +255,7 @@ describe('the record of an operation', () => {
     expect(read.operation()?.failures).toHaveLength(1);
   });
 
-  it('is not written again when nothing happened', async () => {
+  it('is not rewritten if nothing changed', async () => {
     const { member, writer } = await world();
     const before = member.committed.length;
     await writer.addDecisions(operation, []);
@@ -263,8 +263,8 @@ describe('the record of an operation', () => {
   });
 });
 
-describe('operations that only the loser of a conflict speaks of', () => {
-  it('are ended, those of the winner are not', async () => {
+describe('after a conflict', () => {
+  it('the operations of the losing side fail, and those of the winning side continue', async () => {
     const { member, writer, read } = await world();
     await member.put(operationRecords.key(opId(3)), { ...operation, id: opId(3) });
     await member.clock.advance(10);

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { outlineRollout } from '../../../agent/apps/core/rollout/outline.ts';
 import { type Start, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
 
-/** What people are told of a rollout before it begins. */
 describe('the outline of a rollout', () => {
   const outline = (replicas: number, change: Partial<Start> = {}) => {
     const start = { from: { version: 3, replicas }, replicas, policy: {}, nowMs: 0, ...change };
@@ -14,7 +13,7 @@ describe('the outline of a rollout', () => {
 
   it.each<{ name: string; replicas: number; change?: Partial<Start>; batches: number[][]; why: RegExp[] }>([
     {
-      name: 'a quarter at once',
+      name: 'a quarter of the replicas at a time',
       replicas: 8,
       batches: [
         [0, 1],
@@ -22,10 +21,10 @@ describe('the outline of a rollout', () => {
         [4, 5],
         [6, 7],
       ],
-      why: [/rolling: 2 of 8 replicas at once/, /start first/, /goes back to v3 .* within 5 min/],
+      why: [/rolling: 2 of 8 replicas at a time/, /start first/, /rolls back to v3 .* within 5 min/],
     },
     {
-      name: 'a batch that does not divide',
+      name: 'a smaller last batch',
       replicas: 5,
       change: { policy: { batch: 3, onFailure: 'pause' } },
       batches: [
@@ -39,21 +38,21 @@ describe('the outline of a rollout', () => {
       replicas: 4,
       change: { canary: { count: 1 }, policy: { batch: 2 } },
       batches: [[0], [1, 2], [3]],
-      why: [/first #0 as canary, then it waits for continue/],
+      why: [/canary #0 first, then the rollout waits/],
     },
     {
-      name: 'blue-green that waits',
+      name: 'blue-green with hold',
       replicas: 3,
       change: { policy: { strategy: 'blue-green' }, hold: true },
       batches: [[0, 1, 2]],
-      why: [/all 3 new replicas start beside/, /until somebody says continue/],
+      why: [/3 new replicas start beside/, /until you continue/],
     },
     {
       name: 'old containers first',
       replicas: 2,
       change: { policy: { maxSurge: 0 } },
       batches: [[0], [1]],
-      why: [/stop first: no replica may run in excess \(maxSurge 0\); at most 1 missing/],
+      why: [/stop first: no extra replicas are allowed \(maxSurge 0\); at most 1 unavailable/],
     },
   ])('$name', ({ replicas, change, batches, why }) => {
     const planned = outline(replicas, change);

@@ -29,7 +29,7 @@ const fine: MeshConditions = {
   takesContainers: () => true,
 };
 
-/** What an app with three replicas gets unless it says otherwise; everything that works has worked long enough. */
+/** The default policy for three replicas. Every ready container counts as proven. */
 const calm = {
   origin: undefined,
   hasVolumes: () => false,
@@ -40,7 +40,7 @@ const calm = {
   },
 };
 
-/** `h1/0` is replica 0 on h1, ready since the epoch unless said otherwise. */
+/** Returns a ready container. `h1/0` is replica 0 on h1. */
 function container(place: string, change: Partial<PlacedContainer> = {}): PlacedContainer {
   const [hostId = '', replica = '0'] = place.split('/');
   return {
@@ -96,21 +96,21 @@ interface Case {
 const three = [container('h1/0'), container('h2/1'), container('h3/2')];
 const cases: readonly Case[] = [
   { name: 'places everything when nothing runs', containers: [], expected: ['+0,1,2'] },
-  { name: 'is settled when every replica works', containers: three, expected: ['ok'] },
-  { name: 'fills the gap in the numbers', containers: [container('h1/0'), container('h3/2')], expected: ['+1'] },
+  { name: 'is settled when every replica is ready', containers: three, expected: ['ok'] },
+  { name: 'fills a gap in the replica numbers', containers: [container('h1/0'), container('h3/2')], expected: ['+1'] },
   {
-    name: 'does not place again what was awarded a moment ago',
+    name: 'does not place a pending award again',
     containers: [container('h1/0')],
     pending: [{ replica: 1, hostId: 'h2' as HostId }],
     expected: ['+2'],
   },
   {
-    name: 'a container that is not ready yet takes its place but does not settle',
+    name: 'keeps a container that is not ready yet, but is not settled',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', { ready: false, phase: 'starting' })],
     expected: [],
   },
   {
-    name: 'a container stopped by people keeps its place',
+    name: 'keeps a container that a user stopped',
     containers: [
       container('h1/0'),
       container('h2/1'),
@@ -119,7 +119,7 @@ const cases: readonly Case[] = [
     expected: ['ok'],
   },
   {
-    name: 'a failed container takes no place',
+    name: 'replaces a failed container',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', { ready: false, phase: 'failed' })],
     expected: ['+2'],
   },
@@ -129,52 +129,52 @@ const cases: readonly Case[] = [
     expected: ['+2'],
   },
   {
-    name: 'replaces nobody while it may itself be the one cut off',
+    name: 'replaces nothing while this member may be isolated',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', dead)],
     around: { ...fine, isolated: true, majority: false },
     expected: ['ok'],
   },
   {
-    name: 'waits as long as the app asks for',
+    name: 'waits for a dead host for onHostLoss.afterMs',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', dead)],
     app: { onHostLoss: { replace: 'always', afterMs: 30_000 } },
     expected: ['ok'],
   },
   {
-    name: 'never replaces when the app says so',
+    name: 'never replaces with the policy never',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', { ...dead, hostLostMs: 1e9 })],
     app: { onHostLoss: { replace: 'never', afterMs: 0 } },
     expected: ['ok'],
   },
   {
-    name: 'replaces only on the side of the majority when the app says so',
+    name: 'replaces only on the majority side with the policy majority',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', dead)],
     app: { onHostLoss: { replace: 'majority', afterMs: 0 } },
     around: { ...fine, majority: false },
     expected: ['ok'],
   },
   {
-    name: 'keeps the longer running one of a duplicate when a lost host is back',
+    name: 'keeps the older duplicate when a lost host comes back',
     containers: [...three, container('h4/2', later)],
     expected: ['-h4/2 duplicate'],
   },
   {
-    name: 'keeps the one that works of a duplicate, however new',
+    name: 'keeps the ready duplicate, even if it is newer',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', { ready: false }), container('h4/2', later)],
     expected: ['-h3/2 duplicate'],
   },
   {
-    name: 'takes surplus from the host that runs most',
+    name: 'removes surplus replicas from the host that runs the most',
     containers: [container('h1/0'), container('h1/1'), container('h2/2'), container('h3/3')],
     expected: ['-h1/1 surplus'],
   },
   {
-    name: 'starts a batch of new ones first and keeps all old ones meanwhile',
+    name: 'starts a batch of new containers before it removes any old one',
     containers: three.map((c) => ({ ...c, version: 1 })),
     expected: ['+0'],
   },
   {
-    name: 'removes the old container of a replica whose new one works',
+    name: 'removes an old container once its replacement is ready',
     containers: [
       ...three.map((c) => ({ ...c, version: 1 })),
       container('h1/0'),
@@ -184,24 +184,24 @@ const cases: readonly Case[] = [
     expected: ['-h1/0 old-version'],
   },
   {
-    name: 'starts a replacement for what has to leave its host, and is settled by what works meanwhile',
+    name: 'starts a replacement for a container that must move, and stays settled meanwhile',
     containers: three,
     around: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
     expected: ['+2', 'ok'],
   },
   {
-    name: 'removes what has to leave its host once its replacement works',
+    name: 'removes a container that must move once its replacement is ready',
     containers: [...three, container('h4/2', later)],
     around: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
     expected: ['-h3/2 moved', 'ok'],
   },
   {
-    name: 'sends no removal to a host that cannot hear it',
+    name: 'sends no removal to an unreachable host',
     containers: [...three, container('h4/2', { ...dead, ...later })],
     expected: ['ok'],
   },
   {
-    name: 'is not held up by surplus, duplicates and old ones that cannot hear it',
+    name: 'is settled despite surplus, duplicate and old containers on unreachable hosts',
     containers: [
       ...three,
       container('h4/2', { ...dead, ...later }),
@@ -212,7 +212,7 @@ const cases: readonly Case[] = [
     expected: ['ok'],
   },
   {
-    name: 'a container of another spec under the same number is an old one',
+    name: 'replaces a container with the same version number but another spec hash',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', { specHash: 'y' })],
     expected: ['+2'],
   },
@@ -234,21 +234,21 @@ const cases: readonly Case[] = [
     }),
   ),
   {
-    name: 'waits for a host it has not heard from as long as the app asks for',
+    name: 'waits for a host it has not heard from for onHostLoss.afterMs',
     containers: [container('h1/0')],
     app: { onHostLoss: { replace: 'always', afterMs: 5_000 } },
     around: { ...fine, unseenMs: 4_000 },
     expected: [],
   },
   {
-    name: 'places what people have just asked for, whatever it has not heard from',
+    name: 'places replicas requested since the agent started, even with unseen hosts',
     containers: [container('h1/0')],
     around: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
     askedMsAgo: 4_000,
     expected: ['+1,2'],
   },
   {
-    name: 'waits with what was asked for before it started: others may have placed it unseen',
+    name: 'waits with replicas requested before the agent started, which may run on unseen hosts',
     containers: [container('h1/0')],
     around: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
     askedMsAgo: 6_000,
@@ -265,13 +265,13 @@ describe('planDeployment', () => {
 });
 
 describe('planRemoval', () => {
-  it('removes everything that can be reached and is settled when that is gone', () => {
+  it('removes all reachable containers and is settled once they are gone', () => {
     expect(show(planRemoval([container('h1/0'), container('h2/1', dead)]))).toEqual(['-h1/0 undeployed']);
     expect(show(planRemoval([container('h2/1', dead)]))).toEqual(['ok']);
   });
 });
 
-describe('judgeFailures', () => {
+describe('evaluateFailures', () => {
   const failure = (code: string, replica = 0) => ({ code, replica });
   it.each([
     { name: 'nothing failed', failures: [], expected: 'retry' },
@@ -282,12 +282,12 @@ describe('judgeFailures', () => {
     },
     { name: 'another host may have the image', failures: [failure('image-not-found')], expected: 'retry' },
     {
-      name: 'two replicas failing once each is not one failing twice',
+      name: 'failures of different replicas are counted separately',
       failures: [failure('image-not-found', 0), failure('image-not-found', 1), failure('image-not-found', 2)],
       expected: 'retry',
     },
     {
-      name: 'three hosts could not get the image',
+      name: 'three hosts could not pull the image',
       failures: Array(3).fill(failure('image-not-found')),
       expected: 'give-up',
     },
@@ -298,14 +298,14 @@ describe('judgeFailures', () => {
 
 describe('restoreDeployments', () => {
   const operation = { id: 'op_1' as OperationId, cluster: 'default' };
-  it('puts back what was before', () => {
+  it('restores the previous deployment', () => {
     const before = { version: 1, replicas: 5 };
     expect(restoreDeployments(app, { ...operation, previous: before })).toEqual([{ ...deployment, ...before }]);
   });
-  it('leaves no deployment where there was none', () => {
+  it('removes a deployment that was new', () => {
     expect(restoreDeployments(app, operation)).toEqual([]);
   });
-  it('touches nothing that a later operation has changed', () => {
+  it('keeps a deployment that a later operation has changed', () => {
     expect(restoreDeployments(app, { ...operation, id: 'op_0' as OperationId })).toEqual(app.deployments);
   });
 });

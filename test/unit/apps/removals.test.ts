@@ -19,17 +19,17 @@ function world(power: () => Promise<void>) {
 }
 
 describe('Removals', () => {
-  it('looks at what it asked for as on its way out, before any host has told', async () => {
+  it('shows a container as removing before its host reports it', async () => {
     const { removals, phases, clock } = world(async () => {});
     expect(phases()).toEqual(['running', 'running']);
     await removals.carryOut([removal]);
     expect(phases()).toEqual(['removing', 'running']);
-    // The host forgot it: its agent was killed. Then it is asked again.
+    // The request expires, because the host may have lost it when its agent was killed.
     await clock.advance(12_000);
     expect(phases()).toEqual(['running', 'running']);
   });
 
-  it('does not count on a host that could not be asked, and asks again', async () => {
+  it('does not assume a removal whose request failed, and schedules a retry', async () => {
     const { removals, phases, later } = world(() => Promise.reject(new Error('away')));
     await removals.carryOut([removal]);
     expect(phases()).toEqual(['running', 'running']);

@@ -5,8 +5,7 @@ import type { Rollout } from '../../../protocol/schemas/rollout.ts';
 
 const TOO_LONG_MS = 3_600_000;
 
-/** Shows what a rollout does about replicas that do not work for an hour, by what they have done before. */
-describe('replicas of a batch that do not work in time', () => {
+describe('replicas of a batch that miss the deadline', () => {
   const begun = startRollout({ from: { version: 1, replicas: 4 }, replicas: 4, policy: { batch: 2 }, nowMs: 0 });
   const sight: Sight = {
     replicas: 4,
@@ -18,10 +17,14 @@ describe('replicas of a batch that do not work in time', () => {
   };
 
   it.each<{ name: string; rollout: Rollout; expected: 'fail' | 'stay' }>([
-    { name: 'end it when they never worked', rollout: { ...begun, proven: 1 }, expected: 'fail' },
-    { name: 'are waited for when they worked and lost their host', rollout: { ...begun, proven: 2 }, expected: 'stay' },
+    { name: 'fail the rollout if they were never proven', rollout: { ...begun, proven: 1 }, expected: 'fail' },
     {
-      name: 'are waited for when it goes back already',
+      name: 'are waited for if they were proven and then lost their host',
+      rollout: { ...begun, proven: 2 },
+      expected: 'stay',
+    },
+    {
+      name: 'are waited for if the rollout is reverting',
       rollout: { ...begun, proven: 1, reverting: problemOf('timeout', 'too late') },
       expected: 'stay',
     },

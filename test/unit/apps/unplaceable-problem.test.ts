@@ -13,7 +13,7 @@ const refusal = (name: string, detail: string): Refusal => ({
   transient: false,
 });
 
-/** The end of an auction in which hosts had room for so many replicas, and a reason each to take no more. */
+/** Returns the outcome of an auction in which each host offered the given number of slots and refused the rest. */
 function outcome(missing: number, slots: Readonly<Record<string, number>>): AuctionOutcome {
   const refusals = Object.keys(slots).map((name) => refusal(name, 'full'));
   const offers = Object.entries(slots).filter(([, count]) => count > 0);
@@ -33,24 +33,24 @@ const detailOf = (replicas: number, end: AuctionOutcome) =>
   unplaceableProblem(end, { id: 'op_1', replicas } as unknown as AppOperationRecord).detail.split('\n');
 
 describe('the problem of a deploy that does not fit', () => {
-  it('counts the replicas that are too many, not all of them', () => {
+  it('counts only the replicas that do not fit', () => {
     expect(detailOf(8, outcome(8, { h2: 2, h1: 4, h10: 0 }))).toEqual([
-      '2 of 8 replicas fit on no host; nothing was kept.',
-      'h1: takes 4 and no more: full',
-      'h2: takes 2 and no more: full',
+      '2 of 8 replicas cannot be placed on any host, so the change was not applied.',
+      'h1: can take only 4: full',
+      'h2: can take only 2: full',
       'h10: full',
     ]);
   });
 
-  it('counts those of a scale that run already as placed', () => {
-    expect(detailOf(7, outcome(4, { h1: 0 }))[0]).toBe('4 of 7 replicas fit on no host; nothing was kept.');
+  it('counts running replicas as placed when scaling', () => {
+    expect(detailOf(7, outcome(4, { h1: 0 }))[0]).toMatch(/^4 of 7 replicas cannot be placed on any host/);
   });
 
-  it('says so when there is no host to ask', () => {
+  it('reports that no host is alive', () => {
     expect(detailOf(1, outcome(1, {}))).toContain('No host is alive in this cluster.');
   });
 
-  it('names some of very many hosts', () => {
+  it('limits the number of hosts listed', () => {
     const hosts = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`h${index}`, 0]));
     expect(detailOf(1, outcome(1, hosts)).at(-1)).toBe('and 10 more hosts');
   });

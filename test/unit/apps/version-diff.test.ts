@@ -18,7 +18,7 @@ const version = (number: number, change: Partial<Version> & { spec: Version['spe
 });
 
 describe('the difference between two versions', () => {
-  it('names each variable, label and file, the image with its digest, and the memory that it comes to', () => {
+  it('lists each changed variable, label and file, the image digest, and the effective memory limit', () => {
     const from = version(2, {
       resolvedImage: `library/nginx@sha256:${digest('1')}`,
       spec: {
@@ -74,13 +74,13 @@ describe('the difference between two versions', () => {
     });
   });
 
-  it('is empty between a version and itself, and does not depend on the order in which things are written', () => {
+  it('is empty for equal specs, regardless of key order', () => {
     const one = version(1, { spec: { image: 'x', env: { A: '1', B: '2' } } });
     const other = version(2, { spec: { env: { B: '2', A: '1' }, image: 'x' } });
     expect(diffVersions(one, other).changes).toEqual([]);
   });
 
-  it('shows what is there without saying anything', () => {
+  it('includes empty maps and lists', () => {
     const one = version(1, { spec: { image: 'x' } });
     const other = version(2, { spec: { image: 'x', env: {}, command: [] } });
     expect(diffVersions(one, other).changes).toEqual([

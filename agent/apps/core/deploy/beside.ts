@@ -4,8 +4,8 @@ import { isGone, isReachable, type PlacedContainer } from '../../../hosts/core/p
 import { isOfDeployed, type Plan, type PlanInput, planDeployment } from './plan.ts';
 
 /**
- * Blue-green until the old containers go: they are looked after as the deployment that they were, and the new ones come to work
- * beside them. So a host can be drained, or be lost, and there still are two whole versions to choose from.
+ * Plans a blue-green rollout until its old containers may be removed. The old and the new containers are planned as two separate
+ * deployments, so both versions stay complete even if a host is drained or lost.
  */
 export function planBeside(input: PlanInput, from: RolloutOrigin): Plan {
   const { deployment, around, pace } = input;
@@ -23,11 +23,11 @@ export function planBeside(input: PlanInput, from: RolloutOrigin): Plan {
     ...input,
     deployment: { ...settled, version: from.version, replicas: from.replicas },
     specHash: undefined,
-    // Whichever versions an earlier rollout left are as good as each other.
+    // An earlier rollout may have left several versions. They all count as the old version.
     containers: old.map((c) => ({ ...c, version: from.version })),
     pace: { ...pace, isReleaseHeld: false },
   });
-  // Until the new ones work, they get the room that there is.
+  // The new version gets free capacity first: missing old replicas are recreated only after it is proven.
   const canHeal = next.proven >= deployment.replicas;
   const leaving = old.map(({ id }) => id);
   return {

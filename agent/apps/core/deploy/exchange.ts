@@ -6,21 +6,21 @@ import {
 } from '../../../hosts/core/placed-container.ts';
 import type { Slot } from './slots.ts';
 
-/** How fast, and in which order, containers are exchanged for others. */
+/** Controls how fast, and in which order, containers are replaced. */
 export interface Pace {
-  /** Replicas exchanged at once. */
+  /** The number of replicas replaced at a time. */
   readonly batch: number;
-  /** Replicas that may be missing because of it. */
+  /** The number of replicas that replacements may make unavailable. */
   readonly maxUnavailable: number;
-  /** Old containers stop before their replacements start; one that leaves its host does not, for it may find no other. */
+  /** Stop old containers before their replacements start. Moves are exempt, because they may not find another host. */
   readonly stopFirst: boolean;
-  /** No further version is exchanged: people have paused it. What leaves a host goes on. */
+  /** The rollout is paused, so no more replicas change version. Moves to other hosts continue. */
   readonly isPaused: boolean;
-  /** Old versions stay until every new one works (blue-green), or while it is paused. */
+  /** Keep old-version containers: the rollout is paused, or blue-green is waiting until all new containers are proven. */
   readonly isReleaseHeld: boolean;
-  /** It goes back to what ran before: what does not work is no loss. */
+  /** The rollout is reverting, so outgoing containers that are not ready can be removed at once. */
   readonly isReverting: boolean;
-  /** What has to leave its host found no other a moment ago, so it comes last: it must not use up the batch of a new version. */
+  /** A recent move found no host. Moves then come last, so that they do not use up the batch of a rollout. */
   readonly areMovesStuck: boolean;
 }
 
@@ -33,18 +33,20 @@ export interface ExchangeInput {
 }
 
 export interface Exchange {
-  /** Slots that get a new container beside the old one. */
+  /** The slots that start a new container beside the old one. */
   readonly starts: readonly Slot[];
   readonly removals: readonly {
     readonly container: PlacedContainer;
     readonly why: 'old-version' | 'moved' | 'stop-first';
   }[];
+  /** The number of replicas being replaced, including those that begin with this step. */
   readonly inExchange: number;
 }
 
 /**
- * The next moves of an exchange: an outgoing container goes once the right one has worked long enough in its place. Never
- * fewer replicas work than `replicas - maxUnavailable` because of it, by what their hosts report at this moment.
+ * Returns the next replacements to start and the outgoing containers to remove. An outgoing container is removed once its
+ * replacement is proven. With `stopFirst` it is removed earlier, but only while at least `replicas - maxUnavailable` replicas
+ * stay available according to the hosts' latest reports.
  */
 export function exchange({ slots, pace, replicas, isProven, takesContainers }: ExchangeInput): Exchange {
   const starts: Slot[] = [];
@@ -53,10 +55,10 @@ export function exchange({ slots, pace, replicas, isProven, takesContainers }: E
     isPending ||
     isLeaving ||
     (fit !== undefined && isReachable(fit) && (outgoing !== undefined || (isOpen && !isProven(fit))));
-  // A version whose exchange is paused half-way stands still, and must not keep others from leaving their hosts.
+  // The unfinished replacements of a paused rollout do not count, so that they cannot block a drain.
   let inExchange = slots.filter((slot) => isUnderWay(slot) && (slot.isMoving || !pace.isPaused)).length;
   let working = slots.filter(({ fit, outgoing }) => isAtWork(fit) || isAtWork(outgoing)).length;
-  // A host that is drained has a deadline, a new version has none.
+  // Moves normally come first, because a drain has a deadline.
   const movesFirst = pace.areMovesStuck ? -1 : 1;
   const order = slots.toSorted((a, b) => movesFirst * (Number(b.isMoving) - Number(a.isMoving)));
   for (const slot of order) {
@@ -73,7 +75,7 @@ export function exchange({ slots, pace, replicas, isProven, takesContainers }: E
       continue;
     }
     if (inExchange >= pace.batch || (pace.isPaused && !isMoving)) continue;
-    // Where nothing new may start, stopping it first would only take it away.
+    // A cordoned host would not accept the replacement, so stopping first would only lose the replica.
     if (!pace.stopFirst || isMoving || !takesContainers(outgoing.hostId)) {
       starts.push(slot);
       inExchange += 1;
@@ -88,6 +90,6 @@ export function exchange({ slots, pace, replicas, isProven, takesContainers }: E
   return { starts, removals, inExchange };
 }
 
-/** Does what people want of it, and its host says so now. */
+/** Checks that the container is ready or was stopped by a user, and that its host is alive. */
 const isAtWork = (container: PlacedContainer | undefined): boolean =>
   container !== undefined && isSettled(container) && container.hostStatus === 'alive';

@@ -4,18 +4,19 @@ import type { App, Deployment } from '../../../../protocol/schemas/app.ts';
 import { byKeepPriority, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 import { sortedByKey } from '../../../lib/core/order.ts';
 
-/** Where the volumes of replicas are, brought up to date. */
+/** The updated volume locations of a deployment. */
 export interface Homes {
-  readonly homes: Readonly<Record<string, HostId>>;
-  /** Replicas whose volumes went with a host that left the mesh. */
+  /** The host that holds the volumes of each replica, by replica number. */
+  readonly locations: Readonly<Record<string, HostId>>;
+  /** The replicas whose volumes were lost because their host left the mesh. */
   readonly lost: readonly number[];
 }
 
 /**
- * A replica's volumes are where it ran first; they stay its home until that host leaves the mesh for good. Where it was only
- * going to run there is nothing to stay with.
+ * Updates the volume locations of a deployment. A replica's volumes are on the host where it first started, until that host
+ * leaves the mesh. A container that was placed but never started has no volumes yet.
  *
- * @returns undefined when nothing changed
+ * @returns undefined if nothing changed
  */
 export function updateHomes(
   { homes = {} }: Pick<Deployment, 'homes'>,
@@ -29,10 +30,10 @@ export function updateHomes(
     next[replica] ??= hostId;
   }
   const isSame = lost.length === 0 && Object.keys(next).length === Object.keys(homes).length;
-  return isSame ? undefined : { homes: sortedByKey(next), lost: lost.map(Number) };
+  return isSame ? undefined : { locations: sortedByKey(next), lost: lost.map(Number) };
 }
 
-/** The app without its deployment in a cluster. Where the volumes of that are is kept for the next one there. */
+/** Removes a deployment from the app, and saves its volume locations for the next deployment in that cluster. */
 export function withoutDeployment(app: App, { cluster, homes }: Deployment): App {
   const deployments = app.deployments.filter((deployment) => deployment.cluster !== cluster);
   if (homes === undefined) return { ...app, deployments };
@@ -40,7 +41,7 @@ export function withoutDeployment(app: App, { cluster, homes }: Deployment): App
   return { ...app, deployments, undeployed: [...others, { cluster, homes }].slice(-limits.deploymentsPerApp) };
 }
 
-/** What a new deployment in a cluster begins with. */
+/** Returns the volume locations that an earlier deployment in the cluster left behind. */
 export function homesLeft({ undeployed = [] }: App, cluster: string): Pick<Deployment, 'homes'> {
   const left = undeployed.find((one) => one.cluster === cluster);
   return left === undefined ? {} : { homes: left.homes };

@@ -14,20 +14,20 @@ import {
 import { exchange, type Pace } from './exchange.ts';
 import { arrangeSlots, type ExcessReason, type Slot } from './slots.ts';
 
-/** What a steward does next for one deployment of an app. */
+/** A next step for one deployment of an app. */
 type Action = PlaceAction | RemoveAction;
 
 export interface PlaceAction {
   readonly type: 'place';
   readonly version: number;
   readonly replicas: readonly number[];
-  /** The one host that holds their volumes; absent: any. */
+  /** The host that holds the volumes of these replicas. If absent, any host will do. */
   readonly home?: HostId;
-  /** Hosts that these replicas leave. */
+  /** The hosts that these replicas are moving away from. */
   readonly avoid: readonly HostId[];
-  /** Containers that go once these work, or are on their way out: replicas are spread as if they were gone. */
+  /** Containers that are being replaced or removed. Placement spreads the replicas as if these were already gone. */
   readonly leaving: readonly ContainerId[];
-  /** Others run in their place until these work. */
+  /** True if old containers keep running until these replicas are ready. */
   readonly isExchange: boolean;
 }
 
@@ -42,50 +42,50 @@ export interface PlanInput {
   readonly app: App;
   readonly deployment: Deployment;
   /**
-   * Of the version's spec; undefined when its record can't be read. A number alone does not tell two versions apart: two sides
-   * of a partition may have given it to different specs.
+   * The hash of the version's spec, or undefined if the version record is unreadable. The version number is not enough, because
+   * both sides of a partition may have given the same number to different specs.
    */
   readonly specHash: string | undefined;
-  /** What closed replicas of a rollout are healed with; undefined when its record can't be read: then with the deployed one. */
+  /** The version that recreates the closed replicas of a rollout. If its record is unreadable, the deployed version is used. */
   readonly origin: number | undefined;
-  /** Whether a version has volumes: its replicas run where these are. */
+  /** Checks whether a version has volumes. Its replicas must then run on the hosts that hold them. */
   readonly hasVolumes: (version: number) => boolean;
-  /** How long ago people asked for it; undefined when no operation is under way any more. Milliseconds. */
+  /** The age of the running operation, or undefined if there is none. */
   readonly askedMsAgo: number | undefined;
-  /** Every known container of this app and cluster, also of lost hosts. */
+  /** All known containers of this app in this cluster, including those on lost hosts. */
   readonly containers: readonly PlacedContainer[];
-  /** Replicas awarded a moment ago whose hosts have not reported them yet. */
+  /** Replicas that were awarded, but that their hosts have not reported yet. */
   readonly pending: readonly { readonly replica: number; readonly hostId: HostId }[];
   readonly around: MeshConditions;
-  /** Whether it has worked for as long as the app asks for. */
+  /** Checks whether a container has been ready for at least `minHealthyMs`. */
   readonly isProven: (container: PlacedContainer) => boolean;
   readonly pace: Pace;
 }
 
 export interface Plan {
   readonly actions: readonly Action[];
-  /** Every wanted replica works as wanted, and nothing else of the app is left in this cluster on a host that can be reached. */
+  /** True if every desired replica is ready, and no other container of the deployment remains on a reachable host. */
   readonly isSettled: boolean;
-  /** Open replicas of a rollout that work and have worked long enough, of how many. */
+  /** The number of open replicas that have been ready for at least `minHealthyMs`. */
   readonly proven: number;
   readonly open: number;
-  /** The wanted replicas in the order in which a rollout opens them. */
+  /** The desired replicas, in the order in which a rollout opens them. */
   readonly order: readonly number[];
-  /** Replicas at work on an exchange, or about to be. */
+  /** The number of replicas being replaced, including `starts`. */
   readonly inExchange: number;
-  /** Of these, those that begin with this plan's placements. */
+  /** The number of replacements that this plan starts. */
   readonly starts: number;
-  /** Wanted replicas that wait for a lost host. */
+  /** The number of desired replicas that are waiting for a lost host. */
   readonly away: number;
-  /** Containers that had to leave their host and can't, for their volumes are there. */
+  /** Containers that should leave their host, but cannot because their volumes are there. */
   readonly heldByVolumes: readonly PlacedContainer[];
 }
 
-/** Whether it runs the deployed version, as far as can be told. */
+/** Checks whether a container runs the deployed version. The spec hash is compared too, if it is known. */
 export const isOfDeployed = ({ deployment, specHash }: PlanInput, container: PlacedContainer): boolean =>
   container.version === deployment.version && (specHash === undefined || container.specHash === specHash);
 
-/** Compares what is wanted of one deployment with what its hosts report. */
+/** Compares the desired state of a deployment with what its hosts report, and returns the next actions. */
 export function planDeployment(input: PlanInput): Plan {
   const { deployment, around, hasVolumes, containers } = input;
   const { rollout } = deployment;
@@ -93,12 +93,12 @@ export function planDeployment(input: PlanInput): Plan {
   const homeOf = (c: PlacedContainer): HostId | undefined =>
     hasVolumes(c.version) ? deployment.homes?.[c.replica] : undefined;
   const isHome = (c: PlacedContainer): boolean => homeOf(c) === c.hostId;
-  // Beside other volumes than its own, which two sides of a partition can bring about, it is not the right one either.
+  // After a partition, a replica may also run on a host that does not hold its volumes. That container must be replaced.
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c) && (homeOf(c) ?? c.hostId) === c.hostId;
   const mustMove = (c: PlacedContainer): boolean => around.mustLeave(c) && !hasVolumes(c.version);
   const there = containers.filter((c) => !isGone(c) && (isHome(c) || !canReplace(c, policy, around)));
   const reached = new Set(there.filter(isReachable).map(({ replica }) => replica));
-  // Of a replica that was being exchanged when a host was lost, what can be reached is what one goes on with.
+  // If a replica has containers on both a lost and a reachable host, continue with the reachable one.
   const counted = there.filter((c) => isHome(c) || !isAway(c, around) || !reached.has(c.replica));
   const removing = containers.filter((c) => c.phase === 'removing');
   const { slots, excess } = arrangeSlots({
@@ -112,10 +112,10 @@ export function planDeployment(input: PlanInput): Plan {
     mustMove,
   });
   const openSlots = slots.filter(({ isOpen }) => isOpen);
-  // One that only has to leave its host is as good as it will be until it can.
+  // A container that only needs to move already runs the right version, so it counts until it is replaced.
   const rightOf = ({ fit, outgoing }: Slot) =>
     fit ?? (outgoing !== undefined && isNew(outgoing) ? outgoing : undefined);
-  // Where nothing runs the version, nobody knows whether it works.
+  // Replicas on lost hosts count as done only if the version runs on a reachable host. Otherwise it is untested.
   const isTried = input.pace.isReverting || openSlots.some((slot) => isHere(rightOf(slot)));
   const wereProven = input.pace.isReverting || (rollout !== undefined && rollout.proven >= rollout.open);
   const isProven = (slot: Slot): boolean => {
@@ -126,7 +126,7 @@ export function planDeployment(input: PlanInput): Plan {
   const { takesContainers } = around;
   const { pace } = input;
   const away = slots.filter(({ fit, outgoing }) => isAway(fit ?? outgoing, around)).length;
-  // Replicas that are still to come are not missed; nor are, on the way back, those that only their lost host can bring.
+  // Replicas that the rollout adds do not count as unavailable. During a revert, neither do those on lost hosts.
   const before = Math.min(deployment.replicas, rollout?.from.replicas ?? deployment.replicas);
   const replicas = before - (pace.isReverting ? away : 0);
   const moves = exchange({ slots, pace, replicas, isProven: input.isProven, takesContainers });
@@ -164,22 +164,22 @@ export function planDeployment(input: PlanInput): Plan {
 }
 
 /**
- * Waits for its lost host, and can't be brought any further before that is back: that is held against no version. A member that
- * thinks it is cut off can't tell.
+ * Checks whether a container is waiting for its lost host, which does not count against its version. An isolated member cannot
+ * know which hosts are lost, so it always gets false.
  */
 const isAway = (container: PlacedContainer | undefined, { isolated }: MeshConditions): boolean =>
   container !== undefined && !isReachable(container) && !isolated;
 
 const isHere = (container: PlacedContainer | undefined): boolean => container !== undefined && isReachable(container);
 
-/** Works, and its host says so. */
+/** Checks that the container is ready or was stopped by a user, and that its host is alive. */
 const works = (container: PlacedContainer): boolean => isSettled(container) && container.hostStatus === 'alive';
 
-/** Nothing is there or on its way. What still leaves is waited for where it stands in the way of its replacement. */
+/** Checks that a slot has no container and no pending award. With `stopFirst`, the old container must also be gone. */
 const isMissing = ({ fit, outgoing, isPending, isLeaving }: Slot, pace: Pace): boolean =>
   fit === undefined && outgoing === undefined && !isPending && !(isLeaving && pace.stopFirst);
 
-/** Of closed slots, as many run as did before: those that an app grows by wait until they are opened. */
+/** Limits closed slots to the replica count before the rollout. Replicas that the rollout adds wait until they are opened. */
 function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout }: Deployment): readonly Slot[] {
   if (rollout === undefined) return missing;
   const taken = slots.filter((slot) => slot.isOpen || !missing.includes(slot)).length;
@@ -187,7 +187,7 @@ function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout
   return [...missing.filter(({ isOpen }) => isOpen), ...closed];
 }
 
-/** One action for each version and home. */
+/** Returns one action per version and volume location. */
 function placements(
   slots: readonly Slot[],
   { deployment, hasVolumes, around, origin }: PlanInput,
@@ -207,7 +207,7 @@ function placements(
       version: Number(number),
       replicas: group.map(({ replica }) => replica).sort((a, b) => a - b),
       ...(home === '' ? {} : { home: home as HostId }),
-      // A replacement of what has to leave a host must not go there again, whatever that host says by now.
+      // Never place a replacement on the host that the replica is leaving, even if that host would accept it by now.
       avoid: [...new Set(group.flatMap(({ outgoing }) => (outgoing && isLeft(outgoing) ? outgoing.hostId : [])))],
       leaving,
       isExchange,
@@ -215,7 +215,7 @@ function placements(
   });
 }
 
-/** Containers that nothing wants any more: their app is deleted or was made anew, or their deployment is gone. */
+/** Plans the removal of containers whose app was deleted or recreated, or whose deployment is gone. */
 export function planRemoval(
   containers: readonly PlacedContainer[],
 ): Pick<Plan, 'isSettled'> & { readonly actions: readonly RemoveAction[] } {
@@ -231,15 +231,15 @@ const removal = (container: PlacedContainer, why: RemoveAction['why']): RemoveAc
   why,
 });
 
-/** The verdict on a running operation after a container of it failed. */
+/** What a running operation does after one of its containers failed. */
 export type FailureVerdict = 'retry' | 'give-up';
 
-/** Failures of one kind that the next host may not share are tried on this many hosts in all. */
+/** The number of times a replica is placed before host-specific failures end the operation. */
 const PLACEMENT_ATTEMPTS = 3;
 
 /**
- * A container that exits or stays unhealthy would do so anywhere (its host has tried three times already): give up. An image
- * that one host can't get, or a container that one engine refuses, may work on another host.
+ * Decides whether to retry after containers failed. A container that exits or stays unhealthy would do so on any host, and its
+ * host has already tried three times, so the operation gives up. A failed pull or an engine error may not recur on another host.
  */
 export function judgeFailures(
   failures: readonly { readonly code: string; readonly replica: number }[],
@@ -250,7 +250,7 @@ export function judgeFailures(
   return Math.max(0, ...perReplica.values()) >= PLACEMENT_ATTEMPTS ? 'give-up' : 'retry';
 }
 
-/** The deployments that an operation leaves behind when it fails: what was before, or none. */
+/** Returns the app's deployments after a failed operation: its deployment is restored, or removed if it was new. */
 export function restoreDeployments(
   app: App,
   operation: {

@@ -1,20 +1,20 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { byKeepPriority, isReachable, isSettled, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 
-/** One wanted replica and what there is for it. */
+/** One desired replica and its containers. */
 export interface Slot {
   readonly replica: number;
-  /** It is to run the deployed version. A closed one keeps what it has, whatever that is. */
+  /** An open slot should run the deployed version. A closed slot keeps its current version. */
   readonly isOpen: boolean;
-  /** The right container: of a version that may run here, on a host where it may stay. */
+  /** The container to keep: it runs an acceptable version, on a host where it may stay. */
   readonly fit: PlacedContainer | undefined;
-  /** Not the right one; it stays until another works in its place. */
+  /** The container to replace. It stays until its replacement is proven. */
   readonly outgoing: PlacedContainer | undefined;
-  /** The outgoing one leaves because of its host, not because of its version. */
+  /** True if the outgoing container must leave its host, as opposed to only being outdated. */
   readonly isMoving: boolean;
-  /** Awarded a moment ago, and not reported by its host yet. */
+  /** True if the replica was awarded, but its host has not reported it yet. */
   readonly isPending: boolean;
-  /** A container of it is on its way out and holds its ports and volumes until it is gone. */
+  /** True if a container of the replica is being removed. It holds its ports and volumes until it is gone. */
   readonly isLeaving: boolean;
 }
 
@@ -27,25 +27,26 @@ export interface Excess {
 
 export interface SlotsInput {
   readonly replicas: number;
-  /** Open slots; undefined: all. */
+  /** The number of open slots. Undefined means all. */
   readonly open: number | undefined;
-  /** Replicas that are opened first. */
+  /** The replicas to open first (canaries). */
   readonly first: readonly number[];
-  /** Containers that count: neither failed nor given up nor on their way out. */
+  /** The containers to arrange. Excludes those that failed, are being removed, or were given up with their lost host. */
   readonly counted: readonly PlacedContainer[];
   readonly leaving: readonly PlacedContainer[];
   readonly pending: ReadonlySet<number>;
-  /** Of the deployed version. */
+  /** Checks whether a container runs the deployed version. */
   readonly isNew: (container: PlacedContainer) => boolean;
-  /** Has to go to another host. */
+  /** Checks whether a container must move to another host. */
   readonly mustMove: (container: PlacedContainer) => boolean;
 }
 
 /**
- * Sorts an app's containers into its wanted replicas. A replica's number is its identity: two containers with one number are
- * an exchange under way, or duplicates (a lost host came back, or two stewards acted at once), of which the less worthy goes.
+ * Assigns an app's containers to its desired replicas, by replica number. Two containers with the same number are either a
+ * replacement in progress or duplicates (a lost host came back, or two stewards acted at once). Of duplicates, the healthier or
+ * older one is kept.
  *
- * @returns slots in the order in which a rollout opens them, and the containers that have no place in any
+ * @returns the slots in the order in which a rollout opens them, and the containers that belong in no slot
  */
 export function arrangeSlots(input: SlotsInput): {
   readonly slots: readonly Slot[];
@@ -68,7 +69,7 @@ export function arrangeSlots(input: SlotsInput): {
   return { slots, excess };
 }
 
-/** The numbers that stand for the wanted replicas: those that have containers first, then the lowest free ones. */
+/** Chooses the numbers of the desired replicas: first those that have containers, then the lowest free numbers. */
 function chooseReplicas(
   input: SlotsInput,
   byReplica: ReadonlyMap<number, readonly PlacedContainer[]>,
@@ -83,8 +84,8 @@ function chooseReplicas(
 }
 
 /**
- * What goes when there are too many: what has to move anyway, then what does not work, then from the hosts that run most of
- * the app, so that what stays is spread; the least worthy first.
+ * Chooses the containers to remove when there are too many: first those that must move anyway, then those that are not ready,
+ * then those on the hosts with the most replicas, so that the rest stay spread. Within each class, the lowest-ranked goes first.
  */
 function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMove }: SlotsInput): PlacedContainer[] {
   const left = [...all].sort(byKeepPriority);
@@ -105,8 +106,8 @@ function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMo
 }
 
 /**
- * Chosen ones, those that have the new version already, the others, and last those that wait for a lost host: nothing is to be
- * learned from them. Each by number, so that the order stays as it is.
+ * Orders the replicas for a rollout: canaries, those that already run the new version, the rest, and last those on lost hosts,
+ * which cannot test the version. Ties are broken by replica number, so the order is stable.
  */
 function openingOrder(
   input: SlotsInput,
@@ -126,7 +127,7 @@ function openingOrder(
 function sortOut(all: readonly PlacedContainer[], isOpen: boolean, { isNew, mustMove }: SlotsInput) {
   const fits = (c: PlacedContainer) => !mustMove(c) && (!isOpen || isNew(c));
   const fitting = all.filter(fits);
-  // A closed replica goes on with what ran before, if that is there.
+  // A closed slot prefers its old-version container.
   const fit = (isOpen ? undefined : fitting.find((c) => !isNew(c))) ?? fitting[0];
   const outgoing = all.find((c) => !fits(c));
   const whyNot = (c: PlacedContainer): ExcessReason =>

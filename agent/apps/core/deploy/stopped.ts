@@ -5,7 +5,7 @@ import {
   type PlacedContainer,
 } from '../../../hosts/core/placed-container.ts';
 
-/** Containers that take the place of one that people had stopped, because its host is left: they are to be stopped as well. */
+/** Returns the replacements of moving containers that a user had stopped. They must be stopped too. */
 export function toBeStopped(
   containers: readonly PlacedContainer[],
   { mustLeave }: Pick<MeshConditions, 'mustLeave'>,

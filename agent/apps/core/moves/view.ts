@@ -1,18 +1,20 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import { copyDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Move, MoveOperation, MoveOperationRecord, MoveStep } from '../../../../protocol/schemas/operation.ts';
+import { phaseName } from '../messages.ts';
 import { leftOf, leftOn, type MoveSight, replacementOf, type SeenContainer } from './judge.ts';
 
 interface Places {
   readonly nameOf: (hostId: HostId) => string;
-  /** Among which is what took the place of a moved one. */
+  /** The containers in which to look for replacements. */
   readonly containers: MoveSight['containers'];
 }
 
 /**
- * An operation that moves containers, as people watch it: its record, and a line for each container, composed from what hosts
- * report right now. Nobody writes progress.
+ * Builds the API view of a drain or rebalance: its record, plus one step per container. Progress is never stored. It is computed
+ * from the hosts' current reports.
  *
- * @param hasTargets whether it also says where moved ones went; a long list of operations does without
+ * @param hasTargets whether to look up the new host of each moved container. Lists of operations skip this.
  */
 export function composeMoves(
   record: MoveOperationRecord,
@@ -47,7 +49,7 @@ export function composeMoves(
   };
 }
 
-/** It is not where it was any more, or its operation has ended. */
+/** Returns the step of a container that has left its host, or whose operation has ended. */
 function overStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: Places): MoveStep {
   const ended = record.unmoved.find(({ containerId }) => containerId === move.containerId);
   const step = ended?.outcome ?? (record.state === 'cancelled' ? 'stayed' : 'moved');
@@ -61,11 +63,11 @@ function overStep(move: Move, record: MoveOperationRecord, { nameOf, containers 
     hostName: nameOf(move.hostId),
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
     step,
-    ...(ended === undefined ? {} : { detail: ended.detail }),
+    ...(ended === undefined ? {} : copyDetail(ended)),
   };
 }
 
-/** Made for it while the operation went on; what came later is of other moves. */
+/** Matches a replacement that was created while the operation ran. Later containers belong to other moves. */
 const isReplacementOf =
   (move: Move, { createdAt, finishedAt = '9' }: MoveOperationRecord) =>
   (c: SeenContainer): boolean =>
@@ -82,10 +84,10 @@ function leavingStep(container: SeenContainer, sight: MoveSight): MoveStep {
   const stuck = sight.stuck.get(container.id);
   const { id: containerId, name, group, app, hostId, hostName } = container;
   const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
-  const detail = step === 'blocked' ? stuck?.detail : step === 'replacing' ? replacement?.phase : undefined;
   return {
     ...{ containerId, name, group, app, hostId, hostName, step },
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
-    ...(detail === undefined ? {} : { detail }),
+    ...(step === 'blocked' && stuck ? copyDetail(stuck) : {}),
+    ...(step === 'replacing' && replacement ? toDetail(phaseName(replacement.phase)) : {}),
   };
 }

@@ -1,13 +1,14 @@
+import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Rollout, RolloutPolicy } from '../../../../protocol/schemas/rollout.ts';
 
-/** A batch is this share of the replicas, rounded up. */
+/** The default batch size as a fraction of the replicas, rounded up. */
 const BATCH_SHARE = 1 / 4;
 
 const MIN_HEALTHY_MS = 2_000;
 const HEALTHY_DEADLINE_MS = 5 * 60_000;
 const PROGRESS_DEADLINE_MS = 10 * 60_000;
 
-/** A policy with every choice made. */
+/** A rollout policy with its defaults applied. */
 export type ResolvedPolicy = Pick<
   Rollout,
   | 'strategy'
@@ -18,12 +19,10 @@ export type ResolvedPolicy = Pick<
   | 'progressDeadlineMs'
   | 'onFailure'
   | 'stopFirst'
+  | 'codedStopFirst'
 >;
 
-/**
- * Fills in what an app or a request leaves open. A batch is never larger than what may run in excess, unless nothing may: then
- * old containers stop first.
- */
+/** Applies the defaults to a rollout policy. A batch is limited to `maxSurge`. If that is 0, old containers stop first instead. */
 export function resolvePolicy(policy: RolloutPolicy, replicas: number): ResolvedPolicy {
   const wanted = policy.batch ?? Math.ceil(replicas * BATCH_SHARE);
   const surge = policy.maxSurge ?? replicas;
@@ -36,10 +35,20 @@ export function resolvePolicy(policy: RolloutPolicy, replicas: number): Resolved
     healthyDeadlineMs: policy.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
     progressDeadlineMs: policy.progressDeadlineMs ?? PROGRESS_DEADLINE_MS,
     onFailure: policy.onFailure ?? 'rollback',
-    ...(surge === 0 ? { stopFirst: 'no replica may run in excess (maxSurge 0)' } : {}),
+    ...(surge === 0 ? stopFirstFields(msg('apps.stop-first-no-surge')) : {}),
   };
 }
 
-/** Replicas that may be missing while containers are exchanged: one when they have to stop first and nothing else was asked. */
+/** Returns the fields that make old containers stop first, and record why. */
+export function stopFirstFields(reason: Message): Pick<Rollout, 'stopFirst' | 'codedStopFirst'> {
+  const { detail, codedDetail } = toDetail(reason, 1_024);
+  return { stopFirst: detail, ...(codedDetail === undefined ? {} : { codedStopFirst: codedDetail }) };
+}
+
+/** Returns the reason why old containers stop first, or undefined if replacements start first. */
+export const stopFirstReason = ({ stopFirst, codedStopFirst }: ResolvedPolicy): Message | undefined =>
+  stopFirst === undefined ? undefined : fromDetail({ detail: stopFirst, codedDetail: codedStopFirst });
+
+/** Returns how many replicas may be unavailable during replacements. The default is 1 if old containers stop first, otherwise 0. */
 export const unavailableAllowed = (policy: Pick<ResolvedPolicy, 'maxUnavailable' | 'stopFirst'>): number =>
   policy.maxUnavailable ?? (policy.stopFirst === undefined ? 0 : 1);

@@ -1,3 +1,4 @@
+import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 import { isHeld, phaseOf } from '../../../../protocol/rollout-phase.ts';
 import type { Deployment } from '../../../../protocol/schemas/app.ts';
@@ -10,9 +11,10 @@ import type {
   RolloutPolicy,
   RolloutView,
 } from '../../../../protocol/schemas/rollout.ts';
-import { resolvePolicy, unavailableAllowed } from './policy.ts';
+import { refusalMessage } from '../messages.ts';
+import { resolvePolicy, stopFirstFields, unavailableAllowed } from './policy.ts';
 
-/** A deployment with a rollout under way. */
+/** A deployment with a rollout in progress. */
 export type Rolling = Deployment & { readonly rollout: Rollout };
 
 export interface Start {
@@ -20,12 +22,12 @@ export interface Start {
   readonly replicas: number;
   readonly policy: RolloutPolicy;
   readonly canary?: Canary | undefined;
-  /** Blue-green waits for `continue` before the old containers go. */
+  /** Makes a blue-green rollout wait for `continue` before it removes the old containers. */
   readonly hold?: boolean | undefined;
   readonly nowMs: number;
 }
 
-/** (deployed) -> rolling: the first batch, or the canaries, are open. */
+/** Starts a rollout by opening its canaries or its first batch. */
 export function startRollout({ from, replicas, policy, canary, hold, nowMs }: Start): Rollout {
   const resolved = resolvePolicy(policy, replicas);
   const first = [...new Set(canary?.replicas ?? [])].sort((a, b) => a - b);
@@ -42,20 +44,21 @@ export function startRollout({ from, replicas, policy, canary, hold, nowMs }: St
   };
 }
 
-/** What a steward sees of a rollout when it looks. */
+/** The progress of a rollout, as observed by its steward. */
 export interface Sight {
   readonly replicas: number;
-  /** Open replicas that have worked long enough, of `open`. */
+  /** The number of open replicas that have been ready for at least `minHealthyMs`. */
   readonly proven: number;
-  /** Replicas that wait for a lost host. */
+  /** The number of replicas that are waiting for a lost host. */
   readonly away: number;
-  /** How long this steward has seen the batch open, and no further replica come to work. Milliseconds. */
+  /** How long this steward has seen the current batch open. */
   readonly batchMs: number;
+  /** How long this steward has seen no change in `proven`. */
   readonly stillMs: number;
   readonly nowMs: number;
 }
 
-/** What to do next about a rollout: nothing, write it anew, or give it up. */
+/** The next step of a rollout: do nothing, store its new state, or fail it. */
 export type Next =
   | { readonly kind: 'stay' }
   | { readonly kind: 'write'; readonly rollout: Rollout }
@@ -63,7 +66,7 @@ export type Next =
 
 const STAY: Next = { kind: 'stay' };
 
-/** rolling -> rolling: opens the next batch when the health gate is open; fails when a deadline has passed. */
+/** Opens the next batch once all open replicas are proven, or fails the rollout if a deadline has passed. */
 export function advance(rollout: Rollout, sight: Sight, operationId: string): Next {
   const { replicas, proven, nowMs } = sight;
   if (rollout.paused !== undefined) return STAY;
@@ -81,27 +84,29 @@ export function advance(rollout: Rollout, sight: Sight, operationId: string): Ne
 }
 
 /**
- * Why it took too long. What goes back has nothing left to go back to, and what worked before and lost its host is no fault of the
- * version: these take as long as they take.
+ * Returns a message if the rollout missed a deadline. Deadlines do not apply to a revert, which has no further fallback. Nor do
+ * they apply to replicas that were proven and then lost their host, which says nothing about the version.
  */
-function lateness(rollout: Rollout, { proven, away, batchMs, stillMs }: Sight): string | undefined {
+function lateness(rollout: Rollout, { proven, away, batchMs, stillMs }: Sight): Message | undefined {
   if (rollout.reverting !== undefined || rollout.proven >= rollout.open) return undefined;
-  const missing = rollout.open - proven;
-  const replicas = `${missing} of ${rollout.open} replicas of the new version do not work`;
-  // Each counts as missing, so that others may not stop for the new version.
-  const lost = away === 0 ? '' : ` Replicas that wait for a lost host: ${away}.`;
+  const counts = { count: rollout.open - proven, open: rollout.open };
+  // Replicas on lost hosts count as unavailable, so they may be the reason why old containers could not stop.
+  const withLostHosts = (message: Message) =>
+    away === 0
+      ? message
+      : msg('common.sentences', { sentences: [message, msg('apps.waiting-for-lost-hosts', { count: away })] });
   if (batchMs > rollout.healthyDeadlineMs) {
-    return `${replicas} ${duration(rollout.healthyDeadlineMs)} after their turn.${lost}`;
+    return withLostHosts(msg('apps.healthy-deadline', { ...counts, deadline: duration(rollout.healthyDeadlineMs) }));
   }
   if (stillMs > rollout.progressDeadlineMs) {
-    return `${replicas}, and none came to work in ${duration(rollout.progressDeadlineMs)}.${lost}`;
+    return withLostHosts(msg('apps.progress-deadline', { ...counts, deadline: duration(rollout.progressDeadlineMs) }));
   }
   return undefined;
 }
 
 /**
- * Whether a replica of a version that finds no host speaks against the rollout. What ran before, and what has worked already, would
- * find none without it either.
+ * Checks whether the rollout is waiting for replicas of version `placed`, so that failing to place one counts against it.
+ * Replicas of the old version, and those that were already proven, would be unplaceable without the rollout too.
  */
 export const isOnTrial = ({ version, rollout }: Rolling, placed: number): boolean =>
   placed === version &&
@@ -109,22 +114,22 @@ export const isOnTrial = ({ version, rollout }: Rolling, placed: number): boolea
   rollout.reverting === undefined &&
   rollout.proven < rollout.open;
 
-/** Old containers stay for now: people paused it, or blue-green waits until every new one works. */
+/** Checks whether old containers must stay: the rollout is paused, or blue-green is waiting for all new replicas or for `continue`. */
 export function isReleaseHeld(rollout: Rollout, replicas: number, proven: number): boolean {
   if (rollout.paused !== undefined) return true;
   return rollout.strategy === 'blue-green' && (proven < replicas || isHeld(rollout));
 }
 
-/** rolling -> paused | reverting, as the app asks for. A rollout that goes back can't go back again: it pauses. */
+/** Pauses or reverts a failed rollout, according to `onFailure`. A rollout that is already reverting always pauses. */
 export function fail(deployment: Rolling, problem: Problem, nowMs: number): Rolling {
   const { rollout } = deployment;
   if (rollout.onFailure === 'pause' || rollout.reverting !== undefined) {
-    return pause(deployment, 'failure', problem.detail, nowMs);
+    return pause(deployment, 'failure', fromDetail(problem), nowMs);
   }
   return revert(deployment, problem, nowMs);
 }
 
-/** (rolling | paused) -> reverting: all replicas go back to what ran before, at once. */
+/** Reverts a rollout: all replicas return to the previous version in one batch. */
 export function revert(deployment: Rolling, reason: Problem, nowMs: number): Rolling {
   const { rollout, version, replicas } = deployment;
   const { holdAt: _hold, paused: _paused, ...kept } = rollout;
@@ -146,48 +151,48 @@ export function revert(deployment: Rolling, reason: Problem, nowMs: number): Rol
   };
 }
 
-export function pause(deployment: Rolling, by: 'operator' | 'failure', detail: string, nowMs: number): Rolling {
-  const paused = { by, detail: detail.slice(0, 4_096), at: timestamp(nowMs) };
+export function pause(deployment: Rolling, by: 'operator' | 'failure', reason: Message, nowMs: number): Rolling {
+  const paused = { by, ...toDetail(reason, 4_096), at: timestamp(nowMs) };
   return { ...deployment, rollout: { ...deployment.rollout, paused } };
 }
 
-/** paused -> rolling | reverting. The deadlines begin anew. */
+/** Resumes a paused rollout and restarts its deadlines. */
 export function resume(deployment: Rolling, nowMs: number): Rolling {
   const { paused: _over, ...rollout } = deployment.rollout;
   return { ...deployment, rollout: { ...rollout, openedAt: timestamp(nowMs) } };
 }
 
-/** holding -> rolling: what was held back comes now. */
+/** Continues a rollout that is waiting after its canaries, or before the switch of blue-green. */
 export function release(deployment: Rolling): Rolling {
   const { holdAt: _over, ...rollout } = deployment.rollout;
   return { ...deployment, rollout };
 }
 
-/** Whether the app allows a replica to be missing while its container is exchanged. */
+/** Checks whether the policy allows a replica to be unavailable while its container is replaced. */
 export const mayStopFirst = ({ rollout }: Rolling): boolean =>
   unavailableAllowed({ ...rollout, stopFirst: rollout.stopFirst ?? 'asked' }) > 0;
 
-/** Rules that the replaced container itself may stand behind: once it has stopped they hold no more. */
+/** Placement rules that the old container itself can trigger. They no longer apply once it has stopped. */
 const MADE_BY_THE_OLD: ReadonlySet<string> = new Set(['port-taken', 'max-per-host', 'anti-affinity']);
 
-/** Why replicas that found no host would find one after their old containers have stopped; undefined: they would not. */
-export function whyStopFirst(refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): string | undefined {
-  const inTheWay = refusals.find(({ rule, hostId }) => MADE_BY_THE_OLD.has(rule) && ownHosts.has(hostId));
-  return inTheWay === undefined ? undefined : `${inTheWay.hostName}: ${inTheWay.detail}`;
+/** Returns the refusal that stopping the old containers first would resolve, or undefined if that would not help. */
+export function whyStopFirst(refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): Message | undefined {
+  const blocking = refusals.find(({ rule, hostId }) => MADE_BY_THE_OLD.has(rule) && ownHosts.has(hostId));
+  return blocking && refusalMessage(blocking);
 }
 
-/** As `whyStopFirst`, where nothing has ever worked that would have to go on meanwhile: then room for one of both is enough. */
+/** Like `whyStopFirst`, but a lack of memory or CPU counts too. Used for replacements outside a rollout. */
 export const isRoomTaken = (refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): boolean =>
   whyStopFirst(refusals, ownHosts) !== undefined ||
   refusals.some(({ rule, hostId }) => rule.startsWith('insufficient-') && ownHosts.has(hostId));
 
-/** start-first -> stop-first */
-export const stopFirst = (deployment: Rolling, reason: string): Rolling => ({
+/** Switches a rollout to stopping old containers before their replacements start. */
+export const stopFirst = (deployment: Rolling, reason: Message): Rolling => ({
   ...deployment,
-  rollout: { ...deployment.rollout, stopFirst: reason.slice(0, 1_024) },
+  rollout: { ...deployment.rollout, ...stopFirstFields(reason) },
 });
 
-/** rolling -> rolling, with another number of replicas wanted before and after. */
+/** Changes the replica count of a rollout, both for its target and for a later revert. */
 export function rescale(deployment: Rolling, replicas: number): Rolling {
   const { rollout } = deployment;
   const isWhole = rollout.reverting !== undefined || rollout.open >= deployment.replicas;
@@ -213,6 +218,6 @@ export const isRolling = (deployment: Deployment): deployment is Rolling => depl
 
 const timestamp = (ms: number): string => new Date(ms).toISOString();
 
-/** `2 s`, `5 min` */
+/** Formats a duration, for example `2 s` or `5 min`. */
 export const duration = (ms: number): string =>
   ms % 60_000 === 0 && ms > 0 ? `${ms / 60_000} min` : `${Math.round(ms / 100) / 10} s`;
