@@ -14,7 +14,7 @@ import { freeCapacity } from '../placement/core/free-capacity.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { appRecords, versionRecords } from './records.ts';
 
-export interface CapacityParts {
+export interface CapacityDeps {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
@@ -28,12 +28,12 @@ const ALL_HOSTS = 'default';
  *
  * @throws ShoalError not-found, invalid-request
  */
-export function capacityOf(parts: CapacityParts, asked: CapacityRequest): CapacityResponse {
-  const { catalog, view, hostId } = parts;
-  const cluster = asked.cluster ?? ALL_HOSTS;
+export function capacityOf(deps: CapacityDeps, request: CapacityRequest): CapacityResponse {
+  const { catalog, view, hostId } = deps;
+  const cluster = request.cluster ?? ALL_HOSTS;
   const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
   if (selector === undefined) throw notFound(msg('apps.cluster-not-found', { cluster }), '/cluster');
-  const requirement = needsOf(parts, asked, cluster, selector);
+  const requirement = requirementFor(deps, request, cluster, selector);
   const countOn = countByHost(view.containers());
   const factsOf = (id: HostId) => ({ appReplicas: 0, ports: new Set<string>(), countOf: countOn(id) });
   const facts = new Map<HostId, ReturnType<typeof factsOf>>();
@@ -44,7 +44,7 @@ export function capacityOf(parts: CapacityParts, asked: CapacityRequest): Capaci
     for (const { host, protocol } of container.ports) fact.ports.add(`${host}/${protocol}`);
   }
   const hosts = view.hosts().map((host) => hostItem(host, hostId));
-  const rooms = freeCapacity(
+  const capacities = freeCapacity(
     hosts,
     requirement,
     { selector },
@@ -55,18 +55,18 @@ export function capacityOf(parts: CapacityParts, asked: CapacityRequest): Capaci
     memoryBytes: requirement.memoryBytes,
     cpuMilli: requirement.cpuMilli,
     cluster,
-    total: rooms.reduce((sum, { replicas }) => sum + replicas, 0),
-    hosts: [...rooms],
+    total: capacities.reduce((sum, { replicas }) => sum + replicas, 0),
+    hosts: [...capacities],
   };
 }
 
-function needsOf(
-  { catalog }: CapacityParts,
-  asked: CapacityRequest,
+function requirementFor(
+  { catalog }: CapacityDeps,
+  request: CapacityRequest,
   cluster: string,
   selector: Cluster['selector'],
 ): Requirement {
-  const [group, name] = asked.app?.split('/') ?? [];
+  const [group, name] = request.app?.split('/') ?? [];
   if (group !== undefined && name !== undefined) {
     const app = catalog.get(appRecords.key(group, name))?.value;
     const version = catalog.list(versionRecords.prefix(group, name)).at(-1)?.value;
@@ -74,13 +74,13 @@ function needsOf(
       throw notFound(msg('apps.capacity-app-not-found', { group, app: name }), '/app');
     return requirementOf(app, { cluster }, version, selector);
   }
-  if (asked.memoryBytes === undefined) {
+  if (request.memoryBytes === undefined) {
     const fieldErrors = [{ pointer: '/memoryBytes', detail: msg('apps.field-size-required') }];
     throw new ShoalError('invalid-request', msg('apps.capacity-size-required'), { fieldErrors });
   }
-  const { memoryBytes, cpuMilli = 0 } = asked;
-  const nameless = { group: '', app: '', appUid: '', image: '', ports: [] };
-  return { ...nameless, cluster, memoryBytes, cpuMilli, constraints: [...selector] };
+  const { memoryBytes, cpuMilli = 0 } = request;
+  const anonymous = { group: '', app: '', appUid: '', image: '', ports: [] };
+  return { ...anonymous, cluster, memoryBytes, cpuMilli, constraints: [...selector] };
 }
 
 const notFound = (message: Message, pointer: string): ShoalError =>

@@ -18,7 +18,7 @@ import type { Clock } from '../lib/clock.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
-import { hasVolume, isAllOrNothing, mayMakeRoom, planShare, STOPS_FOR_VOLUMES } from './controller/plan-share.ts';
+import { canStopOldFirst, hasVolume, isAllOrNothing, planStep, STOPS_FOR_VOLUMES } from './controller/plan-step.ts';
 import type { PlaceAction, Plan } from './core/deploy/plan.ts';
 import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
@@ -26,7 +26,7 @@ import { resolvePolicy, stopFirstReason } from './core/rollout/policy.ts';
 import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout/rollout.ts';
 import { appRecords, groupRecords, versionRecords } from './records.ts';
 
-export interface DeploymentPlannerParts {
+export interface DeploymentPlannerDeps {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'>;
@@ -36,7 +36,7 @@ export interface DeploymentPlannerParts {
 }
 
 /** The state of the deployment as the command would leave it. */
-interface Share {
+interface DeploymentState {
   readonly app: App;
   readonly deployment: Deployment;
   readonly version: Version | undefined;
@@ -49,10 +49,10 @@ const ALL_HOSTS = 'default';
 
 /** Computes the dry run of a deployment. It uses the same decisions and auctions as a real one, but writes and reserves nothing. */
 export class DeploymentPlanner {
-  readonly #parts: DeploymentPlannerParts;
+  readonly #deps: DeploymentPlannerDeps;
 
-  constructor(parts: DeploymentPlannerParts) {
-    this.#parts = parts;
+  constructor(deps: DeploymentPlannerDeps) {
+    this.#deps = deps;
   }
 
   /** @throws ShoalError as the command itself would */
@@ -60,22 +60,22 @@ export class DeploymentPlanner {
     const before = this.#viewFor(command, context);
     const verdict = this.#decide(command, before, context);
     const after = overlay(before, verdict.writes);
-    const share = this.#shareOf(command, verdict, after);
-    const { app, deployment, containers } = share;
-    const plan = this.#next(share, after);
+    const state = this.#stateOf(command, verdict, after);
+    const { app, deployment, containers } = state;
+    const plan = this.#next(state, after);
     const places = plan.actions.filter((action) => action.type === 'place');
-    const auctions = await Promise.all(places.map((action) => this.#dryRun(share, action, after, context.signal)));
-    const rollout = rolloutOf(share, plan, auctions);
+    const auctions = await Promise.all(places.map((action) => this.#dryRun(state, action, after, context.signal)));
+    const rollout = rolloutOf(state, plan, auctions);
     const isPlaced = auctions.every(
       ({ wanted, placed, refusals }, index) =>
-        placed.length === wanted.length || (places[index]?.isExchange === true && mayMakeRoom(share, refusals)),
+        placed.length === wanted.length || (places[index]?.isReplacement === true && canStopOldFirst(state, refusals)),
     );
     return {
       cluster: deployment.cluster,
       version: deployment.version,
       isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
       replicas: deployment.replicas,
-      fits: rollout?.canGo ?? isPlaced,
+      fits: rollout?.canProceed ?? isPlaced,
       ...this.#runningBefore(command, before, verdict),
       auctions,
       removals: plan.actions
@@ -83,7 +83,7 @@ export class DeploymentPlanner {
         .map(({ containerId, hostId, why }) => ({
           ...{ containerId, hostId, why },
           replica: containers.find(({ id }) => id === containerId)?.replica ?? 0,
-          hostName: this.#parts.view.host(hostId)?.name ?? hostId,
+          hostName: this.#deps.view.host(hostId)?.name ?? hostId,
         })),
       ...(rollout === undefined ? {} : { rollout: rollout.planned }),
     };
@@ -91,13 +91,13 @@ export class DeploymentPlanner {
 
   /** Returns this member's catalog. With `withGroup`, it includes the group as if it had been created. */
   #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): CatalogView {
-    const view = catalogViewOf(this.#parts.catalog);
+    const view = catalogViewOf(this.#deps.catalog);
     if (!context.withGroup || view.get(groupRecords.key(group)) !== undefined) return view;
     return overlay(view, this.#decide({ kind: 'group.put', group }, view, context).writes);
   }
 
   #decide(command: AnyCommand, view: CatalogView, { actor }: PlanContext): Accepted {
-    const { clock, hostId } = this.#parts;
+    const { clock, hostId } = this.#deps;
     const context: DecideContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
@@ -105,13 +105,13 @@ export class DeploymentPlanner {
       acceptedBy: hostId,
       hash: (content) => createHash('sha256').update(content).digest('hex'),
     };
-    const verdict = this.#parts.commandTable.decide(command, view, context);
+    const verdict = this.#deps.commandTable.decide(command, view, context);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     return verdict;
   }
 
-  #shareOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: CatalogView): Share {
-    const { view } = this.#parts;
+  #stateOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: CatalogView): DeploymentState {
+    const { view } = this.#deps;
     const { group, app: name, cluster } = command;
     const app = after.get(appRecords.key(group, name));
     const deployment = app?.deployments.find((one) => one.cluster === cluster);
@@ -126,33 +126,38 @@ export class DeploymentPlanner {
     };
   }
 
-  #next(share: Share, after: CatalogView): Plan {
-    const { app, deployment, operation } = share;
+  #next(state: DeploymentState, after: CatalogView): Plan {
+    const { app, deployment, operation } = state;
     const { rollout } = deployment;
     const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
-    return planShare(share, {
+    return planStep(state, {
       hasVolumes: (number) => hasVolume(versionOf(number)),
       // Only the steward knows how long a container has been ready, so every ready container counts as proven.
       isProven: isSettled,
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
-      askedMsAgo: operation === undefined ? undefined : this.#parts.clock.nowMs() - Date.parse(operation.createdAt),
+      operationAgeMs: operation === undefined ? undefined : this.#deps.clock.nowMs() - Date.parse(operation.createdAt),
       pending: [],
-      around: this.#parts.view.conditions(),
+      conditions: this.#deps.view.conditions(),
     });
   }
 
-  async #dryRun(share: Share, action: PlaceAction, after: CatalogView, signal: AbortSignal): Promise<PlannedAuction> {
-    const { app, deployment } = share;
-    const { replicas, home, avoid, leaving } = action;
+  async #dryRun(
+    state: DeploymentState,
+    action: PlaceAction,
+    after: CatalogView,
+    signal: AbortSignal,
+  ): Promise<PlannedAuction> {
+    const { app, deployment } = state;
+    const { replicas, volumeHost, avoid, leaving } = action;
     const version = after.get(versionRecords.key(app.group, app.name, action.version));
     const { cluster } = deployment;
     const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
     if (version === undefined)
       throw new ShoalError('not-found', msg('apps.version-unreadable', { version: action.version }));
     if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));
-    const allOrNothing = isAllOrNothing(share, action);
-    const outcome = await this.#parts.auctioneer.dryRun(
-      { app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
+    const allOrNothing = isAllOrNothing(state, action);
+    const outcome = await this.#deps.auctioneer.dryRun(
+      { app, deployment, version, selector, replicas, volumeHost, avoid, leaving, allOrNothing },
       signal,
     );
     if (outcome.kind === 'cancelled') throw new ShoalError('timeout', msg('apps.dry-run-timed-out'));
@@ -177,22 +182,22 @@ export class DeploymentPlanner {
  * it.
  */
 function rolloutOf(
-  { deployment, version, containers }: Share,
+  { deployment, version, containers }: DeploymentState,
   plan: Plan,
   auctions: readonly PlannedAuction[],
-): { readonly planned: PlannedRollout; readonly canGo: boolean } | undefined {
+): { readonly planned: PlannedRollout; readonly canProceed: boolean } | undefined {
   if (!isRolling(deployment)) return undefined;
   const unplaced = auctions.filter(({ wanted, placed }) => placed.length < wanted.length);
   const ownHosts = new Set(containers.map(({ hostId }) => hostId));
   const refusals = unplaced.flatMap((auction) => auction.refusals);
   const always = stopFirstReason(deployment.rollout) ?? (hasVolume(version) ? STOPS_FOR_VOLUMES : undefined);
-  const inTheWay = whyStopFirst(refusals, ownHosts);
-  const reason = always ?? inTheWay;
+  const blocking = whyStopFirst(refusals, ownHosts);
+  const reason = always ?? blocking;
   const rollout = reason === undefined ? deployment.rollout : stopFirst(deployment, reason).rollout;
   return {
     planned: outlineRollout(rollout, plan.order),
-    canGo:
+    canProceed:
       (reason === undefined || mayStopFirst(deployment)) &&
-      (unplaced.length === 0 || (always === undefined && inTheWay !== undefined)),
+      (unplaced.length === 0 || (always === undefined && blocking !== undefined)),
   };
 }

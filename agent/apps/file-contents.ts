@@ -16,7 +16,7 @@ import type { Transport } from '../mesh/transport.ts';
 import { appRecords, fileRecords } from './records.ts';
 
 /** The number of members asked per round, in steward order. The app's steward wrote the record and copied it to its successors. */
-const ASKED_MAX = 4;
+const MEMBERS_PER_ROUND = 4;
 /** The record may still be replicating, so the members are asked several times. */
 const ROUNDS = 3;
 const PAUSE_MS = 1_000;
@@ -27,7 +27,7 @@ const FileName = Type.Object({ group: Name, app: Name, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
 const fileName = Compile(FileName);
 
-export interface FileContentsParts {
+export interface FileContentsDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly aliveIds: () => readonly HostId[];
@@ -36,21 +36,21 @@ export interface FileContentsParts {
 
 /** Reads the contents of configuration files from the local catalog, or fetches them from other members. */
 export class FileContents {
-  readonly #parts: FileContentsParts;
+  readonly #deps: FileContentsDeps;
 
-  constructor(parts: FileContentsParts) {
-    this.#parts = parts;
-    parts.transport.handle('files.get', async (_from, body) => {
+  constructor(deps: FileContentsDeps) {
+    this.#deps = deps;
+    deps.transport.handle('files.get', async (_from, body) => {
       const name = decodeJson<FileName>(body, (value) => fileName.Check(value), 'file name');
-      const content = this.held(name);
+      const content = this.readLocal(name);
       if (content === undefined) throw new ShoalError('not-found', msg('apps.file-not-on-member'));
       return content;
     });
   }
 
   /** Returns the local copy. If a deletion won a conflict with a write of this content, the copy comes from the conflict history. */
-  held({ group, app, sha256 }: FileName): Uint8Array | undefined {
-    const { catalog } = this.#parts;
+  readLocal({ group, app, sha256 }: FileName): Uint8Array | undefined {
+    const { catalog } = this.#deps;
     const key = fileRecords.key(group, app, sha256);
     const record = catalog.get(key) ?? catalog.list(historyOf(key))[0];
     return record === undefined ? undefined : Buffer.from(record.value.contentBase64, 'base64');
@@ -62,9 +62,9 @@ export class FileContents {
    * @throws ShoalError not-found if no member returns it in time, or if `signal` is aborted
    */
   async fetch(name: FileName, signal: AbortSignal): Promise<Uint8Array> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     for (let round = 1; ; round++) {
-      const content = this.held(name) ?? (await this.#fromOthers(name, signal));
+      const content = this.readLocal(name) ?? (await this.#fromOthers(name, signal));
       if (content !== undefined) return content;
       if (round === ROUNDS || signal.aborted) throw new ShoalError('not-found', msg('apps.file-unavailable'));
       await pause(clock, PAUSE_MS * (0.5 + clock.random()), signal);
@@ -72,9 +72,9 @@ export class FileContents {
   }
 
   async #fromOthers(name: FileName, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { transport, aliveIds } = this.#parts;
+    const { transport, aliveIds } = this.#deps;
     const others = aliveIds().filter((hostId) => hostId !== transport.hostId);
-    for (const hostId of rank(appRecords.key(name.group, name.app), others, ASKED_MAX)) {
+    for (const hostId of rank(appRecords.key(name.group, name.app), others, MEMBERS_PER_ROUND)) {
       try {
         const content = await transport.call(hostId, 'files.get', encodeJson(name), { timeoutMs: CALL_MS, signal });
         if (createHash('sha256').update(content).digest('hex') === name.sha256) return content;

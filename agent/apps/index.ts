@@ -111,7 +111,7 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
       const [before, after] = [from, to].map((number) => catalog.get(versionRecords.key(group, app, number))?.value);
       return before && after && diffVersions(before, after);
     },
-    file: (group, app, sha256) => files.held({ group, app, sha256 }),
+    file: (group, app, sha256) => files.readLocal({ group, app, sha256 }),
     async plan(command, context) {
       runner.authorize(command, context.actor);
       checkCanaries(hostsApi, command);

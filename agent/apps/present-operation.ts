@@ -5,9 +5,9 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { hostIntentRecords, rebalanceRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { OperationPresenter } from '../operations/index.ts';
-import { composeMoves } from './core/moves/view.ts';
+import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
-import { seeMoves } from './moves/move-sight.ts';
+import { observeMoves } from './moves/observe-moves.ts';
 import { appRecords } from './records.ts';
 
 /** Adds live progress from the host records to deploys, rollouts, drains and rebalances. */
@@ -21,7 +21,7 @@ export function appOperationPresenter(deps: {
   return (record, hasSteps) => {
     if (isMoveOperation(record)) {
       const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
-      const observed = { ...seeMoves(record, deps, clock.nowMs()), nameOf };
+      const observed = { ...observeMoves(record, deps, clock.nowMs()), nameOf };
       const operation = composeMoves(record, observed, view.stewardOf(stewardKey), hasSteps);
       return hasSteps ? operation : { ...operation, steps: [] };
     }

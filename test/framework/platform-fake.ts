@@ -2,7 +2,7 @@ import { may } from '../../agent/access/core/access.ts';
 import { credentialView } from '../../agent/access/core/credentials.ts';
 import { credentialRecords } from '../../agent/access/records.ts';
 import type { PlanContext } from '../../agent/apps/api.ts';
-import { composeMoves } from '../../agent/apps/core/moves/view.ts';
+import { composeMoves } from '../../agent/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/apps/core/operation-view.ts';
 import { diffVersions } from '../../agent/apps/core/version-diff.ts';
 import { fileRecords } from '../../agent/apps/records.ts';

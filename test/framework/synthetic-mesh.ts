@@ -296,7 +296,7 @@ export class SyntheticMesh extends FakePlatform {
         id: `ev_${ulid(startMs + index * 60_000, () => this.#random())}`,
         at: new Date(startMs + index * 60_000).toISOString(),
         kind: 'app.deployed',
-        message: `${group}/${app} is to run ${wanted} replicas of v1 in default`,
+        message: `deploying ${group}/${app} to cluster default: ${wanted} replicas of v1`,
         source: this.hostId,
         actor: 'admin',
         group,

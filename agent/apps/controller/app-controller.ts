@@ -10,11 +10,11 @@ import { planRemoval } from '../core/deploy/plan.ts';
 import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
 import type { OperationWriter } from './operation-writer.ts';
+import { ReadyTimes } from './ready-times.ts';
 import { Removals } from './removals.ts';
-import { type Stuck, StuckNotes } from './stuck-notes.ts';
-import { WorkTimes } from './work-times.ts';
+import { type Stuck, StuckReporter } from './stuck-reporter.ts';
 
-export interface AppControllerParts {
+export interface AppControllerDeps {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
@@ -26,11 +26,11 @@ export interface AppControllerParts {
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
   /** Schedules another step for this app after a delay. */
-  readonly later: (delayMs: number) => void;
+  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** How long to wait before removing orphaned containers. The catalog converges within this time after a partition heals. */
-const STRANGERS_MS = 10_000;
+const ORPHAN_GRACE_MS = 10_000;
 
 /**
  * Reconciles the containers of one app with its desired state. All durable state is in the catalog and the host records, so a new
@@ -39,60 +39,60 @@ const STRANGERS_MS = 10_000;
 export class AppController {
   readonly #group: string;
   readonly #app: string;
-  readonly #parts: AppControllerParts;
+  readonly #deps: AppControllerDeps;
   readonly #removals: Removals;
-  readonly #workTimes: WorkTimes;
-  readonly #stuckNotes: StuckNotes;
+  readonly #readyTimes: ReadyTimes;
+  readonly #stuckReporter: StuckReporter;
   /** When orphaned containers were first seen, and the app's uid at that time. */
-  #strangers: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
+  #orphans: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
   /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
 
-  constructor(group: string, app: string, parts: AppControllerParts) {
+  constructor(group: string, app: string, deps: AppControllerDeps) {
     this.#group = group;
     this.#app = app;
-    this.#parts = parts;
-    this.#removals = new Removals(parts);
-    this.#workTimes = new WorkTimes(parts.clock);
-    this.#stuckNotes = new StuckNotes(group, app, parts);
+    this.#deps = deps;
+    this.#removals = new Removals(deps);
+    this.#readyTimes = new ReadyTimes(deps.clock);
+    this.#stuckReporter = new StuckReporter(group, app, deps);
   }
 
   async step(): Promise<void> {
-    const { view } = this.#parts;
+    const { view } = this.#deps;
     const containers = this.#removals.applied(view.containersOf(this.#group, this.#app));
-    this.#workTimes.see(containers);
-    const stuck = await this.#bringAbout(containers);
+    this.#readyTimes.observe(containers);
+    const stuck = await this.#reconcile(containers);
     const { mustLeave } = view.conditions();
     const byId = new Map(containers.map((c) => [c.id, c]));
-    await this.#stuckNotes.update(stuck, (id) => {
+    await this.#stuckReporter.update(stuck, (id) => {
       const container = byId.get(id);
       return container !== undefined && mustLeave(container) && !containers.some((c) => replaces(c, container));
     });
   }
 
-  async #bringAbout(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
-    const { catalog, operations } = this.#parts;
+  async #reconcile(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
+    const { catalog, operations } = this.#deps;
     const key = appRecords.key(this.#group, this.#app);
-    await operations.endLosers(this.#group, this.#app);
+    await operations.endConflictLosers(this.#group, this.#app);
     const app = catalog.get(key)?.value;
     if (app === undefined) {
       // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
-      if (catalog.record(key)?.deleted === true) await this.#removeStrangers(containers, undefined);
+      if (catalog.record(key)?.deleted === true) await this.#removeOrphans(containers, undefined);
       return [];
     }
-    await this.#removeStrangers(
+    await this.#removeOrphans(
       containers.filter((c) => c.appUid !== app.uid),
       app.uid,
     );
     const own = containers.filter((c) => c.appUid === app.uid);
     if (app.state === 'deleting') {
       const plan = planRemoval(own);
-      await this.#removals.carryOut(plan.actions);
+      await this.#removals.execute(plan.actions);
       if (plan.isSettled) await operations.finishDeletion(app);
       return [];
     }
     const deployed = new Set(app.deployments.map((d) => d.cluster));
-    await this.#removals.carryOut(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
+    await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
     const stuck: Stuck[] = [];
     for (const deployment of app.deployments) {
@@ -106,23 +106,23 @@ export class AppController {
    * Removes the containers of another app that had the same name. It waits first: after a partition they may belong to the app
    * that wins the conflict, whose record can arrive later than the host records.
    */
-  async #removeStrangers(strangers: readonly PlacedContainer[], ownUid: string | undefined): Promise<void> {
-    const { clock, later } = this.#parts;
+  async #removeOrphans(orphans: readonly PlacedContainer[], ownUid: string | undefined): Promise<void> {
+    const { clock, requeueAfter } = this.#deps;
     const nowMs = clock.monotonicMs();
-    const known = this.#strangers?.ownUid === ownUid ? this.#strangers : undefined;
-    this.#strangers = strangers.length === 0 ? undefined : (known ?? { ownUid, sinceMs: nowMs });
-    if (this.#strangers === undefined) return;
-    const waitMs = this.#strangers.sinceMs + STRANGERS_MS - nowMs;
-    if (waitMs > 0) later(waitMs);
-    else await this.#removals.carryOut(planRemoval(strangers).actions);
+    const known = this.#orphans?.ownUid === ownUid ? this.#orphans : undefined;
+    this.#orphans = orphans.length === 0 ? undefined : (known ?? { ownUid, sinceMs: nowMs });
+    if (this.#orphans === undefined) return;
+    const waitMs = this.#orphans.sinceMs + ORPHAN_GRACE_MS - nowMs;
+    if (waitMs > 0) requeueAfter(waitMs);
+    else await this.#removals.execute(planRemoval(orphans).actions);
   }
 
   #driverOf(cluster: string): DeploymentDriver {
     const known = this.#drivers.get(cluster);
     if (known !== undefined) return known;
-    const made = new DeploymentDriver({ ...this.#parts, removals: this.#removals, workTimes: this.#workTimes });
-    this.#drivers.set(cluster, made);
-    return made;
+    const created = new DeploymentDriver({ ...this.#deps, removals: this.#removals, readyTimes: this.#readyTimes });
+    this.#drivers.set(cluster, created);
+    return created;
   }
 }
 

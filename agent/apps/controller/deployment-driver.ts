@@ -11,20 +11,20 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
-import { updateHomes } from '../core/deploy/homes.ts';
-import { judgeFailures, type Plan } from '../core/deploy/plan.ts';
-import { toBeStopped } from '../core/deploy/stopped.ts';
+import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
+import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
+import { updateVolumeLocations } from '../core/deploy/volume-locations.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { isRolling } from '../core/rollout/rollout.ts';
 import { versionRecords } from '../records.ts';
+import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import type { OperationWriter } from './operation-writer.ts';
-import { hasVolume, planShare, STOPS_FOR_VOLUMES } from './plan-share.ts';
+import { hasVolume, planStep, STOPS_FOR_VOLUMES } from './plan-step.ts';
+import type { ReadyTimes } from './ready-times.ts';
 import type { Removals } from './removals.ts';
 import { ReplicaPlacer } from './replica-placer.ts';
-import { type Release, RolloutDriver } from './rollout-driver.ts';
-import { isOnItsOwn, type Share } from './share.ts';
-import type { Stuck } from './stuck-notes.ts';
-import type { WorkTimes } from './work-times.ts';
+import { type ActiveRollout, RolloutDriver } from './rollout-driver.ts';
+import type { Stuck } from './stuck-reporter.ts';
 
 /** The built-in cluster of all hosts. It has no record. */
 const ALL_HOSTS = 'default';
@@ -33,23 +33,23 @@ const OPERATION_MS = 15 * 60_000;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
 
-export interface DeploymentDriverParts {
+export interface DeploymentDriverDeps {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
-  readonly workTimes: WorkTimes;
+  readonly readyTimes: ReadyTimes;
   readonly clock: Clock;
   readonly log: Log;
   /** Schedules another step for this app after a delay. */
-  readonly later: (delayMs: number) => void;
+  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** Reconciles one deployment: the containers of one app in one cluster. */
 export class DeploymentDriver {
-  readonly #parts: DeploymentDriverParts;
+  readonly #deps: DeploymentDriverDeps;
   readonly #placer: ReplicaPlacer;
   /**
    * The current operation, and when this steward first saw it. The timeout counts from then, not from `createdAt`, so that a
@@ -58,32 +58,32 @@ export class DeploymentDriver {
   #watched = { id: '', sinceMs: 0 };
   readonly #rollout: RolloutDriver;
 
-  constructor(parts: DeploymentDriverParts) {
-    this.#parts = parts;
+  constructor(deps: DeploymentDriverDeps) {
+    this.#deps = deps;
     this.#rollout = new RolloutDriver({
-      ...parts,
+      ...deps,
       hasVersion: (app, number) => this.#version(app, number) !== undefined,
     });
     const versionOf = (app: App, number: number) => this.#version(app, number);
-    this.#placer = new ReplicaPlacer({ ...parts, versionOf, rollout: this.#rollout });
+    this.#placer = new ReplicaPlacer({ ...deps, versionOf, rollout: this.#rollout });
   }
 
   /** Runs one step. Returns the containers that must leave their hosts but cannot. */
   async step(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     this.#placer.begin(app, containers);
-    await this.#drive(this.#shareOf(app, deployment, containers));
+    await this.#drive(this.#stateOf(app, deployment, containers));
     return this.#placer.stuck;
   }
 
-  #shareOf(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): Share {
-    const { catalog, operations } = this.#parts;
+  #stateOf(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): DeploymentState {
+    const { catalog, operations } = this.#deps;
     const { cluster, version, operationId, rollout } = deployment;
     const operation = operations.running(operationId);
     return {
       ...{ app, deployment, containers, operation },
       version: this.#version(app, version),
       selector: cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector,
-      release: operation !== undefined && isRolling(deployment) ? { app, deployment, operation } : undefined,
+      activeRollout: operation !== undefined && isRolling(deployment) ? { app, deployment, operation } : undefined,
       policy: rollout ?? this.#policyOf(app, deployment),
     };
   }
@@ -91,7 +91,7 @@ export class DeploymentDriver {
   /** Returns the policy for replacements outside a rollout, for example of a superseded deploy or on a host that came back. */
   #policyOf(app: App, deployment: Deployment): ResolvedPolicy {
     const policy = resolvePolicy(app.rollout ?? {}, deployment.replicas);
-    if (!this.#placer.makesRoom(deployment)) return policy;
+    if (!this.#placer.stopsOldFirst(deployment)) return policy;
     return {
       ...policy,
       ...stopFirstFields(msg('apps.stop-first-no-capacity')),
@@ -100,61 +100,61 @@ export class DeploymentDriver {
   }
 
   #version(app: App, number: number): Version | undefined {
-    return this.#parts.catalog.get(versionRecords.key(app.group, app.name, number))?.value;
+    return this.#deps.catalog.get(versionRecords.key(app.group, app.name, number))?.value;
   }
 
-  async #drive(share: Share): Promise<void> {
-    const { operations, later, removals, workTimes } = this.#parts;
-    const { app, deployment, operation, release, policy, containers } = share;
+  async #drive(state: DeploymentState): Promise<void> {
+    const { operations, requeueAfter, removals, readyTimes } = this.#deps;
+    const { app, deployment, operation, activeRollout, policy, containers } = state;
     // The other members may have finished the rollout. A write from this isolated member must not override that after the
     // partition heals.
-    if (release !== undefined && this.#parts.view.conditions().isolated) return;
-    if (operation !== undefined && (await this.#isOver(share, operation))) return;
+    if (activeRollout !== undefined && this.#deps.view.conditions().isolated) return;
+    if (operation !== undefined && (await this.#endIfCancelledOrLate(state, operation))) return;
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
-    if (await this.#haveVolumesMoved(share)) return;
+    if (await this.#syncVolumes(state)) return;
     const failed = containers.filter((c) => c.phase === 'failed' && c.hostStatus === 'alive');
-    if (failed.length > 0 && (await this.#noteFailures(share, failed))) return;
-    if (release !== undefined && (await this.#isCrashing(release, containers))) return;
+    if (failed.length > 0 && (await this.#recordFailures(state, failed))) return;
+    if (activeRollout !== undefined && (await this.#isCrashing(activeRollout, containers))) return;
 
-    await this.#keepStopped(share);
-    const plan = this.#planOf(share);
-    await removals.carryOut(plan.actions.filter((action) => action.type === 'remove'));
+    await this.#keepStopped(state);
+    const plan = this.#planOf(state);
+    await removals.execute(plan.actions.filter((action) => action.type === 'remove'));
     for (const container of plan.heldByVolumes)
       this.#placer.stuck.push({ container, rule: 'volume', reason: msg('apps.stuck-volumes') });
-    if (await this.#placer.placeAll(share, plan)) return;
-    later(workTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
-    if (release !== undefined) await this.#rollout.step(release, plan);
+    if (await this.#placer.placeAll(state, plan)) return;
+    requeueAfter(readyTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
+    if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan);
     else if (operation === undefined) return;
     else if (plan.isSettled) await operations.succeed(app, operation);
-    else later(this.#leftMs());
+    else requeueAfter(this.#leftMs());
   }
 
-  #planOf(share: Share): Plan {
-    const { view, clock, workTimes } = this.#parts;
-    const { app, deployment, operation, policy } = share;
+  #planOf(state: DeploymentState): Plan {
+    const { view, clock, readyTimes } = this.#deps;
+    const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
-    return planShare(share, {
+    return planStep(state, {
       hasVolumes: (number) => hasVolume(this.#version(app, number)),
       isProven: (c) => {
         // Only containers of this rollout count. Restarts of older containers may be long past, or requested by a user.
-        const isSuspect = c.restarts > 0 && c.operationId === share.release?.operation.id;
-        return workTimes.hasWorked(c.id, isSuspect ? suspectMs(policy) : policy.minHealthyMs);
+        const hasRestarted = c.restarts > 0 && c.operationId === state.activeRollout?.operation.id;
+        return readyTimes.hasBeenReady(c.id, hasRestarted ? readyAfterRestartMs(policy) : policy.minHealthyMs);
       },
       origin: rollout === undefined ? undefined : this.#version(app, rollout.from.version)?.number,
-      askedMsAgo: operation === undefined ? undefined : clock.nowMs() - Date.parse(operation.createdAt),
+      operationAgeMs: operation === undefined ? undefined : clock.nowMs() - Date.parse(operation.createdAt),
       pending: this.#placer.pending,
       areMovesStuck: this.#placer.areMovesStuck,
-      around: view.conditions(),
+      conditions: view.conditions(),
     });
   }
 
   /** Records new volume locations, or switches a rollout with volumes to stop-first. Returns true if it changed the deployment. */
-  async #haveVolumesMoved({ app, deployment, version, containers, release }: Share): Promise<boolean> {
+  async #syncVolumes({ app, deployment, version, containers, activeRollout }: DeploymentState): Promise<boolean> {
     const withVolumes = containers.filter((c) => hasVolume(this.#version(app, c.version)));
     if (!hasVolume(version) && withVolumes.length === 0) return false;
-    const { view, operations } = this.#parts;
+    const { view, operations } = this.#deps;
     const members = new Set(view.memberIds());
-    const changed = updateHomes(deployment, withVolumes, (hostId) => members.has(hostId));
+    const changed = updateVolumeLocations(deployment, withVolumes, (hostId) => members.has(hostId));
     if (changed !== undefined) {
       await operations.changeDeployment(app, deployment, (current) => ({
         ...current,
@@ -163,20 +163,25 @@ export class DeploymentDriver {
       if (changed.lost.length > 0) operations.reportLostVolumes(app, changed.lost);
       return true;
     }
-    return release !== undefined && hasVolume(version) && this.#rollout.stopsFirst(release, STOPS_FOR_VOLUMES);
+    return (
+      activeRollout !== undefined && hasVolume(version) && this.#rollout.stopsFirst(activeRollout, STOPS_FOR_VOLUMES)
+    );
   }
 
-  async #isOver({ app, release }: Share, operation: AppOperationRecord): Promise<boolean> {
-    const { operations, clock } = this.#parts;
+  async #endIfCancelledOrLate(
+    { app, activeRollout }: DeploymentState,
+    operation: AppOperationRecord,
+  ): Promise<boolean> {
+    const { operations, clock } = this.#deps;
     if (operation.cancelRequested === true) {
       const problem = problemOf('cancelled', msg('apps.cancelled'), operation.id);
-      if (release === undefined) await operations.fail(app, operation, problem);
-      else if (release.deployment.rollout.reverting !== undefined) return false;
-      else await this.#rollout.abort(release, problem);
+      if (activeRollout === undefined) await operations.fail(app, operation, problem);
+      else if (activeRollout.deployment.rollout.reverting !== undefined) return false;
+      else await this.#rollout.abort(activeRollout, problem);
       return true;
     }
     if (this.#watched.id !== operation.id) this.#watched = { id: operation.id, sinceMs: clock.monotonicMs() };
-    if (release === undefined && this.#leftMs() < 0) {
+    if (activeRollout === undefined && this.#leftMs() < 0) {
       const message = msg('apps.operation-timed-out', { minutes: OPERATION_MS / 60_000 });
       await operations.fail(app, operation, problemOf('timeout', message, operation.id));
       return true;
@@ -186,33 +191,32 @@ export class DeploymentDriver {
 
   /** Returns the time left until the operation times out. */
   #leftMs(): number {
-    return this.#watched.sinceMs + OPERATION_MS - this.#parts.clock.monotonicMs();
+    return this.#watched.sinceMs + OPERATION_MS - this.#deps.clock.monotonicMs();
   }
 
   /** Records failed containers, removes them and backs off. Returns true if the failures are fatal for the operation. */
-  async #noteFailures(share: Share, failed: readonly PlacedContainer[]): Promise<boolean> {
-    const { operations, removals } = this.#parts;
-    const { app, deployment, operation, release } = share;
+  async #recordFailures(state: DeploymentState, failed: readonly PlacedContainer[]): Promise<boolean> {
+    const { operations, removals } = this.#deps;
+    const { app, deployment, operation, activeRollout } = state;
     const own = failed.filter((c) => c.version === deployment.version);
     const all = operation === undefined || own.length === 0 ? [] : await operations.addFailures(operation, own);
     // A revert must not fail because of the failures of the version that it is leaving.
     const ofVersion = all.filter((failure) => (failure.version ?? operation?.version) === deployment.version);
-    const fatal = operation !== undefined && judgeFailures(ofVersion) === 'give-up' ? ofVersion.at(-1) : undefined;
+    const fatal = operation !== undefined && evaluateFailures(ofVersion) === 'give-up' ? ofVersion.at(-1) : undefined;
     if (operation !== undefined && fatal !== undefined) {
       const problem = problemOf(fatal.code, fromDetail(fatal), operation.id);
-      if (release === undefined) await operations.fail(app, operation, problem);
-      else if (release.deployment.rollout.paused === undefined) await this.#rollout.giveUp(release, problem);
+      if (activeRollout === undefined) await operations.fail(app, operation, problem);
+      else if (activeRollout.deployment.rollout.paused === undefined)
+        await this.#rollout.giveUp(activeRollout, problem);
     }
-    await removals.carryOut(
-      failed.map((c) => ({ type: 'remove', hostId: c.hostId, containerId: c.id, why: 'failed' })),
-    );
-    if (isOnItsOwn(share, deployment.version)) this.#placer.slowDown();
+    await removals.execute(failed.map((c) => ({ type: 'remove', hostId: c.hostId, containerId: c.id, why: 'failed' })));
+    if (isUnattended(state, deployment.version)) this.#placer.backOff();
     return fatal !== undefined;
   }
 
   /** Fails the rollout if a new container is in a crash loop, before the version reaches all replicas. Returns true if it did. */
-  async #isCrashing(release: Release, containers: readonly PlacedContainer[]): Promise<boolean> {
-    const { deployment, operation } = release;
+  async #isCrashing(activeRollout: ActiveRollout, containers: readonly PlacedContainer[]): Promise<boolean> {
+    const { deployment, operation } = activeRollout;
     if (deployment.rollout.paused !== undefined) return false;
     const crashing = containers.find(
       (c) => c.version === deployment.version && c.operationId === operation.id && isInCrashLoop(c),
@@ -223,17 +227,17 @@ export class DeploymentDriver {
       reason === undefined
         ? msg('apps.crash-loop', { name, restarts })
         : msg('apps.crash-loop-reason', { name, restarts, reason: fromDetail(reason) });
-    await this.#rollout.giveUp(release, problemOf('container-exited', message, operation.id));
+    await this.#rollout.giveUp(activeRollout, problemOf('container-exited', message, operation.id));
     return true;
   }
 
-  async #keepStopped({ containers }: Share): Promise<void> {
-    const { view, hosts, log } = this.#parts;
+  async #keepStopped({ containers }: DeploymentState): Promise<void> {
+    const { view, hosts, log } = this.#deps;
     const stop = ({ hostId, id }: PlacedContainer) =>
       hosts.power(hostId, id, 'stop').catch((error: unknown) => {
         log.debug({ container: id, error }, 'failed to stop the replacement of a stopped container; will retry');
       });
-    await Promise.all(toBeStopped(containers, view.conditions()).map(stop));
+    await Promise.all(replacementsToStop(containers, view.conditions()).map(stop));
   }
 }
 
@@ -241,7 +245,7 @@ export class DeploymentDriver {
  * Returns how long a restarted container must stay ready. The extra wait is capped at half of each deadline, so it cannot cause a
  * timeout.
  */
-const suspectMs = ({ minHealthyMs, healthyDeadlineMs, progressDeadlineMs }: ResolvedPolicy): number =>
+const readyAfterRestartMs = ({ minHealthyMs, healthyDeadlineMs, progressDeadlineMs }: ResolvedPolicy): number =>
   Math.max(minHealthyMs, Math.min(RESTARTED_MS, healthyDeadlineMs / 2, progressDeadlineMs / 2));
 
 /** The number of restarts after which a container of a rollout counts as crash-looping. */

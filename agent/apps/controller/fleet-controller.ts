@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Log } from '../../lib/log.ts';
 import { appRecords } from '../records.ts';
-import { AppController, type AppControllerParts } from './app-controller.ts';
+import { AppController, type AppControllerDeps } from './app-controller.ts';
 
 /** All apps are reconciled this often, because no event signals that a timeout has passed. */
 const SWEEP_MS = 5_000;
@@ -11,8 +11,8 @@ const RETRY_MS = 1_000;
 const SOON_MS = 10;
 const MAX_AT_ONCE = 16;
 
-export interface FleetControllerParts extends Omit<AppControllerParts, 'later' | 'signal'> {
-  readonly view: AppControllerParts['view'] & Pick<MeshView, 'memberIds' | 'appsOn' | 'stewardOf'>;
+export interface FleetControllerDeps extends Omit<AppControllerDeps, 'requeueAfter' | 'signal'> {
+  readonly view: AppControllerDeps['view'] & Pick<MeshView, 'memberIds' | 'appsOn' | 'stewardOf'>;
   /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
   readonly selfId: HostId;
@@ -20,7 +20,7 @@ export interface FleetControllerParts extends Omit<AppControllerParts, 'later' |
 
 /** Runs a controller for every app that this member is the steward of. Each app runs one step at a time. */
 export class FleetController {
-  readonly #parts: FleetControllerParts;
+  readonly #deps: FleetControllerDeps;
   readonly #log: Log;
   readonly #controllers = new Map<string, AppController>();
   readonly #dirty = new Set<string>();
@@ -32,13 +32,13 @@ export class FleetController {
   #stopSweep: (() => void) | undefined;
   #cancelWake: (() => void) | undefined;
 
-  constructor(parts: FleetControllerParts) {
-    this.#parts = parts;
-    this.#log = parts.log.child({ part: 'controller' });
+  constructor(deps: FleetControllerDeps) {
+    this.#deps = deps;
+    this.#log = deps.log.child({ part: 'controller' });
   }
 
   start(): void {
-    this.#stopSweep = this.#parts.clock.every(SWEEP_MS, () => this.wakeAll());
+    this.#stopSweep = this.#deps.clock.every(SWEEP_MS, () => this.wakeAll());
     this.wakeAll();
   }
 
@@ -63,14 +63,14 @@ export class FleetController {
   /** Schedules a step for all apps. Calls in quick succession, such as when a switch failure takes down many hosts, are coalesced. */
   wakeAll(): void {
     if (this.#stopped.signal.aborted || this.#cancelWake !== undefined) return;
-    this.#cancelWake = this.#parts.clock.after(SOON_MS, () => {
+    this.#cancelWake = this.#deps.clock.after(SOON_MS, () => {
       this.#cancelWake = undefined;
       this.#wakeAll();
     });
   }
 
   #wakeAll(): void {
-    const { catalog, view } = this.#parts;
+    const { catalog, view } = this.#deps;
     for (const { key } of catalog.list(appRecords.prefix())) this.#dirty.add(key.slice(appRecords.prefix().length));
     for (const hostId of view.memberIds()) for (const app of view.appsOn(hostId)) this.#dirty.add(app);
     for (const app of this.#controllers.keys()) if (!this.#dirty.has(app)) this.#forget(app);
@@ -78,7 +78,7 @@ export class FleetController {
   }
 
   #pump(): void {
-    const { view, selfId, isReady } = this.#parts;
+    const { view, selfId, isReady } = this.#deps;
     for (const app of this.#dirty) {
       if (this.#busy.has(app)) continue;
       if (view.stewardOf(`${appRecords.prefix()}${app}`) !== selfId) {
@@ -115,15 +115,15 @@ export class FleetController {
     const known = this.#controllers.get(app);
     if (known !== undefined) return known;
     const [group = '', name = ''] = app.split('/');
-    const later = (delayMs: number) => this.#wakeLater(app, delayMs);
-    const made = new AppController(group, name, {
-      ...this.#parts,
+    const requeueAfter = (delayMs: number) => this.#wakeLater(app, delayMs);
+    const created = new AppController(group, name, {
+      ...this.#deps,
       log: this.#log,
       signal: this.#stopped.signal,
-      later,
+      requeueAfter,
     });
-    this.#controllers.set(app, made);
-    return made;
+    this.#controllers.set(app, created);
+    return created;
   }
 
   /** Drops the in-memory state of an app that is gone or has a new steward, because that state would become stale. */
@@ -135,7 +135,7 @@ export class FleetController {
   /** Keeps one timer per app, for the earliest request. Delays longer than `SWEEP_MS` are left to the sweep. */
   #wakeLater(app: string, delayMs: number): void {
     if (this.#stopped.signal.aborted || delayMs > SWEEP_MS) return;
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const dueMs = clock.monotonicMs() + Math.max(SOON_MS, delayMs);
     const known = this.#timers.get(app);
     if (known !== undefined && known.dueMs <= dueMs) return;

@@ -14,9 +14,9 @@ import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
-import { withoutDeployment } from '../core/deploy/homes.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
-import { keysOnlyOf } from '../core/files.ts';
+import { withoutDeployment } from '../core/deploy/volume-locations.ts';
+import { fileKeysOnlyUsedBy } from '../core/files.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
 import { appRecords, fileRecords, versionRecords } from '../records.ts';
@@ -28,7 +28,7 @@ const MAX_LIST_BYTES = 96 * 1024;
 /** The most offers stored per decision. Winning offers are kept first. */
 const MAX_OFFERS = 64;
 
-export interface OperationWriterParts {
+export interface OperationWriterDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -42,14 +42,14 @@ type Failure = AppOperationRecord['failures'][number];
  * changes.
  */
 export class OperationWriter {
-  readonly #parts: OperationWriterParts;
+  readonly #deps: OperationWriterDeps;
 
-  constructor(parts: OperationWriterParts) {
-    this.#parts = parts;
+  constructor(deps: OperationWriterDeps) {
+    this.#deps = deps;
   }
 
   running(operationId: string): AppOperationRecord | undefined {
-    const operation = this.#parts.catalog.get(operationRecords.key(operationId as OperationId))?.value;
+    const operation = this.#deps.catalog.get(operationRecords.key(operationId as OperationId))?.value;
     return operation?.state === 'running' && isAppOperation(operation) ? operation : undefined;
   }
 
@@ -73,7 +73,7 @@ export class OperationWriter {
    */
   async endOrphan(app: App, rolling: Rolling): Promise<boolean> {
     const key = operationRecords.key(rolling.operationId as OperationId);
-    const operation = this.#parts.catalog.get(key)?.value;
+    const operation = this.#deps.catalog.get(key)?.value;
     if (operation === undefined || operation.state === 'running') return false;
     return this.changeDeployment(app, rolling, (current) => {
       if (!isRolling(current)) return undefined;
@@ -112,7 +112,7 @@ export class OperationWriter {
     seen: Deployment,
     change: (current: Deployment) => Deployment | undefined,
   ): Promise<boolean> {
-    const { catalog, steward } = this.#parts;
+    const { catalog, steward } = this.#deps;
     let isDone = false;
     await steward.change(appKey(app), () => {
       const current = catalog.get(appKey(app))?.value;
@@ -145,23 +145,23 @@ export class OperationWriter {
 
   /** Records an event about the rollout of an operation. */
   reportRollout({ id, group, app }: AppOperationRecord, kind: string, message: Message): void {
-    this.#parts.events.record({ kind, message, group, app, operation: id });
+    this.#deps.events.record({ kind, message, group, app, operation: id });
   }
 
   reportLostVolumes({ group, name }: App, replicas: readonly number[]): void {
     const message = msg('apps.event-volumes-lost', { replicas, app: `${group}/${name}` });
-    this.#parts.events.record({ kind: 'app.volumes-lost', message, group, app: name });
+    this.#deps.events.record({ kind: 'app.volumes-lost', message, group, app: name });
   }
 
   /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */
   async fail(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
     const state = problem.code === 'cancelled' ? 'cancelled' : 'failed';
-    await this.#finish(app, operation, state, (current) => this.#takeBack(current, operation), problem);
+    await this.#finish(app, operation, state, (current) => this.#undo(current, operation), problem);
   }
 
   /** Deletes the app with its versions and files. Call it once no container is left on a reachable host. */
   async finishDeletion(app: App): Promise<void> {
-    const { catalog, steward, events } = this.#parts;
+    const { catalog, steward, events } = this.#deps;
     let isDone = false;
     await steward.change(appKey(app), () => {
       const current = catalog.get(appKey(app))?.value;
@@ -183,8 +183,8 @@ export class OperationWriter {
    * Fails the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
    * a partition, so these operations would never finish.
    */
-  async endLosers(group: string, name: string): Promise<void> {
-    const { catalog, steward } = this.#parts;
+  async endConflictLosers(group: string, name: string): Promise<void> {
+    const { catalog, steward } = this.#deps;
     const key = appRecords.key(group, name);
     const lost = catalog.list(historyOf(key)).flatMap(({ value }) => operationsOf(value));
     if (!lost.some((id) => this.running(id) !== undefined)) return;
@@ -203,10 +203,10 @@ export class OperationWriter {
   async addDecisions(operation: AppOperationRecord, decisions: readonly Decision[]): Promise<void> {
     if (decisions.length === 0) return;
     await this.#update(operation, (current) => {
-      const said = new Set(current.decisions.slice(-decisions.length).map(withoutTime));
-      const news = decisions.map(shortened).filter((decision) => !said.has(withoutTime(decision)));
-      if (news.length === 0) return undefined;
-      return { ...current, decisions: newest([...current.decisions, ...news], MAX_DECISIONS) };
+      const recorded = new Set(current.decisions.slice(-decisions.length).map(withoutTime));
+      const added = decisions.map(shortened).filter((decision) => !recorded.has(withoutTime(decision)));
+      if (added.length === 0) return undefined;
+      return { ...current, decisions: newest([...current.decisions, ...added], MAX_DECISIONS) };
     });
   }
 
@@ -224,14 +224,14 @@ export class OperationWriter {
 
   /** Records an event that explains why an app has fewer replicas than desired. */
   reportUnplaced(app: App, message: Message): void {
-    this.#parts.events.record({ kind: 'app.unplaced', message, group: app.group, app: app.name });
+    this.#deps.events.record({ kind: 'app.unplaced', message, group: app.group, app: app.name });
   }
 
   async #update(
     operation: AppOperationRecord,
     change: (current: AppOperationRecord) => AppOperationRecord | undefined,
   ): Promise<void> {
-    await this.#parts.steward.change(appRecords.key(operation.group, operation.app), () => {
+    await this.#deps.steward.change(appRecords.key(operation.group, operation.app), () => {
       const current = this.running(operation.id);
       const next = current === undefined ? undefined : change(current);
       return next === undefined ? [] : [{ key: operationRecords.key(operation.id), value: next }];
@@ -245,7 +245,7 @@ export class OperationWriter {
     alsoWrite: (current: App) => readonly Write[],
     problem?: Problem,
   ): Promise<void> {
-    const { catalog, steward, events } = this.#parts;
+    const { catalog, steward, events } = this.#deps;
     let isDone = false;
     await steward.change(appKey(app), () => {
       const running = this.running(operation.id);
@@ -266,7 +266,7 @@ export class OperationWriter {
     });
   }
 
-  #takeBack(current: App, operation: AppOperationRecord): Write[] {
+  #undo(current: App, operation: AppOperationRecord): Write[] {
     const deployments = restoreDeployments(current, operation);
     if (operation.created?.app === true && deployments.length === 0) {
       return [appKey(current), ...this.#keysBelow(current)].map((key) => ({ key, value: undefined }));
@@ -275,16 +275,16 @@ export class OperationWriter {
     const isUsed = deployments.some((d) => d.version === operation.version);
     if (operation.created?.version !== true || isUsed) return writes;
     const number = operation.version ?? 0;
-    const made = [
+    const created = [
       versionRecords.key(current.group, current.name, number),
-      ...keysOnlyOf(this.#parts.catalog, current, number),
+      ...fileKeysOnlyUsedBy(this.#deps.catalog, current, number),
     ];
-    return [...writes, ...made.map((key) => ({ key, value: undefined }))];
+    return [...writes, ...created.map((key) => ({ key, value: undefined }))];
   }
 
   /** Returns the keys of the app's versions and file contents. */
   #keysBelow({ group, name }: App): string[] {
-    const { catalog } = this.#parts;
+    const { catalog } = this.#deps;
     const prefixes: KeyPrefix<unknown>[] = [versionRecords.prefix(group, name), fileRecords.prefix(group, name)];
     return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
   }
@@ -295,7 +295,7 @@ export class OperationWriter {
   }
 
   #now(): string {
-    return new Date(this.#parts.clock.nowMs()).toISOString();
+    return new Date(this.#deps.clock.nowMs()).toISOString();
   }
 }
 

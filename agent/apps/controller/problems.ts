@@ -11,11 +11,11 @@ const MAX_HOSTS_NAMED = 20;
 
 /** Builds the problem of an operation whose replicas do not fit: how many cannot be placed, and why each host refused. */
 export function unplaceableProblem(outcome: AuctionOutcome, operation: AppOperationRecord): Problem {
-  const room = roomLeft(outcome);
-  const lacking = Math.max(1, outcome.missing.length - sum(room.values()));
+  const unusedSlots = unusedSlotsByHost(outcome);
+  const lacking = Math.max(1, outcome.missing.length - sum(unusedSlots.values()));
   const refusals = outcome.refusals.toSorted((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true }));
   const named = refusals.slice(0, MAX_HOSTS_NAMED).map((refusal) => {
-    const count = room.get(refusal.hostId) ?? 0;
+    const count = unusedSlots.get(refusal.hostId) ?? 0;
     return count === 0
       ? refusalMessage(refusal)
       : msg('apps.host-takes-only', { host: refusal.hostName, count, reason: fromDetail(refusal) });
@@ -31,7 +31,7 @@ export function unplaceableProblem(outcome: AuctionOutcome, operation: AppOperat
 }
 
 /** Returns the slots that each host offered in the last round but was not awarded, because not all replicas fit. */
-function roomLeft({ decisions }: AuctionOutcome): ReadonlyMap<HostId, number> {
+function unusedSlotsByHost({ decisions }: AuctionOutcome): ReadonlyMap<HostId, number> {
   const offers = decisions.at(-1)?.offers ?? [];
   return new Map(offers.map(({ hostId, slots, awarded }) => [hostId, slots - awarded]));
 }

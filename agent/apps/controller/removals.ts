@@ -5,20 +5,20 @@ import type { Log } from '../../lib/log.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import type { RemoveAction } from '../core/deploy/plan.ts';
 
-const AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 /**
  * How long a requested removal is assumed to be in progress. A host reports it much sooner, unless its agent crashed and lost the
  * request.
  */
-const ASKED_MS = 12_000;
+const REQUEST_TTL_MS = 12_000;
 
-export interface RemovalsParts {
+export interface RemovalsDeps {
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly clock: Clock;
   readonly log: Log;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
-  readonly later: (delayMs: number) => void;
+  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /**
@@ -26,20 +26,20 @@ export interface RemovalsParts {
  * look available, and the planner might remove another one as well.
  */
 export class Removals {
-  readonly #parts: RemovalsParts;
+  readonly #deps: RemovalsDeps;
   /** The time until which each container counts as being removed, on the monotonic clock. */
-  readonly #asked = new Map<ContainerId, number>();
+  readonly #requested = new Map<ContainerId, number>();
 
-  constructor(parts: RemovalsParts) {
-    this.#parts = parts;
+  constructor(deps: RemovalsDeps) {
+    this.#deps = deps;
   }
 
-  async carryOut(removals: readonly RemoveAction[]): Promise<void> {
-    const { hosts, log, signal, later, clock } = this.#parts;
+  async execute(removals: readonly RemoveAction[]): Promise<void> {
+    const { hosts, log, signal, requeueAfter, clock } = this.#deps;
     const results = await Promise.allSettled(
       removals.map(async ({ hostId, containerId, why }) => {
         await hosts.power(hostId, containerId, 'remove', { why, signal });
-        this.#asked.set(containerId, clock.monotonicMs() + ASKED_MS);
+        this.#requested.set(containerId, clock.monotonicMs() + REQUEST_TTL_MS);
       }),
     );
     results.forEach((result, index) => {
@@ -47,13 +47,13 @@ export class Removals {
       if (result.status === 'rejected')
         log.debug({ error: result.reason, action: removals[index] }, 'failed to remove a container; will retry');
     });
-    if (results.some((result) => result.status === 'rejected')) later(AGAIN_MS);
+    if (results.some((result) => result.status === 'rejected')) requeueAfter(RETRY_MS);
   }
 
   /** Returns the containers, with the phase `removing` for those whose removal was requested. */
   applied(containers: readonly PlacedContainer[]): readonly PlacedContainer[] {
-    const nowMs = this.#parts.clock.monotonicMs();
-    for (const [id, untilMs] of this.#asked) if (untilMs <= nowMs) this.#asked.delete(id);
-    return containers.map((c) => (this.#asked.has(c.id) ? { ...c, phase: 'removing' } : c));
+    const nowMs = this.#deps.clock.monotonicMs();
+    for (const [id, untilMs] of this.#requested) if (untilMs <= nowMs) this.#requested.delete(id);
+    return containers.map((c) => (this.#requested.has(c.id) ? { ...c, phase: 'removing' } : c));
   }
 }

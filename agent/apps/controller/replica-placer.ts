@@ -12,19 +12,19 @@ import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { AuctionOutcome, Placement } from '../../placement/core/auction-types.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
-import { Awarded } from './awarded.ts';
-import { Efforts } from './efforts.ts';
+import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import type { OperationWriter } from './operation-writer.ts';
-import { isAllOrNothing, mayMakeRoom } from './plan-share.ts';
+import { PendingAwards } from './pending-awards.ts';
+import { PlacementBackoff } from './placement-backoff.ts';
+import { canStopOldFirst, isAllOrNothing } from './plan-step.ts';
 import { unplaceableProblem, whyUnplaced } from './problems.ts';
 import type { RolloutDriver } from './rollout-driver.ts';
-import { isOnItsOwn, type Share } from './share.ts';
-import type { Stuck } from './stuck-notes.ts';
+import type { Stuck } from './stuck-reporter.ts';
 
 /** Events are cut to this length, so a difference beyond it is not worth a new event. */
 const EVENT_LENGTH_MAX = 2_048;
 
-export interface ReplicaPlacerParts {
+export interface ReplicaPlacerDeps {
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place'>;
   readonly operations: OperationWriter;
@@ -33,126 +33,131 @@ export interface ReplicaPlacerParts {
   readonly clock: Clock;
   readonly log: Log;
   /** Schedules another step for this app after a delay. */
-  readonly later: (delayMs: number) => void;
+  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** Places the replicas of one deployment, and handles those that fit on no host. */
 export class ReplicaPlacer {
-  readonly #parts: ReplicaPlacerParts;
-  readonly #awarded: Awarded;
+  readonly #deps: ReplicaPlacerDeps;
+  readonly #pendingAwards: PendingAwards;
   /** The backoff for missing replicas. */
-  readonly #efforts: Efforts;
+  readonly #missingBackoff: PlacementBackoff;
   /** The backoff for replacements, whose old containers keep running meanwhile. */
-  readonly #exchanges: Efforts;
+  readonly #replacementBackoff: PlacementBackoff;
   /** The operation whose replacements do not fit beside the old containers. */
-  #makesRoomFor: string | undefined;
+  #stopFirstOperationId: string | undefined;
   /** The hosts that were alive at the start of the last step. The view returns the same array until that set changes. */
   #alive: readonly HostId[] = [];
   /** The containers that must leave their hosts, but found no other host in this step. */
   stuck: Stuck[] = [];
 
-  constructor(parts: ReplicaPlacerParts) {
-    this.#parts = parts;
-    this.#awarded = new Awarded(parts.clock);
-    this.#efforts = new Efforts(parts.clock);
-    this.#exchanges = new Efforts(parts.clock);
+  constructor(deps: ReplicaPlacerDeps) {
+    this.#deps = deps;
+    this.#pendingAwards = new PendingAwards(deps.clock);
+    this.#missingBackoff = new PlacementBackoff(deps.clock);
+    this.#replacementBackoff = new PlacementBackoff(deps.clock);
   }
 
   /** The replicas that were awarded, but that their hosts have not reported yet. */
   get pending(): readonly Placement[] {
-    return this.#awarded.all;
+    return this.#pendingAwards.all;
   }
 
   /** True while replacements are backing off because they found no host. */
   get areMovesStuck(): boolean {
-    return this.#exchanges.waitMs() > 0;
+    return this.#replacementBackoff.waitMs() > 0;
   }
 
   /** Checks whether old containers must stop first, because their replacements do not fit beside them. */
-  makesRoom({ operationId }: Deployment): boolean {
-    return this.#makesRoomFor === operationId;
+  stopsOldFirst({ operationId }: Deployment): boolean {
+    return this.#stopFirstOperationId === operationId;
   }
 
   /** Call this at the start of each step. */
   begin(app: App, containers: readonly PlacedContainer[]): void {
     this.stuck = [];
-    const alive = this.#parts.view.aliveIds();
+    const alive = this.#deps.view.aliveIds();
     if (alive !== this.#alive && alive.some((hostId) => !this.#alive.includes(hostId))) {
-      this.#efforts.hurry();
-      this.#exchanges.hurry();
+      this.#missingBackoff.retryNow();
+      this.#replacementBackoff.retryNow();
     }
     this.#alive = alive;
-    this.#awarded.forget(app.uid, containers, alive);
+    this.#pendingAwards.forget(app.uid, containers, alive);
   }
 
   /** Backs off after a failure that no operation is waiting on. */
-  slowDown(): void {
-    this.#parts.later(this.#efforts.failed());
+  backOff(): void {
+    this.#deps.requeueAfter(this.#missingBackoff.failed());
   }
 
   /** Runs the plan's placements. Returns true if the step must end, for example because the outcome changed the desired state. */
-  async placeAll(share: Share, plan: Plan): Promise<boolean> {
+  async placeAll(state: DeploymentState, plan: Plan): Promise<boolean> {
     // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
-    const waits = { missing: this.#efforts.waitMs(), exchange: this.#exchanges.waitMs() };
+    const waits = { missing: this.#missingBackoff.waitMs(), replacement: this.#replacementBackoff.waitMs() };
     for (const action of plan.actions.filter((one) => one.type === 'place')) {
-      const ownMs = action.isExchange ? waits.exchange : waits.missing;
-      const waitMs = isOnItsOwn(share, action.version) ? ownMs : this.#efforts.contentionMs(share.deployment);
-      if (waitMs > 0) this.#parts.later(waitMs);
-      else if (await this.#place(share, action, plan)) return true;
+      const backoffMs = action.isReplacement ? waits.replacement : waits.missing;
+      const waitMs = isUnattended(state, action.version)
+        ? backoffMs
+        : this.#missingBackoff.contentionDelayMs(state.deployment);
+      if (waitMs > 0) this.#deps.requeueAfter(waitMs);
+      else if (await this.#place(state, action, plan)) return true;
     }
-    if (plan.isSettled) this.#efforts.reached();
-    if (plan.starts === 0) this.#exchanges.reached();
+    if (plan.isSettled) this.#missingBackoff.reset();
+    if (plan.starts === 0) this.#replacementBackoff.reset();
     return false;
   }
 
   /** Runs one placement. Returns true if the step must end. */
-  async #place(share: Share, action: PlaceAction, plan: Plan): Promise<boolean> {
-    const { auctioneer, operations } = this.#parts;
-    const { app, deployment, selector, operation } = share;
-    const version = this.#parts.versionOf(app, action.version);
+  async #place(state: DeploymentState, action: PlaceAction, plan: Plan): Promise<boolean> {
+    const { auctioneer, operations } = this.#deps;
+    const { app, deployment, selector, operation } = state;
+    const version = this.#deps.versionOf(app, action.version);
     if (version === undefined || selector === undefined) {
       const message =
         version === undefined
           ? msg('apps.version-unreadable', { version: action.version })
           : msg('apps.cluster-unreadable', { cluster: deployment.cluster });
-      await this.#giveUp(share, message);
+      await this.#giveUp(state, message);
       return true;
     }
-    const { replicas, home, avoid, leaving } = action;
-    const allOrNothing = isAllOrNothing(share, action);
+    const { replicas, volumeHost, avoid, leaving } = action;
+    const allOrNothing = isAllOrNothing(state, action);
     const outcome = await auctioneer.place({
-      ...{ app, deployment, version, selector, replicas, volumeHost: home, avoid, leaving, allOrNothing },
+      ...{ app, deployment, version, selector, replicas, volumeHost, avoid, leaving, allOrNothing },
     });
     // An auction is cancelled only when this agent stops. The next steward starts a new one.
     if (outcome.kind === 'cancelled') return true;
-    this.#awarded.expect(app.uid, [...outcome.placed, ...outcome.unknown]);
+    this.#pendingAwards.expect(app.uid, [...outcome.placed, ...outcome.unknown]);
     if (operation !== undefined) {
       const decisions = outcome.decisions.map((decision) => ({ ...decision, version: version.number }));
       await operations.addDecisions(operation, decisions);
     }
-    return outcome.missing.length > 0 && this.#unplaced(share, action, plan, outcome);
+    return outcome.missing.length > 0 && this.#unplaced(state, action, plan, outcome);
   }
 
-  async #unplaced(share: Share, action: PlaceAction, plan: Plan, outcome: AuctionOutcome): Promise<boolean> {
-    const { later, operations } = this.#parts;
-    const { app, deployment, operation, release } = share;
-    const ownHosts = new Set(share.containers.map(({ hostId }) => hostId));
-    const isUnderWay = plan.inExchange > plan.starts;
-    if (action.isExchange) this.#noteStuck(share, outcome);
-    if (action.version === deployment.version && !this.#areOnlyMoved(share, outcome)) {
-      if (release === undefined) {
-        if (action.isExchange && !isUnderWay && (await this.#noRoomBeside(share, outcome))) return true;
-      } else if (await this.#parts.rollout.unplaced(release, outcome, { isUnderWay, ownHosts })) return true;
+  async #unplaced(state: DeploymentState, action: PlaceAction, plan: Plan, outcome: AuctionOutcome): Promise<boolean> {
+    const { requeueAfter, operations } = this.#deps;
+    const { app, deployment, operation, activeRollout } = state;
+    const ownHosts = new Set(state.containers.map(({ hostId }) => hostId));
+    const isReplacing = plan.replacing > plan.starts;
+    if (action.isReplacement) this.#collectStuck(state, outcome);
+    if (action.version === deployment.version && !this.#areOnlyMoved(state, outcome)) {
+      if (activeRollout === undefined) {
+        if (action.isReplacement && !isReplacing && (await this.#handleUnplacedReplacements(state, outcome)))
+          return true;
+      } else if (await this.#deps.rollout.unplaced(activeRollout, outcome, { isReplacing, ownHosts })) return true;
     }
-    if (operation !== undefined && release === undefined && !action.isExchange) {
+    if (operation !== undefined && activeRollout === undefined && !action.isReplacement) {
       // Concurrent deploys can block each other with their reservations. Retrying lets those that fit succeed.
-      if (isContended(outcome) && this.#efforts.mayContend(deployment)) later(this.#efforts.contentionMs(deployment));
+      if (isContended(outcome) && this.#missingBackoff.retryContention(deployment))
+        requeueAfter(this.#missingBackoff.contentionDelayMs(deployment));
       else await operations.fail(app, operation, unplaceableProblem(outcome, operation));
       return true;
     }
-    const efforts = action.isExchange ? this.#exchanges : this.#efforts;
-    if (release === undefined || isOnItsOwn(share, action.version)) this.#tellUnplaced(share, outcome, efforts);
-    else later(efforts.failed());
+    const backoff = action.isReplacement ? this.#replacementBackoff : this.#missingBackoff;
+    if (activeRollout === undefined || isUnattended(state, action.version))
+      this.#reportUnplaced(state, outcome, backoff);
+    else requeueAfter(backoff.failed());
     return false;
   }
 
@@ -160,29 +165,29 @@ export class ReplicaPlacer {
    * Handles replacements that found no host outside a rollout. Switches to stopping the old containers first if that would help,
    * and otherwise fails a deploy operation. Returns true if it did either.
    */
-  async #noRoomBeside(share: Share, outcome: AuctionOutcome): Promise<boolean> {
-    const { app, deployment, operation } = share;
+  async #handleUnplacedReplacements(state: DeploymentState, outcome: AuctionOutcome): Promise<boolean> {
+    const { app, deployment, operation } = state;
     if (outcome.isTransient) return false;
-    if (this.#makesRoomFor !== deployment.operationId && mayMakeRoom(share, outcome.refusals)) {
-      this.#makesRoomFor = deployment.operationId;
-      this.#parts.later(0);
+    if (this.#stopFirstOperationId !== deployment.operationId && canStopOldFirst(state, outcome.refusals)) {
+      this.#stopFirstOperationId = deployment.operationId;
+      this.#deps.requeueAfter(0);
       return true;
     }
     if (operation?.kind !== 'deploy') return false;
-    await this.#parts.operations.fail(app, operation, unplaceableProblem(outcome, operation));
+    await this.#deps.operations.fail(app, operation, unplaceableProblem(outcome, operation));
     return true;
   }
 
   /** Checks whether all unplaced replicas already run the new version and are only moving. That does not count against the version. */
-  #areOnlyMoved({ containers, deployment }: Share, { missing }: AuctionOutcome): boolean {
-    const { mustLeave } = this.#parts.view.conditions();
+  #areOnlyMoved({ containers, deployment }: DeploymentState, { missing }: AuctionOutcome): boolean {
+    const { mustLeave } = this.#deps.view.conditions();
     const moved = containers.filter((c) => c.version === deployment.version && mustLeave(c)).map((c) => c.replica);
     return missing.every((replica) => moved.includes(replica));
   }
 
   /** Adds the containers that must leave their host and found no other host to `stuck`. */
-  #noteStuck({ containers }: Share, { missing, refusals }: AuctionOutcome): void {
-    const { mustLeave } = this.#parts.view.conditions();
+  #collectStuck({ containers }: DeploymentState, { missing, refusals }: AuctionOutcome): void {
+    const { mustLeave } = this.#deps.view.conditions();
     const rules = new Set(refusals.map(({ rule }) => rule));
     const [rule = 'no-room'] = rules.size === 1 ? rules : [];
     const reasons = refusals.toSorted((a, b) => compareText(`${a.hostName}:`, `${b.hostName}:`)).map(refusalMessage);
@@ -192,20 +197,21 @@ export class ReplicaPlacer {
     }
   }
 
-  async #giveUp({ app, operation, release }: Share, message: Message): Promise<void> {
-    const { operations } = this.#parts;
+  async #giveUp({ app, operation, activeRollout }: DeploymentState, message: Message): Promise<void> {
+    const { operations } = this.#deps;
     const problem = problemOf('not-found', message, operation?.id);
-    if (operation === undefined) this.slowDown();
-    else if (release === undefined) await operations.fail(app, operation, problem);
-    else if (release.deployment.rollout.paused === undefined) await this.#parts.rollout.giveUp(release, problem);
-    else this.slowDown();
+    if (operation === undefined) this.backOff();
+    else if (activeRollout === undefined) await operations.fail(app, operation, problem);
+    else if (activeRollout.deployment.rollout.paused === undefined)
+      await this.#deps.rollout.giveUp(activeRollout, problem);
+    else this.backOff();
   }
 
-  #tellUnplaced({ app, deployment }: Share, outcome: AuctionOutcome, efforts: Efforts): void {
-    const { log, later, operations } = this.#parts;
-    later(efforts.failed());
+  #reportUnplaced({ app, deployment }: DeploymentState, outcome: AuctionOutcome, backoff: PlacementBackoff): void {
+    const { log, requeueAfter, operations } = this.#deps;
+    requeueAfter(backoff.failed());
     const why = whyUnplaced(app, deployment, outcome);
-    if (!efforts.isNews(formatMessage(why).slice(0, EVENT_LENGTH_MAX))) return;
+    if (!backoff.isNewFailure(formatMessage(why).slice(0, EVENT_LENGTH_MAX))) return;
     const { group, name } = app;
     log.info(
       { group, app: name, missing: outcome.missing.length },

@@ -11,7 +11,7 @@ import { appOperationName } from '../core/messages.ts';
 import {
   advance,
   fail,
-  isOnTrial,
+  isAwaitingVersion,
   mayStopFirst,
   pause,
   type Rolling,
@@ -22,7 +22,7 @@ import {
 import type { OperationWriter } from './operation-writer.ts';
 import { unplaceableProblem } from './problems.ts';
 
-export interface RolloutDriverParts {
+export interface RolloutDriverDeps {
   readonly operations: OperationWriter;
   readonly clock: Clock;
   /** Checks whether a version's record exists. A rollout cannot revert to a version without one. */
@@ -30,7 +30,7 @@ export interface RolloutDriverParts {
 }
 
 /** A rollout with its app and its operation. */
-export interface Release {
+export interface ActiveRollout {
   readonly app: App;
   readonly deployment: Rolling;
   readonly operation: AppOperationRecord;
@@ -39,7 +39,7 @@ export interface Release {
 /** The context of an auction that left replicas unplaced. */
 interface UnplacedContext {
   /** True if other replicas are being replaced, which may free the missing capacity. */
-  readonly isUnderWay: boolean;
+  readonly isReplacing: boolean;
   /** The hosts that run containers of the app. */
   readonly ownHosts: ReadonlySet<HostId>;
 }
@@ -49,17 +49,17 @@ interface UnplacedContext {
  * they restart under a new steward.
  */
 export class RolloutDriver {
-  readonly #parts: RolloutDriverParts;
+  readonly #deps: RolloutDriverDeps;
   #batch = { key: '', sinceMs: 0 };
-  #still = { key: '', sinceMs: 0 };
+  #lastProgress = { key: '', sinceMs: 0 };
 
-  constructor(parts: RolloutDriverParts) {
-    this.#parts = parts;
+  constructor(deps: RolloutDriverDeps) {
+    this.#deps = deps;
   }
 
   /** Opens the next batch, completes the rollout, or fails it. */
-  async step({ app, deployment, operation }: Release, plan: Plan): Promise<void> {
-    const { operations, clock } = this.#parts;
+  async step({ app, deployment, operation }: ActiveRollout, plan: Plan): Promise<void> {
+    const { operations, clock } = this.#deps;
     const { rollout, replicas } = deployment;
     const isDone = plan.isSettled && plan.proven >= replicas && rollout.paused === undefined;
     // A completed revert is a success for an operation that asked for that version, and a failure for an upgrade.
@@ -69,7 +69,13 @@ export class RolloutDriver {
     if (isDone && rollout.open >= replicas) return operations.succeed(app, operation);
     const next = advance(
       rollout,
-      { replicas, proven: plan.proven, away: plan.away, ...this.#watch(deployment, plan.proven), nowMs: clock.nowMs() },
+      {
+        replicas,
+        proven: plan.proven,
+        onLostHosts: plan.onLostHosts,
+        ...this.#watch(deployment, plan.proven),
+        nowMs: clock.nowMs(),
+      },
       operation.id,
     );
     if (next.kind === 'fail') await this.giveUp({ app, deployment, operation }, next.problem);
@@ -78,10 +84,10 @@ export class RolloutDriver {
   }
 
   /** Pauses or reverts a failed rollout, according to `onFailure`. */
-  async giveUp({ app, deployment, operation }: Release, problem: Problem): Promise<void> {
-    const { operations, clock, hasVersion } = this.#parts;
-    const canGoBack = hasVersion(app, deployment.rollout.from.version);
-    const changed = canGoBack
+  async giveUp({ app, deployment, operation }: ActiveRollout, problem: Problem): Promise<void> {
+    const { operations, clock, hasVersion } = this.#deps;
+    const canRevert = hasVersion(app, deployment.rollout.from.version);
+    const changed = canRevert
       ? fail(deployment, problem, clock.nowMs())
       : pause(deployment, 'failure', fromDetail(problem), clock.nowMs());
     if (!(await operations.changeRollout(app, deployment, changed))) return;
@@ -94,8 +100,8 @@ export class RolloutDriver {
   }
 
   /** Reverts the rollout, regardless of `onFailure`. */
-  async abort({ app, deployment }: Release, problem: Problem): Promise<void> {
-    const { operations, clock } = this.#parts;
+  async abort({ app, deployment }: ActiveRollout, problem: Problem): Promise<void> {
+    const { operations, clock } = this.#deps;
     await operations.changeRollout(app, deployment, revert(deployment, problem, clock.nowMs()));
   }
 
@@ -104,14 +110,14 @@ export class RolloutDriver {
    *
    * @returns true if it did either
    */
-  async stopsFirst(release: Release, reason: Message): Promise<boolean> {
-    const { app, deployment, operation } = release;
-    const { operations } = this.#parts;
+  async stopsFirst(activeRollout: ActiveRollout, reason: Message): Promise<boolean> {
+    const { app, deployment, operation } = activeRollout;
+    const { operations } = this.#deps;
     if (deployment.rollout.stopFirst !== undefined || deployment.rollout.paused !== undefined) return false;
     // A revert has no further fallback, so it may stop containers first even with `maxUnavailable` 0.
     if (!mayStopFirst(deployment) && deployment.rollout.reverting === undefined) {
       await this.giveUp(
-        release,
+        activeRollout,
         problemOf('unplaceable', msg('apps.stop-first-not-allowed', { reason }), operation.id),
       );
       return true;
@@ -127,26 +133,26 @@ export class RolloutDriver {
    * retried.
    */
   async unplaced(
-    release: Release,
+    activeRollout: ActiveRollout,
     outcome: AuctionOutcome,
-    { isUnderWay, ownHosts }: UnplacedContext,
+    { isReplacing, ownHosts }: UnplacedContext,
   ): Promise<boolean> {
-    const { deployment, operation } = release;
+    const { deployment, operation } = activeRollout;
     if (deployment.rollout.paused !== undefined) return false;
     const reason = whyStopFirst(outcome.refusals, ownHosts);
-    if (reason !== undefined && mayStopFirst(deployment) && (await this.stopsFirst(release, reason))) return true;
-    if (outcome.isTransient || isUnderWay || outcome.placed.length + outcome.unknown.length > 0) return false;
-    if (!isOnTrial(deployment, deployment.version)) return false;
-    await this.giveUp(release, unplaceableProblem(outcome, operation));
+    if (reason !== undefined && mayStopFirst(deployment) && (await this.stopsFirst(activeRollout, reason))) return true;
+    if (outcome.isTransient || isReplacing || outcome.placed.length + outcome.unknown.length > 0) return false;
+    if (!isAwaitingVersion(deployment, deployment.version)) return false;
+    await this.giveUp(activeRollout, unplaceableProblem(outcome, operation));
     return true;
   }
 
-  #watch({ operationId, rollout }: Rolling, proven: number): { batchMs: number; stillMs: number } {
-    const nowMs = this.#parts.clock.monotonicMs();
+  #watch({ operationId, rollout }: Rolling, proven: number): { batchMs: number; noProgressMs: number } {
+    const nowMs = this.#deps.clock.monotonicMs();
     const batch = `${operationId} ${rollout.open} ${rollout.openedAt} ${rollout.paused === undefined}`;
-    const still = `${batch} ${proven}`;
+    const progress = `${batch} ${proven}`;
     if (this.#batch.key !== batch) this.#batch = { key: batch, sinceMs: nowMs };
-    if (this.#still.key !== still) this.#still = { key: still, sinceMs: nowMs };
-    return { batchMs: nowMs - this.#batch.sinceMs, stillMs: nowMs - this.#still.sinceMs };
+    if (this.#lastProgress.key !== progress) this.#lastProgress = { key: progress, sinceMs: nowMs };
+    return { batchMs: nowMs - this.#batch.sinceMs, noProgressMs: nowMs - this.#lastProgress.sinceMs };
   }
 }

@@ -19,7 +19,7 @@ import { readCluster } from '../../hosts/core/clusters.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
-import { homesLeft } from './deploy/homes.ts';
+import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { operationKindName } from './messages.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
@@ -45,10 +45,10 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const replicas = command.replicas ?? current?.replicas ?? 1;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };
-  const wish: Wish = {
-    ...{ kind: 'deploy', target, app: chosen.app, makesApp: isNew, versionWrites: chosen.writes, manner: command },
+  const change: DesiredChange = {
+    ...{ kind: 'deploy', target, app: chosen.app, createsApp: isNew, versionWrites: chosen.writes, options: command },
   };
-  return fulfil(wish, view, context);
+  return applyChange(change, view, context);
 }
 
 /** Changes the replica count of a deployment. */
@@ -61,7 +61,7 @@ export function scale(command: CommandOf<'app.scale'>, view: CatalogView, contex
     return resizeRollout(app, rescale(deployment, command.replicas), running, context);
   }
   const target = { ...deployment, replicas: command.replicas };
-  return fulfil({ kind: 'scale', target, app }, view, context);
+  return applyChange({ kind: 'scale', target, app }, view, context);
 }
 
 /** Undeploys an app from a cluster. The controller deletes the deployment after its last container is removed. */
@@ -69,7 +69,7 @@ export function undeploy(command: CommandOf<'app.undeploy'>, view: CatalogView, 
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const target = { ...found.deployment, replicas: 0 };
-  return fulfil({ kind: 'undeploy', target, app: found.app }, view, context);
+  return applyChange({ kind: 'undeploy', target, app: found.app }, view, context);
 }
 
 function missingCluster(view: CatalogView, cluster: string): Refused | undefined {
@@ -124,16 +124,16 @@ export function deployedIn(
 type Target = Pick<Deployment, 'cluster' | 'version' | 'replicas'>;
 
 /** The rollout options of a request. */
-type Manner = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'hold' | 'ifRunning'>;
+type RolloutOptions = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'hold' | 'ifRunning'>;
 
 /** A validated request to change the desired state of an app in one cluster. */
-export interface Wish {
+export interface DesiredChange {
   readonly kind: 'deploy' | 'rollback' | 'scale' | 'undeploy';
-  readonly manner?: Manner;
+  readonly options?: RolloutOptions;
   readonly target: Target;
   readonly app: App;
   /** True if this request creates the app. */
-  readonly makesApp?: boolean;
+  readonly createsApp?: boolean;
   /** The writes that create the version, if it is new. */
   readonly versionWrites?: readonly Write[];
 }
@@ -146,8 +146,8 @@ export interface Wish {
  *
  * If the desired state is already reached, the result is an operation that has succeeded.
  */
-export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): Verdict {
-  const { kind, target, app } = wish;
+export function applyChange(change: DesiredChange, view: CatalogView, context: DecideContext): Verdict {
+  const { kind, target, app } = change;
   const primaryKey = appRecords.key(app.group, app.name);
   const current = app.deployments.find(({ cluster }) => cluster === target.cluster);
   if (current === undefined && app.deployments.length >= limits.deploymentsPerApp) {
@@ -156,24 +156,24 @@ export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): V
     ]);
   }
   const running = current === undefined ? undefined : runningOperation(view, current);
-  if (running !== undefined && current?.rollout?.reverting === undefined && isSameWish(running, wish)) {
+  if (running !== undefined && current?.rollout?.reverting === undefined && hasSameGoal(running, change)) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
-  if (running !== undefined && wish.manner?.ifRunning === 'refuse') {
+  if (running !== undefined && change.options?.ifRunning === 'refuse') {
     return refuse(
       'in-progress',
       msg('apps.operation-in-progress', { id: running.id, kind: operationKindName(running.kind) }),
     );
   }
-  const start = rolloutOf(wish, current, running, context);
-  if (start === undefined && (wish.manner?.canary ?? wish.manner?.hold) !== undefined) {
+  const start = rolloutOf(change, current, running, context);
+  if (start === undefined && (change.options?.canary ?? change.options?.hold) !== undefined) {
     return refuse('conflict', msg('apps.nothing-to-roll-out'), [
       { pointer: '/canary', detail: msg('apps.field-nothing-to-roll-out') },
     ]);
   }
-  const refused = start && (refusePolicy(start.policy) ?? refuseWaits(start));
+  const refused = start && (refusePolicy(start.policy) ?? validateHolds(start));
   if (refused !== undefined) return refused;
-  const operation = operationFor(wish, current, running, start !== undefined, context);
+  const operation = operationFor(change, current, running, start !== undefined, context);
   if (running === undefined && kind !== 'undeploy' && isReached(current, target, view)) {
     const done: AppOperationRecord = { ...operation, state: 'succeeded', finishedAt: operation.createdAt };
     const writes = [{ key: operationRecords.key(done.id), value: done }];
@@ -181,20 +181,20 @@ export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): V
   }
   const rollout = start === undefined ? undefined : startRollout(start);
   // A request that only changes the replica count of a running rollback is still a rollback.
-  const isWayBack = kind === 'rollback' || (running?.kind === 'rollback' && current?.version === target.version);
-  const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? homesLeft(app, target.cluster);
+  const isRollback = kind === 'rollback' || (running?.kind === 'rollback' && current?.version === target.version);
+  const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? savedVolumeLocations(app, target.cluster);
   const wanted: Deployment = {
     ...kept,
     ...targetOf(target),
     operationId: operation.id,
-    ...(rollout === undefined ? {} : { rollout: isWayBack ? { ...rollout, onFailure: 'pause' } : rollout }),
+    ...(rollout === undefined ? {} : { rollout: isRollback ? { ...rollout, onFailure: 'pause' } : rollout }),
   };
   const others = app.deployments.filter(({ cluster }) => cluster !== target.cluster);
   const deployments = [...others, wanted].sort((a, b) => compareText(a.cluster, b.cluster));
   const changed: App = { ...app, deployments, updatedAt: timestamp(context) };
   const writes = [
     { key: primaryKey, value: changed },
-    ...(wish.versionWrites ?? []),
+    ...(change.versionWrites ?? []),
     { key: operationRecords.key(operation.id), value: operation },
     ...(running === undefined ? [] : [supersede(running, operation.id, context)]),
   ];
@@ -203,7 +203,7 @@ export function fulfil(wish: Wish, view: CatalogView, context: DecideContext): V
 
 /** Returns the options of the rollout to start, or undefined if no other version is running that could serve meanwhile. */
 function rolloutOf(
-  { kind, target, app, manner = {} }: Wish,
+  { kind, target, app, options = {} }: DesiredChange,
   current: Deployment | undefined,
   running: AppOperationRecord | undefined,
   context: DecideContext,
@@ -212,8 +212,8 @@ function rolloutOf(
   const wasReached = running === undefined || running.kind === 'scale' || current.rollout !== undefined;
   const from = originFor(target, current, running);
   if (!wasReached || from.replicas === 0 || from.version === target.version) return undefined;
-  const policy: RolloutPolicy = { ...app.rollout, ...manner.rollout };
-  return { from, replicas: target.replicas, policy, canary: manner.canary, hold: manner.hold, nowMs: context.nowMs };
+  const policy: RolloutPolicy = { ...app.rollout, ...options.rollout };
+  return { from, replicas: target.replicas, policy, canary: options.canary, hold: options.hold, nowMs: context.nowMs };
 }
 
 /**
@@ -231,7 +231,7 @@ function originFor(target: Target, current: Deployment, running: AppOperationRec
 }
 
 /** Refuses `hold` without blue-green, and more canaries than replicas. */
-function refuseWaits({ canary, hold, policy, replicas }: Start): Refused | undefined {
+function validateHolds({ canary, hold, policy, replicas }: Start): Refused | undefined {
   if (hold === true && policy.strategy !== 'blue-green') {
     return refuse('invalid-request', msg('apps.hold-needs-blue-green'), [
       { pointer: '/hold', detail: msg('apps.field-hold-needs-blue-green') },
@@ -268,24 +268,24 @@ export const withDeployment = (app: App, changed: Deployment, context: Pick<Deci
 });
 
 function operationFor(
-  wish: Wish,
+  change: DesiredChange,
   current: Deployment | undefined,
   running: AppOperationRecord | undefined,
   isRollout: boolean,
   context: DecideContext,
 ): AppOperationRecord {
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
-  const changes = wish.kind === 'deploy' || wish.kind === 'rollback';
-  const asked = {
+  const changes = change.kind === 'deploy' || change.kind === 'rollback';
+  const requested = {
     id,
-    kind: isRollout && wish.kind === 'deploy' ? 'upgrade' : changes && !isRollout ? 'deploy' : wish.kind,
-    ...targetOf(wish.target),
+    kind: isRollout && change.kind === 'deploy' ? 'upgrade' : changes && !isRollout ? 'deploy' : change.kind,
+    ...targetOf(change.target),
     ...previousOf(current, running),
     // The version of a failed rollout is kept, so that users can compare it with the previous one.
-    ...(isRollout ? {} : createdBy(wish, running)),
-    ...reductionOf(current, wish.target),
+    ...(isRollout ? {} : createdBy(change, running)),
+    ...reductionOf(current, change.target),
   } as const;
-  return newOperation(wish.app, asked, context);
+  return newOperation(change.app, requested, context);
 }
 
 const targetOf = ({ cluster, version, replicas }: Target): Target => ({ cluster, version, replicas });
@@ -294,7 +294,7 @@ const targetOf = ({ cluster, version, replicas }: Target): Target => ({ cluster,
  * Checks whether a request has the same goal as a running operation. Undeploying differs from scaling to 0: it deletes the
  * deployment.
  */
-const isSameWish = (running: AppOperationRecord, { kind, target }: Wish): boolean =>
+const hasSameGoal = (running: AppOperationRecord, { kind, target }: DesiredChange): boolean =>
   running.cancelRequested !== true &&
   (running.kind === 'undeploy') === (kind === 'undeploy') &&
   running.version === target.version &&
@@ -317,10 +317,13 @@ function previousOf(
 }
 
 /** Returns what to delete if the new operation fails: the app and version created by it, or by the operation that it supersedes. */
-function createdBy(wish: Wish, running: AppOperationRecord | undefined): Pick<AppOperationRecord, 'created'> {
-  const app = wish.makesApp === true || running?.created?.app === true;
-  const isRunnings = running?.created?.version === true && running.version === wish.target.version;
-  const version = (wish.versionWrites?.length ?? 0) > 0 || isRunnings;
+function createdBy(
+  change: DesiredChange,
+  running: AppOperationRecord | undefined,
+): Pick<AppOperationRecord, 'created'> {
+  const app = change.createsApp === true || running?.created?.app === true;
+  const isInherited = running?.created?.version === true && running.version === change.target.version;
+  const version = (change.versionWrites?.length ?? 0) > 0 || isInherited;
   return app || version ? { created: { app, version } } : {};
 }
 

@@ -13,12 +13,12 @@ const utf8 = new TextEncoder();
 export const pathParts = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
 /** Validates the paths of a spec's files beyond the schema. The pointers start at the command's `spec` field. */
-export function pathFaults({ files = [], volumes = [] }: VersionSpec): FieldError[] {
+export function validateFilePaths({ files = [], volumes = [] }: VersionSpec): FieldError[] {
   const targets = volumes.map(({ target }) => `/${pathParts(target).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
   return files.flatMap(({ path }, index): FieldError[] => {
-    const detail = pathError(path, { paths, targets, isTwice: seen.has(path) });
+    const detail = pathError(path, { paths, targets, isDuplicate: seen.has(path) });
     seen.add(path);
     return detail === undefined ? [] : [{ pointer: `/spec/files/${index}/path`, detail }];
   });
@@ -27,10 +27,10 @@ export function pathFaults({ files = [], volumes = [] }: VersionSpec): FieldErro
 interface PathContext {
   readonly paths: ReadonlySet<string>;
   readonly targets: readonly string[];
-  readonly isTwice: boolean;
+  readonly isDuplicate: boolean;
 }
 
-function pathError(path: string, { paths, targets, isTwice }: PathContext): Message | undefined {
+function pathError(path: string, { paths, targets, isDuplicate }: PathContext): Message | undefined {
   const parts = pathParts(path);
   const plain = `/${parts.join('/')}`;
   if (parts.includes('..')) return msg('apps.field-path-parent');
@@ -38,7 +38,7 @@ function pathError(path: string, { paths, targets, isTwice }: PathContext): Mess
   if (plain !== path) return msg('apps.field-path-not-normalized', { path: plain });
   if (parts.some((part) => utf8.encode(part).length > NAME_BYTES))
     return msg('apps.field-path-name-too-long', { max: NAME_BYTES });
-  if (isTwice) return msg('apps.field-duplicate', { value: path });
+  if (isDuplicate) return msg('apps.field-duplicate', { value: path });
   const kernelPath = KERNEL_PATHS.find((place) => isAtOrUnder(path, place));
   if (kernelPath !== undefined) return msg('apps.field-path-kernel', { path: kernelPath });
   const above = foldersOf(parts).find((folder) => paths.has(folder));

@@ -14,7 +14,7 @@ const CHUNK_BYTES = 8_192;
 const utf8 = new TextEncoder();
 
 /** The files of a version as they are stored, and the writes that store their contents. */
-export interface KeptFiles {
+export interface StoredFiles {
   /** Sorted by path. Undefined if there are no files, so that an empty list does not change the spec hash. */
   readonly files: StoredFile[] | undefined;
   readonly writes: readonly Write[];
@@ -25,12 +25,12 @@ export interface KeptFiles {
  * Moves the file contents of a spec into records of their own. Existing contents are written again, because the other side of a
  * partition may just have deleted them, and the later write wins.
  */
-export function keepFiles(
+export function storeFiles(
   view: CatalogView,
   app: { readonly group: string; readonly name: string },
   specs: readonly FileSpec[] | undefined,
   context: DecideContext,
-): KeptFiles {
+): StoredFiles {
   if (specs === undefined || specs.length === 0) return { files: undefined, writes: [], fieldErrors: [] };
   const files: StoredFile[] = [];
   const writes = new Map<string, Write & { readonly value: FileRecord }>();
@@ -69,7 +69,7 @@ export function appFileBytes(
 }
 
 /** Returns the keys of the file contents that no other version of the app uses. They are deleted with this version. */
-export function keysOnlyOf(
+export function fileKeysOnlyUsedBy(
   view: Pick<CatalogView, 'list'>,
   { group, name }: { readonly group: string; readonly name: string },
   number: number,

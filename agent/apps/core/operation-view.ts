@@ -25,14 +25,14 @@ export interface LocatedContainer extends ContainerState {
 export function composeOperation(
   record: AppOperationRecord,
   containers: readonly LocatedContainer[],
-  around: OperationSurroundings = {},
+  context: OperationContext = {},
 ): AppOperation {
-  const { steward, deployment, nameOf = () => undefined } = around;
+  const { steward, deployment, nameOf = () => undefined } = context;
   const rolling =
     record.state === 'running' && deployment !== undefined && isRolling(deployment) ? deployment : undefined;
   const { steps, done, total } =
     rolling === undefined
-      ? progress(record, containers.filter(isInReach(record)), nameOf)
+      ? progress(record, containers.filter(isAffectedBy(record)), nameOf)
       : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures);
   return {
     ...record,
@@ -43,7 +43,7 @@ export function composeOperation(
 }
 
 /** Optional context for the view of an operation. */
-export interface OperationSurroundings {
+export interface OperationContext {
   readonly steward?: HostId | undefined;
   /** The current state of the deployment that the operation changes. */
   readonly deployment?: Deployment | undefined;
@@ -81,7 +81,7 @@ function rollingProgress(
     });
   for (const { replica } of waiting) taken.add(replica);
   const free = freeNumbers(taken);
-  const nowhere = Array.from(
+  const unplaced = Array.from(
     { length: Math.max(0, replicas - keep.length - waiting.length) },
     // Replicas that the rollout has not opened yet are not being auctioned.
     (_, index): OperationStep => ({
@@ -90,7 +90,7 @@ function rollingProgress(
     }),
   );
   const leaving = containers.filter((c) => c.phase === 'removing').map(stepOf);
-  const steps = [...keep.map(stepOf), ...waiting, ...nowhere, ...leaving].sort(byReplica);
+  const steps = [...keep.map(stepOf), ...waiting, ...unplaced, ...leaving].sort(byReplica);
   return { steps, done: steps.filter(({ step }) => step === 'healthy').length, total: replicas };
 }
 
@@ -112,7 +112,7 @@ interface Progress {
 function progress(
   record: AppOperationRecord,
   containers: readonly LocatedContainer[],
-  nameOf: NonNullable<OperationSurroundings['nameOf']>,
+  nameOf: NonNullable<OperationContext['nameOf']>,
 ): Progress {
   const wanted = isRemoval(record) ? 0 : (record.replicas ?? 0);
   const { keep, surplus } = split(containers, wanted);
@@ -136,7 +136,7 @@ function progress(
 const isRemoval = (record: AppOperationRecord): boolean => record.kind === 'undeploy' || record.kind === 'delete-app';
 
 /** Matches the containers that an operation affects: those of its version for a deploy or scale, and all of them for a removal. */
-const isInReach =
+const isAffectedBy =
   (record: AppOperationRecord) =>
   (container: LocatedContainer): boolean =>
     container.appUid === record.appUid &&
@@ -185,10 +185,7 @@ function freeNumbers(taken: ReadonlySet<number>): () => number {
   };
 }
 
-const failedSteps = (
-  record: AppOperationRecord,
-  nameOf: NonNullable<OperationSurroundings['nameOf']>,
-): OperationStep[] =>
+const failedSteps = (record: AppOperationRecord, nameOf: NonNullable<OperationContext['nameOf']>): OperationStep[] =>
   record.failures.map((failure) => {
     const { replica, containerId, hostId } = failure;
     const hostName = nameOf(hostId);

@@ -29,13 +29,13 @@ export function runningOperation(view: CatalogView, deployment: Deployment): App
   return operation?.state === 'running' ? operation : undefined;
 }
 
-type Asked = Pick<AppOperationRecord, 'id' | 'kind'> &
+type OperationFields = Pick<AppOperationRecord, 'id' | 'kind'> &
   Partial<Pick<AppOperationRecord, 'cluster' | 'version' | 'replicas' | 'previous' | 'created' | 'toRemove'>>;
 
 /** Creates the record of an app operation that has just started. */
-export function newOperation(app: App, asked: Asked, context: DecideContext): AppOperationRecord {
+export function newOperation(app: App, fields: OperationFields, context: DecideContext): AppOperationRecord {
   return {
-    ...asked,
+    ...fields,
     state: 'running',
     group: app.group,
     app: app.name,

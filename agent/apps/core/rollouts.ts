@@ -14,9 +14,9 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
-import { deployedIn, fulfil, withDeployment } from './deployments.ts';
+import { applyChange, deployedIn, withDeployment } from './deployments.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
-import { isRolling, pause, type Rolling, release, resume, revert } from './rollout/rollout.ts';
+import { continueRollout, isRolling, pause, type Rolling, resume, revert } from './rollout/rollout.ts';
 import { readVersion } from './versions.ts';
 
 /**
@@ -28,7 +28,7 @@ export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, 
   if (!found.ok) return found;
   const { app, deployment } = found;
   const operation = runningOperation(view, deployment);
-  if (operation !== undefined && isOnItsWay(command, deployment, operation)) {
+  if (operation !== undefined && isAlreadyRollingBack(command, deployment, operation)) {
     return operation.kind === 'rollback'
       ? { ok: true, writes: [], body: operation, primaryKey: appRecords.key(app.group, app.name), operation }
       : takeOver(app, deployment, operation, context);
@@ -46,18 +46,19 @@ export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, 
     ]);
   }
   const target = { cluster: command.cluster, version: to, replicas: deployment.replicas };
-  return fulfil({ kind: 'rollback', target, app, manner: command }, view, context);
+  return applyChange({ kind: 'rollback', target, app, options: command }, view, context);
 }
 
 /** Checks whether the app is already returning to the requested version, by an automatic revert or by an earlier rollback. */
-function isOnItsWay(
+function isAlreadyRollingBack(
   { to }: CommandOf<'app.rollback'>,
   { version, rollout }: Deployment,
   operation: AppOperationRecord,
 ): boolean {
   // An aborted rollback no longer targets its own version.
-  const isGoingBack = operation.kind === 'rollback' ? operation.version === version : rollout?.reverting !== undefined;
-  return isGoingBack && rollout?.paused === undefined && (to ?? version) === version;
+  const isRollingBack =
+    operation.kind === 'rollback' ? operation.version === version : rollout?.reverting !== undefined;
+  return isRollingBack && rollout?.paused === undefined && (to ?? version) === version;
 }
 
 /**
@@ -68,8 +69,8 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const { cluster, version, replicas } = deployment;
   const { previous } = former;
-  const asked = { id, kind: 'rollback', cluster, version, replicas, ...(previous && { previous }) } as const;
-  const operation = newOperation(app, asked, context);
+  const requested = { id, kind: 'rollback', cluster, version, replicas, ...(previous && { previous }) } as const;
+  const operation = newOperation(app, requested, context);
   const writes = [
     withDeployment(app, { ...deployment, operationId: id }, context),
     { key: operationRecords.key(id), value: operation },
@@ -120,7 +121,7 @@ function act(
     case 'continue':
       if (phaseOf(rollout) === 'paused') return refuse('conflict', msg('apps.continue-paused'));
       if (rollout.holdAt === undefined) return refuse('conflict', msg('apps.continue-not-holding'));
-      return release(deployment);
+      return continueRollout(deployment);
     case 'pause':
       if (rollout.paused !== undefined) return deployment;
       return pause(deployment, 'operator', msg('apps.paused-by', { actor: context.actorId }), context.nowMs);

@@ -16,9 +16,9 @@ import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
-import { appFileBytes, keepFiles } from './files.ts';
+import { appFileBytes, storeFiles } from './files.ts';
 import { readGroup } from './groups.ts';
-import { specFaults } from './spec-faults.ts';
+import { validateSpec } from './validate-spec.ts';
 
 /** The length of a spec hash in hex digits. 64 bits are enough to distinguish the versions of one app. */
 const SPEC_HASH_DIGITS = 16;
@@ -39,7 +39,7 @@ export interface ChosenVersion {
 }
 
 /** A spec as the user sent it, with its image as resolved by the member that received the request. */
-export interface Asked {
+export interface VersionRequest {
   readonly spec: VersionSpec;
   readonly resolvedImage?: string | undefined;
 }
@@ -48,12 +48,12 @@ export interface Asked {
 export function nextVersion(
   view: CatalogView,
   app: App,
-  { spec, resolvedImage }: Asked,
+  { spec, resolvedImage }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
   const groupMemoryBytes = readGroup(view, app.group)?.defaultMemoryBytes;
-  const { files, writes: contents, fieldErrors: fileFaults } = keepFiles(view, app, spec.files, context);
-  const fieldErrors = [...specFaults(spec, groupMemoryBytes), ...fileFaults];
+  const { files, writes: contents, fieldErrors: fileErrors } = storeFiles(view, app, spec.files, context);
+  const fieldErrors = [...validateSpec(spec, groupMemoryBytes), ...fileErrors];
   const memoryBytes = spec.memoryBytes ?? groupMemoryBytes;
   if (fieldErrors.length > 0 || memoryBytes === undefined) {
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));

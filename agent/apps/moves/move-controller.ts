@@ -20,15 +20,15 @@ import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { operationEnded, operationKindName } from '../core/messages.ts';
-import { judgeMoves, type MoveJudgement, type SeenContainer } from '../core/moves/judge.ts';
-import { seeMoves } from './move-sight.ts';
+import { evaluateMoves, type MoveDecision, type ObservedContainer } from '../core/moves/evaluate-moves.ts';
+import { observeMoves } from './observe-moves.ts';
 
 /** Drains and rebalances are checked this often, because no event signals that a deadline has passed. */
 const SWEEP_MS = 5_000;
 const SOON_MS = 50;
 const RETRY_MS = 1_000;
 
-export interface MoveControllerParts {
+export interface MoveControllerDeps {
   readonly selfId: HostId;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'stewardOf' | 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
@@ -46,17 +46,17 @@ export interface MoveControllerParts {
  * the apps move the containers. All state is in the catalog and the host records, so a new steward can continue at any point.
  */
 export class MoveController {
-  readonly #parts: MoveControllerParts;
+  readonly #deps: MoveControllerDeps;
   readonly #stopped = new AbortController();
   readonly #rounds: ReconcileLoop;
 
-  constructor(parts: MoveControllerParts) {
-    this.#parts = parts;
+  constructor(deps: MoveControllerDeps) {
+    this.#deps = deps;
     this.#rounds = new ReconcileLoop({
-      ...{ clock: parts.clock, log: parts.log, what: 'reconciling drains and rebalances' },
+      ...{ clock: deps.clock, log: deps.log, what: 'reconciling drains and rebalances' },
       ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
       round: async () => {
-        for (const { stewardKey, operationId } of this.#own()) await this.#judge(stewardKey, operationId);
+        for (const { stewardKey, operationId } of this.#own()) await this.#evaluate(stewardKey, operationId);
         await this.#stopAll(this.#leftovers());
       },
     });
@@ -78,7 +78,7 @@ export class MoveController {
 
   /** Returns the running drains and rebalances that this member is the steward of. */
   #own(): readonly { stewardKey: string; operationId: OperationId }[] {
-    const { catalog, view, selfId, isReady } = this.#parts;
+    const { catalog, view, selfId, isReady } = this.#deps;
     if (!isReady()) return [];
     const drains = catalog.list(hostIntentRecords.prefix()).flatMap(({ key, value }) => {
       return value.drain === undefined ? [] : [{ stewardKey: key, operationId: value.drain.operationId }];
@@ -90,8 +90,8 @@ export class MoveController {
   }
 
   /** Returns the containers left on drained hosts that were unreachable at the deadline and have come back. */
-  #leftovers(): readonly SeenContainer[] {
-    const { catalog, view, selfId, isReady } = this.#parts;
+  #leftovers(): readonly ObservedContainer[] {
+    const { catalog, view, selfId, isReady } = this.#deps;
     if (!isReady()) return [];
     const own = catalog.list(hostIntentRecords.prefix()).filter(({ key }) => view.stewardOf(key) === selfId);
     const drainedAt = new Map(own.map(({ value }) => [value.hostId, value.drainedAt]));
@@ -101,46 +101,46 @@ export class MoveController {
       .filter(({ hostId, createdAt }) => Date.parse(createdAt) < Date.parse(drainedAt.get(hostId) ?? ''));
   }
 
-  async #judge(stewardKey: string, operationId: OperationId): Promise<void> {
-    const { steward, catalog, clock } = this.#parts;
-    let judgement: MoveJudgement = { kind: 'wait' };
+  async #evaluate(stewardKey: string, operationId: OperationId): Promise<void> {
+    const { steward, catalog, clock } = this.#deps;
+    let decision: MoveDecision = { kind: 'wait' };
     await steward.change(stewardKey, () => {
       const view = catalogViewOf(catalog);
       const record = readMoveOperation(view, operationId);
       // The operation record is gone, or the operation ended on the other side of a partition.
-      if (record?.state !== 'running') return this.#over(stewardKey, undefined);
-      judgement = judgeMoves(record, seeMoves(record, this.#parts, clock.nowMs()));
-      return this.#writesOf(stewardKey, record, judgement);
+      if (record?.state !== 'running') return this.#cleanupWrites(stewardKey, undefined);
+      decision = evaluateMoves(record, observeMoves(record, this.#deps, clock.nowMs()));
+      return this.#writesOf(stewardKey, record, decision);
     });
-    await this.#carryOut(judgement);
+    await this.#execute(decision);
   }
 
-  #writesOf(stewardKey: string, record: MoveOperationRecord, judgement: MoveJudgement): readonly Write[] {
+  #writesOf(stewardKey: string, record: MoveOperationRecord, decision: MoveDecision): readonly Write[] {
     const key = operationRecords.key(record.id);
-    switch (judgement.kind) {
+    switch (decision.kind) {
       case 'wait':
         return [];
       case 'expire':
-        return judgement.unmoved.length === record.unmoved.length
+        return decision.unmoved.length === record.unmoved.length
           ? []
-          : [{ key, value: { ...record, unmoved: judgement.unmoved } }];
+          : [{ key, value: { ...record, unmoved: decision.unmoved } }];
       case 'narrow': {
-        const rebalance: RebalanceRecord = { operationId: record.id, moves: [...judgement.moves] };
+        const rebalance: RebalanceRecord = { operationId: record.id, moves: [...decision.moves] };
         return [
-          { key, value: { ...record, unmoved: judgement.unmoved } },
+          { key, value: { ...record, unmoved: decision.unmoved } },
           { key: stewardKey, value: rebalance },
         ];
       }
       case 'end':
-        return [{ key, value: judgement.record }, ...this.#over(stewardKey, judgement)];
+        return [{ key, value: decision.record }, ...this.#cleanupWrites(stewardKey, decision)];
     }
   }
 
   /** Returns the writes that clear a finished drain from the host's intent, or delete the record of a finished rebalance. */
-  #over(stewardKey: string, end: Extract<MoveJudgement, { kind: 'end' }> | undefined): readonly Write[] {
+  #cleanupWrites(stewardKey: string, end: Extract<MoveDecision, { kind: 'end' }> | undefined): readonly Write[] {
     if (stewardKey === rebalanceRecord.key()) return [{ key: stewardKey, value: undefined }];
     const hostId = stewardKey.slice(hostIntentRecords.prefix().length) as HostId;
-    const { catalog, clock } = this.#parts;
+    const { catalog, clock } = this.#deps;
     const { drain, ...kept } = intentOf(catalogViewOf(catalog), hostId);
     if (drain === undefined) return [];
     const isCancelled = end === undefined || end.record.state === 'cancelled';
@@ -152,11 +152,11 @@ export class MoveController {
     return [{ key: stewardKey, value: intent }];
   }
 
-  async #carryOut(judgement: MoveJudgement): Promise<void> {
-    if (judgement.kind === 'expire') await this.#stopAll(judgement.stop);
-    if (judgement.kind !== 'end') return;
-    const { events, view } = this.#parts;
-    const { kind, state, problem, id, hostId, moves, unmoved } = judgement.record;
+  async #execute(decision: MoveDecision): Promise<void> {
+    if (decision.kind === 'expire') await this.#stopAll(decision.stop);
+    if (decision.kind !== 'end') return;
+    const { events, view } = this.#deps;
+    const { kind, state, problem, id, hostId, moves, unmoved } = decision.record;
     const name =
       hostId === undefined
         ? operationKindName(kind)
@@ -170,8 +170,8 @@ export class MoveController {
     });
   }
 
-  async #stopAll(containers: readonly SeenContainer[]): Promise<void> {
-    const { hosts, log } = this.#parts;
+  async #stopAll(containers: readonly ObservedContainer[]): Promise<void> {
+    const { hosts, log } = this.#deps;
     const { signal } = this.#stopped;
     const stop = (hostId: HostId, id: ContainerId) =>
       hosts.power(hostId, id, 'remove', { why: 'drain deadline', signal });

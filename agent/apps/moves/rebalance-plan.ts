@@ -13,13 +13,13 @@ import { appRecords, versionRecords } from '../records.ts';
 
 const ALL_HOSTS = 'default';
 
-export interface RebalancePlanParts {
+export interface RebalancePlanDeps {
   readonly catalog: Pick<Catalog, 'get'>;
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
 }
 
 /** Proposes the moves that would balance the hosts, from this member's view. Stopped containers and those with volumes never move. */
-export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: number): readonly Move[] {
+export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: number): readonly Move[] {
   const taking = view
     .hosts()
     .filter(({ status, cordoned, record }) => status === 'alive' && !cordoned && record !== undefined);
@@ -36,9 +36,9 @@ export function rebalancePlan({ catalog, view }: RebalancePlanParts, maxMoves: n
     const deployment = app?.deployments.find(({ cluster }) => cluster === container.cluster);
     const selector =
       container.cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(container.cluster))?.value.selector;
-    const isFree = deployment !== undefined && deployment.rollout === undefined && app?.uid === container.appUid;
+    const isMovable = deployment !== undefined && deployment.rollout === undefined && app?.uid === container.appUid;
     if (
-      !isFree ||
+      !isMovable ||
       app === undefined ||
       version === undefined ||
       selector === undefined ||
@@ -80,6 +80,6 @@ function mayMove(
   countOf: (app: string) => number,
 ): boolean {
   const isAlike = (rules.spread ?? []).every(({ label }) => from[label] === to[label]);
-  const company = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
-  return isAlike && match(to, rules.constraints).ok && company.every(({ slots }) => slots > 0);
+  const affinity = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
+  return isAlike && match(to, rules.constraints).ok && affinity.every(({ slots }) => slots > 0);
 }

@@ -40,7 +40,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     (request, reply) => {
       const { group, app: name } = request.params;
-      return sendItem(reply, platform.app(group, name), msg('apps.noun-app', { group, app: name }));
+      return sendItem(reply, platform.app(group, name), msg('apps.app-not-found', { group, app: name }));
     },
   );
 

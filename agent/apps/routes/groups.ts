@@ -39,7 +39,11 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: { operationId: 'getGroup', tags, params, response: responses({ 200: ref(Group) }) },
     },
     (request, reply) =>
-      sendItem(reply, platform.group(request.params.group), msg('apps.noun-group', { group: request.params.group })),
+      sendItem(
+        reply,
+        platform.group(request.params.group),
+        msg('apps.group-not-found', { group: request.params.group }),
+      ),
   );
 
   app.put(

@@ -144,7 +144,7 @@ describe('the command line client on a host', () => {
       name: 'replicas that do not fit',
       args: ['deploy', 'team/large', '--image', 'shoal-test:1', '--memory', '300m', '--replicas', '4'],
       exitCode: 1,
-      err: /1 of 4 replicas fit on no host[\s\S]*insufficient-memory[\s\S]*next: shoal why op_/,
+      err: /1 of 4 replicas cannot be placed on any host[\s\S]*insufficient-memory[\s\S]*next: shoal why op_/,
     },
     {
       name: 'a command that fails',

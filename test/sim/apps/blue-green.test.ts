@@ -46,14 +46,14 @@ describe('a blue-green rollout', () => {
 
   it('notifies watchers when it starts holding', async () => {
     await onMesh(five, async (mesh) => {
-      let told: string | undefined;
+      let notifiedPhase: string | undefined;
       mesh.host(3).platform.watch((topics) => {
         const all = mesh.host(3).platform.operations({}) as readonly AppOperation[];
-        if (topics.has('operations')) told = all.find(({ rollout }) => rollout !== undefined)?.rollout?.phase;
+        if (topics.has('operations')) notifiedPhase = all.find(({ rollout }) => rollout !== undefined)?.rollout?.phase;
       });
       await holding(mesh);
       await mesh.advance(5_000);
-      expect(told).toBe('holding');
+      expect(notifiedPhase).toBe('holding');
     });
   });
 

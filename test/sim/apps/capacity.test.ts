@@ -75,10 +75,10 @@ describe('the capacity estimate', () => {
       await deployed(mesh, 1, deployOf('near', 1, { affinity: [...near.affinity] }));
       await deployed(mesh, 1, deployOf('far', 1, { affinity: [...far.affinity] }));
       await mesh.advance(2_000);
-      const room = (app: string) => mesh.host(2).platform.capacity({ app: `team/${app}` });
-      expect(room('near').total).toBe(2);
-      expect(room('far').total).toBe(11);
-      expect(room('far').hosts.filter(({ rule }) => rule === 'anti-affinity')).toHaveLength(1);
+      const capacityOf = (app: string) => mesh.host(2).platform.capacity({ app: `team/${app}` });
+      expect(capacityOf('near').total).toBe(2);
+      expect(capacityOf('far').total).toBe(11);
+      expect(capacityOf('far').hosts.filter(({ rule }) => rule === 'anti-affinity')).toHaveLength(1);
     });
   });
 });

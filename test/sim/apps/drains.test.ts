@@ -85,10 +85,10 @@ describe('a drain', () => {
           .engine.containers.concat(mesh.host(4).engine.containers)
           .map((c) => c.engineId),
       );
-      const strangers = () =>
+      const newContainers = () =>
         [2, 4].flatMap((n) => mesh.host(n).engine.containers).filter((c) => !before.has(c.engineId));
       await watching(mesh, 'web', 'both', () => {
-        expect(strangers()).toEqual([]);
+        expect(newContainers()).toEqual([]);
         return isOver(mesh, 1, first)() && isOver(mesh, 1, second)();
       });
       expect(operation(mesh, 1, first)?.state).toBe('succeeded');
@@ -203,10 +203,10 @@ describe('a drain', () => {
 
       await deployed(mesh, 1, deployOf('other', 2, { memoryBytes: 8 * MiB }));
       await deployed(mesh, 1, deployOf('big', 1, { memoryBytes: 200 * MiB }));
-      const home = mesh.hosts.find(({ engine }) =>
+      const source = mesh.hosts.find(({ engine }) =>
         engine.containers.some(({ memoryBytes }) => memoryBytes > 100 * MiB),
       );
-      await drain(mesh, 1, home?.number ?? 2);
+      await drain(mesh, 1, source?.number ?? 2);
       await deployed(mesh, 1, scaleOf('other', 3));
     });
   });
@@ -233,10 +233,10 @@ describe('a drain', () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, hosts: 3, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data' }] }));
-        const [home, other] = [mesh.host(2), mesh.host(3)];
+        const [source, other] = [mesh.host(2), mesh.host(3)];
         const isAgentAway = seed % 2 === 0;
         if (isAgentAway) mesh.kill(2);
-        else home.engine.crash();
+        else source.engine.crash();
         const id = await drain(mesh, 1, 2, 20_000);
         await mesh.until('the end', isOver(mesh, 1, id), 60_000);
         expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({
@@ -244,12 +244,12 @@ describe('a drain', () => {
           problem: { detail: expect.stringContaining('will be stopped when it is back') },
           unmoved: [{ outcome: 'stayed' }],
         });
-        expect(home.engine.containers).toHaveLength(1);
+        expect(source.engine.containers).toHaveLength(1);
         if (isAgentAway) await mesh.restart(2);
-        else home.engine.recover();
-        await mesh.until('what stayed to be stopped', () => home.engine.containers.length === 0);
+        else source.engine.recover();
+        await mesh.until('what stayed to be stopped', () => source.engine.containers.length === 0);
         expect(other.engine.containers).toHaveLength(1);
-        await mesh.run(1, { kind: 'host.set', hostId: home.id, cordoned: false });
+        await mesh.run(1, { kind: 'host.set', hostId: source.id, cordoned: false });
         await settledAt(mesh, 'db', 3);
       });
     }
@@ -315,9 +315,9 @@ describe('a host that leaves', () => {
       await mesh.until('the end', isOver(mesh, 1, await drain(mesh, 1, 3)));
       await mesh.run(1, { kind: 'host.remove', hostId });
       await mesh.until('gone', () => mesh.host(2).platform.host(hostId) === undefined);
-      const told = () => mesh.host(1).platform.events({ kind: 'host.removed' });
-      await mesh.until('the event', () => told().length > 0);
-      expect(told()).toMatchObject([{ message: 'h3 was removed from the mesh' }]);
+      const events = () => mesh.host(1).platform.events({ kind: 'host.removed' });
+      await mesh.until('the event', () => events().length > 0);
+      expect(events()).toMatchObject([{ message: 'h3 was removed from the mesh' }]);
       await settledAt(mesh, 'web', 3, mesh.hosts.slice(0, 2));
     });
   });

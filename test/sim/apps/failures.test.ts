@@ -5,20 +5,22 @@ import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '
 
 const three = { hosts: 3, latencyMs: 2, registry: ['slow:1'] };
 
-const faults: Record<string, { readonly change: Partial<VersionSpec>; readonly code: string; readonly says: RegExp }> =
-  {
-    'a missing image': { change: { image: 'missing/image:1' }, code: 'image-not-found', says: /missing\/image:1/ },
-    'a command that exits at once': {
-      change: { command: ['sh', '-c', 'echo no such file; exit 3'] },
-      code: 'container-exited',
-      says: /exited with code 3.*no such file/s,
-    },
-    'a health check that never passes': {
-      change: { health: { command: ['false'], intervalMs: 500, retries: 2 } },
-      code: 'container-unhealthy',
-      says: /unhealthy|health/,
-    },
-  };
+const brokenVersions: Record<
+  string,
+  { readonly change: Partial<VersionSpec>; readonly code: string; readonly says: RegExp }
+> = {
+  'a missing image': { change: { image: 'missing/image:1' }, code: 'image-not-found', says: /missing\/image:1/ },
+  'a command that exits at once': {
+    change: { command: ['sh', '-c', 'echo no such file; exit 3'] },
+    code: 'container-exited',
+    says: /exited with code 3.*no such file/s,
+  },
+  'a health check that never passes': {
+    change: { health: { command: ['false'], intervalMs: 500, retries: 2 } },
+    code: 'container-unhealthy',
+    says: /unhealthy|health/,
+  },
+};
 
 /** Returns the memory that is still claimed or reserved in the mesh. */
 const left = (mesh: MemoryMesh): number =>
@@ -28,7 +30,7 @@ const left = (mesh: MemoryMesh): number =>
     .reduce((sum, { capacity }) => sum + capacity.promisedBytes + capacity.heldBytes, 0);
 
 describe('a deploy that cannot succeed', () => {
-  for (const [what, { change, code, says }] of Object.entries(faults)) {
+  for (const [what, { change, code, says }] of Object.entries(brokenVersions)) {
     it(`${what}: fails with the reason and leaves nothing`, async () => {
       for (const seed of seeds(2)) {
         await onMesh({ ...three, seed }, async (mesh) => {

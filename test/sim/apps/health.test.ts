@@ -7,8 +7,8 @@ const checked = { health: { http: { port: 8_080, path: '/ok' }, intervalMs: 500,
 const all = (mesh: MemoryMesh, app: string) => mesh.host(1).platform.containers({ app });
 const areReady = (mesh: MemoryMesh, app: string) => () => all(mesh, app).every(({ ready }) => ready);
 
-describe('a health check that agents make', () => {
-  it('opens the gate of a deploy, and closes it for good when nothing answers', async () => {
+describe('a health check run by the agent', () => {
+  it('lets a deploy succeed if it passes, and fails the deploy if it never does', async () => {
     await onMesh(three, async (mesh) => {
       mesh.prober.set(8_080, true);
       await deployed(mesh, 1, deployOf('good', 3, checked));
@@ -23,7 +23,7 @@ describe('a health check that agents make', () => {
     });
   });
 
-  it('restarts what got unhealthy, and what keeps failing is made anew, without a hot loop', async () => {
+  it('restarts unhealthy containers and recreates those that keep failing, with backoff', async () => {
     for (const seed of seeds(2)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         mesh.prober.set(8_080, true);
@@ -31,7 +31,7 @@ describe('a health check that agents make', () => {
         const ids = new Set(all(mesh, 'web').map(({ id }) => id));
         mesh.prober.set(8_080, false);
         await mesh.until('restarted', () => all(mesh, 'web').some(({ restarts }) => restarts > 0), 20_000);
-        await mesh.until('made anew', () => all(mesh, 'web').some(({ id }) => !ids.has(id)), 120_000);
+        await mesh.until('recreated', () => all(mesh, 'web').some(({ id }) => !ids.has(id)), 120_000);
         const before = mesh.hosts.reduce((sum, { engine }) => sum + (engine.calls.get('create') ?? 0), 0);
         await mesh.advance(10 * 60_000);
         const made = mesh.hosts.reduce((sum, { engine }) => sum + (engine.calls.get('create') ?? 0), 0) - before;
@@ -43,7 +43,7 @@ describe('a health check that agents make', () => {
     }
   });
 
-  it('goes on when the agent starts again, and what works is taken as working meanwhile', async () => {
+  it('continues after an agent restart, and containers stay ready meanwhile', async () => {
     await onMesh(three, async (mesh) => {
       mesh.prober.set(8_080, true);
       await deployed(mesh, 1, deployOf('web', 3, checked));
@@ -84,7 +84,7 @@ describe("an image's own health check", () => {
     });
   });
 
-  it('is left out when the version says so', async () => {
+  it('is skipped if the version disables it', async () => {
     await onMesh({ ...three, registry: ['test-checked'] }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2, { image: 'test-checked', health: { none: true } }));
       expect(all(mesh, 'web').every(({ health }) => health === 'none')).toBe(true);

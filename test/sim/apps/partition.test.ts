@@ -100,8 +100,8 @@ describe('a partition', () => {
         await settledAt(mesh, 'web', 4);
         await calm(mesh);
         const { platform } = mesh.host(2);
-        const told = platform.events().filter(({ kind }) => kind === 'catalog.conflict');
-        expect(told.some(({ message }) => message.startsWith('apps/team/web'))).toBe(true);
+        const events = platform.events().filter(({ kind }) => kind === 'catalog.conflict');
+        expect(events.some(({ message }) => message.startsWith('apps/team/web'))).toBe(true);
         expect(platform.operations().filter(({ state }) => state === 'running')).toEqual([]);
       });
     }

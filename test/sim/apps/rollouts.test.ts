@@ -12,9 +12,9 @@ const key = 'apps/team/web';
 
 const upgradeOf = (
   replicas: number,
-  manner: Partial<CommandOf<'app.deploy'>> = {},
+  options: Partial<CommandOf<'app.deploy'>> = {},
   change: Partial<VersionSpec> = {},
-) => ({ ...deployOf('web', replicas, { image: 'test:2', ...change }), ...manner });
+) => ({ ...deployOf('web', replicas, { image: 'test:2', ...change }), ...options });
 
 const act = (mesh: MemoryMesh, via: number, action: RolloutAction) =>
   mesh.run(via, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action });
@@ -170,7 +170,7 @@ describe('canaries', () => {
 });
 
 describe('a broken version', () => {
-  const faults: Record<string, { readonly change: Partial<VersionSpec>; readonly code: string }> = {
+  const brokenVersions: Record<string, { readonly change: Partial<VersionSpec>; readonly code: string }> = {
     'exits at once': { change: { command: ['sh', '-c', 'exit 3'] }, code: 'container-exited' },
     'never becomes healthy': {
       change: { health: { command: ['false'], intervalMs: 500, retries: 2 } },
@@ -180,7 +180,7 @@ describe('a broken version', () => {
     'has a missing image': { change: { image: 'missing/image:1' }, code: 'image-not-found' },
     'needs more memory than any host has': { change: { memoryBytes: 2_000 * MiB }, code: 'unplaceable' },
   };
-  for (const [what, { change, code }] of Object.entries(faults)) {
+  for (const [what, { change, code }] of Object.entries(brokenVersions)) {
     it(`${what}: reverts with all replicas ready, and reports why`, async () => {
       for (const seed of seeds(2)) {
         await onMesh({ ...five, seed }, async (mesh) => {

@@ -86,8 +86,8 @@ describe('a replica with volumes', () => {
         mesh.heal();
         await settledAt(mesh, 'db', 1);
         await mesh.advance(10_000);
-        const home = mesh.host(1).platform.app('team', 'db')?.item.deployments[0]?.homes?.[0];
-        expect(hostsOf(mesh), `seed ${seed}`).toEqual([`0@${mesh.hosts.find(({ id }) => id === home)?.name}`]);
+        const volumeHost = mesh.host(1).platform.app('team', 'db')?.item.deployments[0]?.homes?.[0];
+        expect(hostsOf(mesh), `seed ${seed}`).toEqual([`0@${mesh.hosts.find(({ id }) => id === volumeHost)?.name}`]);
       });
     }
   });

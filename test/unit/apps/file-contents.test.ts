@@ -16,10 +16,10 @@ const key = fileRecords.key('team', 'web', sha256);
 const record = { group: 'team', app: 'web', sizeBytes: content.length, contentBase64: content.toString('base64') };
 const others = ['a', 'b', 'c', 'd', 'e', 'f'].map(hostIdOf);
 
-type Answer = Uint8Array | undefined;
+type Reply = Uint8Array | undefined;
 
 /** Creates one member. `responseOf` simulates the other members, and returns undefined for an unreachable one. */
-function world(answerOf: (hostId: HostId, round: number) => Answer = () => undefined) {
+function world(responseOf: (hostId: HostId, round: number) => Reply = () => undefined) {
   const member = new CatalogMember();
   const asked: HostId[] = [];
   let handler: CallHandler | undefined;
@@ -34,9 +34,9 @@ function world(answerOf: (hostId: HostId, round: number) => Answer = () => undef
       },
       call: async (to) => {
         asked.push(to);
-        const answer = answerOf(to, Math.ceil(asked.length / 4));
-        if (answer === undefined) throw new ShoalError('host-unreachable', 'away');
-        return answer;
+        const response = responseOf(to, Math.ceil(asked.length / 4));
+        if (response === undefined) throw new ShoalError('host-unreachable', 'away');
+        return response;
       },
     },
   });
@@ -72,7 +72,7 @@ describe('the content of a file', () => {
     const hlc = `${member.clock.nowMs().toString(16).padStart(12, '0')}-0000-${author}` as CatalogRecord['hlc'];
     await member.catalog.commit([{ key, hlc, author, deleted: true, value: '', ancestors: [] }]);
     expect(member.catalog.get(key)).toBeUndefined();
-    expect(contents.held(name)).toEqual(content);
+    expect(contents.readLocal(name)).toEqual(content);
   });
 
   it("is otherwise fetched from the app's steward or its successors, ignoring responses with the wrong digest", async () => {
@@ -95,7 +95,7 @@ describe('the content of a file', () => {
 
   it('is rejected if it does not match the digest in its key', async () => {
     const { member } = world();
-    const lies = { ...record, contentBase64: Buffer.from('lies').toString('base64') };
-    await expect(member.put(key, lies)).rejects.toMatchObject({ code: 'invalid-request' });
+    const forged = { ...record, contentBase64: Buffer.from('lies').toString('base64') };
+    await expect(member.put(key, forged)).rejects.toMatchObject({ code: 'invalid-request' });
   });
 });

@@ -61,9 +61,9 @@ describe('files of a version', () => {
   ])('with %s are refused at that field', async (_what, file, pointer) => {
     const { ask } = await openApi();
     await deploy(ask);
-    const answer = await create(ask, { files: [file] });
-    expect(answer.statusCode).toBe(400);
-    expect(answer.json()).toMatchObject({ code: 'invalid-request', errors: [{ pointer }] });
+    const response = await create(ask, { files: [file] });
+    expect(response.statusCode).toBe(400);
+    expect(response.json()).toMatchObject({ code: 'invalid-request', errors: [{ pointer }] });
   });
 
   it('are refused above the limit per version', async () => {

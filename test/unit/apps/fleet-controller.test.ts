@@ -24,8 +24,8 @@ function world(apps: readonly string[]) {
   const state = { isReady: true, isSlow: false, isHostAway: false, isBroken: false, alive: [self] as HostId[] };
   const logged: string[] = [];
   const container = (app: string) => ({ id: `ct_${app}` as ContainerId, hostId: self, hostStatus: 'alive', app });
-  const operations: Pick<OperationWriter, 'endLosers'> = {
-    endLosers: async (group, app) => {
+  const operations: Pick<OperationWriter, 'endConflictLosers'> = {
+    endConflictLosers: async (group, app) => {
       const { promise, resolve } = Promise.withResolvers<void>();
       steps.push({ app: `${group}/${app}`, atMs: clock.monotonicMs(), end: resolve });
       if (state.isBroken) throw new Error('broken');

@@ -71,11 +71,11 @@ function fileOf(content: string) {
 
 async function world(change: { app?: Partial<App>; operation?: Partial<AppOperationRecord> } = {}) {
   const member = new CatalogMember();
-  const told: NewEvent[] = [];
+  const events: NewEvent[] = [];
   const writer = new OperationWriter({
     catalog: member.catalog,
     clock: member.clock,
-    events: { record: (happening) => told.push(happening) },
+    events: { record: (happening) => events.push(happening) },
     steward: {
       change: async (_, draw) => {
         for (const { key, value } of draw()) await member.put(key, value);
@@ -92,17 +92,17 @@ async function world(change: { app?: Partial<App>; operation?: Partial<AppOperat
       member.catalog.get(operationRecords.key(id))?.value as AppOperationRecord | undefined,
     versions: () => member.catalog.list(versionRecords.prefix('team', 'web')).map(({ value }) => value.number),
   };
-  return { member, writer, told, read, ...stored };
+  return { member, writer, events, read, ...stored };
 }
 
 describe('an operation that fails', () => {
   it('restores the previous deployment and deletes the version that it created', async () => {
-    const { writer, read, told, ...w } = await world();
+    const { writer, read, events, ...w } = await world();
     await writer.fail(w.app, w.operation, problem);
     expect(read.app()?.deployments).toMatchObject([{ version: 1, replicas: 2 }]);
     expect(read.versions()).toEqual([1]);
     expect(read.operation()).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
-    expect(told.map(({ kind }) => kind)).toEqual(['operation.failed']);
+    expect(events.map(({ kind }) => kind)).toEqual(['operation.failed']);
   });
 
   it('deletes the app that it created', async () => {
@@ -143,20 +143,20 @@ describe('an operation that fails', () => {
   });
 
   it('changes nothing if it has been superseded', async () => {
-    const { writer, read, told, ...w } = await world({ operation: { state: 'failed' } });
+    const { writer, read, events, ...w } = await world({ operation: { state: 'failed' } });
     await writer.fail(w.app, { ...w.operation, state: 'running' }, problem);
     expect(read.app()).toEqual(app);
-    expect(told).toEqual([]);
+    expect(events).toEqual([]);
   });
 
   it('still ends if its app was deleted or recreated, and does not change the new app', async () => {
     for (const uid of ['ap_2', undefined]) {
       const { member, writer, read, ...w } = await world();
-      const anew = uid === undefined ? undefined : { ...app, uid, deployments: [] };
-      await member.put(appRecords.key('team', 'web'), anew);
+      const recreated = uid === undefined ? undefined : { ...app, uid, deployments: [] };
+      await member.put(appRecords.key('team', 'web'), recreated);
       await writer.fail(w.app, w.operation, problem);
       expect(read.operation()?.state).toBe('failed');
-      expect(read.app()).toEqual(anew);
+      expect(read.app()).toEqual(recreated);
     }
   });
 });
@@ -174,20 +174,20 @@ describe('the deletion of an app', () => {
   const deleting: Partial<App> = { state: 'deleting', deletedBy: opId(2), deployments: [] };
 
   it('deletes its records and ends the operation', async () => {
-    const { writer, read, told, ...w } = await world({ app: deleting, operation: { kind: 'delete-app' } });
+    const { writer, read, events, ...w } = await world({ app: deleting, operation: { kind: 'delete-app' } });
     await writer.finishDeletion(w.app);
     expect([read.app(), read.versions(), read.operation()?.state]).toEqual([undefined, [], 'succeeded']);
-    expect(told).toMatchObject([{ kind: 'app.deleted' }]);
+    expect(events).toMatchObject([{ kind: 'app.deleted' }]);
   });
 
   it('is skipped if the app is active again or was recreated', async () => {
     for (const now of [{ state: 'active' as const }, { ...deleting, uid: 'ap_2' }]) {
-      const { member, writer, read, told, ...w } = await world({ app: deleting });
+      const { member, writer, read, events, ...w } = await world({ app: deleting });
       const { deletedBy: _, ...rest } = w.app;
       await member.put(appRecords.key('team', 'web'), { ...rest, ...now });
       await writer.finishDeletion(w.app);
       expect(read.app()).toBeDefined();
-      expect(told).toEqual([]);
+      expect(events).toEqual([]);
     }
   });
 });
@@ -271,7 +271,7 @@ describe('after a conflict', () => {
     const other = { ...app, deployments: [{ cluster: 'default', version: 1, replicas: 9, operationId: opId(3) }] };
     await member.receive(appRecords.key('team', 'web'), other);
     expect(read.app()?.deployments[0]?.replicas).toBe(9);
-    await writer.endLosers('team', 'web');
+    await writer.endConflictLosers('team', 'web');
     expect(read.operation(opId(2))).toMatchObject({ state: 'failed', problem: { code: 'superseded' } });
     expect(read.operation(opId(3))?.state).toBe('running');
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  judgeFailures,
+  evaluateFailures,
   type Plan,
   planDeployment,
   planRemoval,
@@ -35,7 +35,7 @@ const calm = {
   hasVolumes: () => false,
   isProven: (c: PlacedContainer) => c.ready,
   pace: {
-    ...{ batch: 1, maxUnavailable: 0, stopFirst: false, isPaused: false, isReleaseHeld: false },
+    ...{ batch: 1, maxUnavailable: 0, stopFirst: false, isPaused: false, mustKeepOld: false },
     ...{ isReverting: false, areMovesStuck: false },
   },
 };
@@ -86,9 +86,9 @@ function show(plan: Pick<Plan, 'actions' | 'isSettled'>): string[] {
 interface Case {
   readonly name: string;
   readonly containers: readonly PlacedContainer[];
-  readonly around?: MeshConditions;
+  readonly conditions?: MeshConditions;
   readonly app?: Partial<App>;
-  readonly askedMsAgo?: number;
+  readonly operationAgeMs?: number;
   readonly pending?: readonly { replica: number; hostId: HostId }[];
   readonly expected: readonly string[];
 }
@@ -131,7 +131,7 @@ const cases: readonly Case[] = [
   {
     name: 'replaces nothing while this member may be isolated',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', dead)],
-    around: { ...fine, isolated: true, majority: false },
+    conditions: { ...fine, isolated: true, majority: false },
     expected: ['ok'],
   },
   {
@@ -150,7 +150,7 @@ const cases: readonly Case[] = [
     name: 'replaces only on the majority side with the policy majority',
     containers: [container('h1/0'), container('h2/1'), container('h3/2', dead)],
     app: { onHostLoss: { replace: 'majority', afterMs: 0 } },
-    around: { ...fine, majority: false },
+    conditions: { ...fine, majority: false },
     expected: ['ok'],
   },
   {
@@ -186,13 +186,13 @@ const cases: readonly Case[] = [
   {
     name: 'starts a replacement for a container that must move, and stays settled meanwhile',
     containers: three,
-    around: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
+    conditions: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
     expected: ['+2', 'ok'],
   },
   {
     name: 'removes a container that must move once its replacement is ready',
     containers: [...three, container('h4/2', later)],
-    around: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
+    conditions: { ...fine, mustLeave: ({ hostId }) => hostId === 'h3' },
     expected: ['-h3/2 moved', 'ok'],
   },
   {
@@ -208,7 +208,7 @@ const cases: readonly Case[] = [
       container('h4/3', dead),
       container('h4/0', { ...dead, version: 1 }),
     ],
-    around: { ...fine, isolated: true },
+    conditions: { ...fine, isolated: true },
     expected: ['ok'],
   },
   {
@@ -225,11 +225,11 @@ const cases: readonly Case[] = [
       ['never', fine, undefined],
     ] as const
   ).map(
-    ([replace, around, placed]): Case => ({
-      name: `${placed === undefined ? 'waits' : 'does not wait'} for a host it has not heard from: ${replace}, ${JSON.stringify(around)}`,
+    ([replace, conditions, placed]): Case => ({
+      name: `${placed === undefined ? 'waits' : 'does not wait'} for a host it has not heard from: ${replace}, ${JSON.stringify(conditions)}`,
       containers: [container('h1/0')],
       app: { onHostLoss: { replace, afterMs: 5_000 } },
-      around: { ...around, unseenMs: 6_000 },
+      conditions: { ...conditions, unseenMs: 6_000 },
       expected: placed === undefined ? [] : [placed],
     }),
   ),
@@ -237,31 +237,34 @@ const cases: readonly Case[] = [
     name: 'waits for a host it has not heard from for onHostLoss.afterMs',
     containers: [container('h1/0')],
     app: { onHostLoss: { replace: 'always', afterMs: 5_000 } },
-    around: { ...fine, unseenMs: 4_000 },
+    conditions: { ...fine, unseenMs: 4_000 },
     expected: [],
   },
   {
     name: 'places replicas requested since the agent started, even with unseen hosts',
     containers: [container('h1/0')],
-    around: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
-    askedMsAgo: 4_000,
+    conditions: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
+    operationAgeMs: 4_000,
     expected: ['+1,2'],
   },
   {
     name: 'waits with replicas requested before the agent started, which may run on unseen hosts',
     containers: [container('h1/0')],
-    around: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
-    askedMsAgo: 6_000,
+    conditions: { ...fine, isolated: true, majority: false, unseenMs: 5_000 },
+    operationAgeMs: 6_000,
     expected: [],
   },
 ];
 
 describe('planDeployment', () => {
-  it.each(cases)('$name', ({ containers, around = fine, app: change = {}, pending = [], askedMsAgo, expected }) => {
-    const wanted = { app: { ...app, ...change }, deployment, specHash: 'x', askedMsAgo };
-    const plan = planDeployment({ ...wanted, ...calm, containers, pending, around });
-    expect(show(plan)).toEqual(expected);
-  });
+  it.each(cases)(
+    '$name',
+    ({ containers, conditions = fine, app: change = {}, pending = [], operationAgeMs, expected }) => {
+      const wanted = { app: { ...app, ...change }, deployment, specHash: 'x', operationAgeMs };
+      const plan = planDeployment({ ...wanted, ...calm, containers, pending, conditions });
+      expect(show(plan)).toEqual(expected);
+    },
+  );
 });
 
 describe('planRemoval', () => {
@@ -292,7 +295,7 @@ describe('evaluateFailures', () => {
       expected: 'give-up',
     },
   ])('$name', ({ failures, expected }) => {
-    expect(judgeFailures(failures)).toBe(expected);
+    expect(evaluateFailures(failures)).toBe(expected);
   });
 });
 

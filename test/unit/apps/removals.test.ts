@@ -9,20 +9,20 @@ const removal = { type: 'remove', hostId: 'h1' as never, containerId: 'ct_a' as 
 
 function world(power: () => Promise<void>) {
   const clock = new FakeClock();
-  const later: number[] = [];
+  const requeueAfter: number[] = [];
   const { signal } = new AbortController();
   const removals = new Removals({
-    ...{ clock, log: silentLog, signal, hosts: { power }, later: (ms: number) => void later.push(ms) },
+    ...{ clock, log: silentLog, signal, hosts: { power }, requeueAfter: (ms: number) => void requeueAfter.push(ms) },
   });
   const phases = () => removals.applied(containers).map(({ phase }) => phase);
-  return { clock, later, removals, phases };
+  return { clock, requeueAfter, removals, phases };
 }
 
 describe('Removals', () => {
   it('shows a container as removing before its host reports it', async () => {
     const { removals, phases, clock } = world(async () => {});
     expect(phases()).toEqual(['running', 'running']);
-    await removals.carryOut([removal]);
+    await removals.execute([removal]);
     expect(phases()).toEqual(['removing', 'running']);
     // The request expires, because the host may have lost it when its agent was killed.
     await clock.advance(12_000);
@@ -30,9 +30,9 @@ describe('Removals', () => {
   });
 
   it('does not assume a removal whose request failed, and schedules a retry', async () => {
-    const { removals, phases, later } = world(() => Promise.reject(new Error('away')));
-    await removals.carryOut([removal]);
+    const { removals, phases, requeueAfter } = world(() => Promise.reject(new Error('away')));
+    await removals.execute([removal]);
     expect(phases()).toEqual(['running', 'running']);
-    expect(later).toEqual([1_000]);
+    expect(requeueAfter).toEqual([1_000]);
   });
 });

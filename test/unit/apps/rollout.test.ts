@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { advance, type Sight, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
+import { advance, type ObservedRollout, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Rollout } from '../../../protocol/schemas/rollout.ts';
 
@@ -7,12 +7,12 @@ const TOO_LONG_MS = 3_600_000;
 
 describe('replicas of a batch that miss the deadline', () => {
   const begun = startRollout({ from: { version: 1, replicas: 4 }, replicas: 4, policy: { batch: 2 }, nowMs: 0 });
-  const sight: Sight = {
+  const observed: ObservedRollout = {
     replicas: 4,
     proven: 1,
-    away: 0,
+    onLostHosts: 0,
     batchMs: TOO_LONG_MS,
-    stillMs: TOO_LONG_MS,
+    noProgressMs: TOO_LONG_MS,
     nowMs: TOO_LONG_MS,
   };
 
@@ -29,6 +29,6 @@ describe('replicas of a batch that miss the deadline', () => {
       expected: 'stay',
     },
   ])('$name', ({ rollout, expected }) => {
-    expect(advance(rollout, sight, 'op_1').kind).toBe(expected);
+    expect(advance(rollout, observed, 'op_1').kind).toBe(expected);
   });
 });

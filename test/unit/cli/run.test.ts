@@ -50,12 +50,15 @@ describe('app set', () => {
       { onHostLoss: { replace: 'never', afterMs: 60_000 } },
     ]);
     expect(asked.map(({ headers }) => headers['if-match'])).toEqual(['"7"', '"7"', '"7"']);
-    const trouble = { at: new Date().toISOString(), message: '4 of 4 replicas of shop/web fit nowhere now.' };
+    const trouble = {
+      at: new Date().toISOString(),
+      message: '4 of 4 replicas of shop/web cannot be placed on any host.',
+    };
     api.list('GET /v1/containers', []).list('GET /v1/events', [trouble]);
     const { stdout } = await shoal(api.url, ['app', 'show', 'shop/web']);
     expect(stdout).toMatch(/rollout policy +batch 2, min-healthy 1.5s/);
     expect(stdout).toMatch(
-      /deployments +4 of v1 in default, 0 ready\nwarning +\ds ago: 4 of 4 replicas .* fit nowhere now/,
+      /deployments +4 of v1 in default, 0 ready\nwarning +\ds ago: 4 of 4 replicas .* cannot be placed/,
     );
   });
 

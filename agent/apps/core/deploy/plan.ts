@@ -11,7 +11,7 @@ import {
   type MeshConditions,
   type PlacedContainer,
 } from '../../../hosts/core/placed-container.ts';
-import { exchange, type Pace } from './exchange.ts';
+import { type Pace, planReplacements } from './replacements.ts';
 import { arrangeSlots, type ExcessReason, type Slot } from './slots.ts';
 
 /** A next step for one deployment of an app. */
@@ -22,13 +22,13 @@ export interface PlaceAction {
   readonly version: number;
   readonly replicas: readonly number[];
   /** The host that holds the volumes of these replicas. If absent, any host will do. */
-  readonly home?: HostId;
+  readonly volumeHost?: HostId;
   /** The hosts that these replicas are moving away from. */
   readonly avoid: readonly HostId[];
   /** Containers that are being replaced or removed. Placement spreads the replicas as if these were already gone. */
   readonly leaving: readonly ContainerId[];
   /** True if old containers keep running until these replicas are ready. */
-  readonly isExchange: boolean;
+  readonly isReplacement: boolean;
 }
 
 export interface RemoveAction {
@@ -51,12 +51,12 @@ export interface PlanInput {
   /** Checks whether a version has volumes. Its replicas must then run on the hosts that hold them. */
   readonly hasVolumes: (version: number) => boolean;
   /** The age of the running operation, or undefined if there is none. */
-  readonly askedMsAgo: number | undefined;
+  readonly operationAgeMs: number | undefined;
   /** All known containers of this app in this cluster, including those on lost hosts. */
   readonly containers: readonly PlacedContainer[];
   /** Replicas that were awarded, but that their hosts have not reported yet. */
   readonly pending: readonly { readonly replica: number; readonly hostId: HostId }[];
-  readonly around: MeshConditions;
+  readonly conditions: MeshConditions;
   /** Checks whether a container has been ready for at least `minHealthyMs`. */
   readonly isProven: (container: PlacedContainer) => boolean;
   readonly pace: Pace;
@@ -72,11 +72,11 @@ export interface Plan {
   /** The desired replicas, in the order in which a rollout opens them. */
   readonly order: readonly number[];
   /** The number of replicas being replaced, including `starts`. */
-  readonly inExchange: number;
+  readonly replacing: number;
   /** The number of replacements that this plan starts. */
   readonly starts: number;
   /** The number of desired replicas that are waiting for a lost host. */
-  readonly away: number;
+  readonly onLostHosts: number;
   /** Containers that should leave their host, but cannot because their volumes are there. */
   readonly heldByVolumes: readonly PlacedContainer[];
 }
@@ -87,19 +87,19 @@ export const isOfDeployed = ({ deployment, specHash }: PlanInput, container: Pla
 
 /** Compares the desired state of a deployment with what its hosts report, and returns the next actions. */
 export function planDeployment(input: PlanInput): Plan {
-  const { deployment, around, hasVolumes, containers } = input;
+  const { deployment, conditions, hasVolumes, containers } = input;
   const { rollout } = deployment;
   const policy = input.app.onHostLoss ?? DEFAULT_HOST_LOSS;
-  const homeOf = (c: PlacedContainer): HostId | undefined =>
+  const volumeHostOf = (c: PlacedContainer): HostId | undefined =>
     hasVolumes(c.version) ? deployment.homes?.[c.replica] : undefined;
-  const isHome = (c: PlacedContainer): boolean => homeOf(c) === c.hostId;
+  const isOnVolumeHost = (c: PlacedContainer): boolean => volumeHostOf(c) === c.hostId;
   // After a partition, a replica may also run on a host that does not hold its volumes. That container must be replaced.
-  const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c) && (homeOf(c) ?? c.hostId) === c.hostId;
-  const mustMove = (c: PlacedContainer): boolean => around.mustLeave(c) && !hasVolumes(c.version);
-  const there = containers.filter((c) => !isGone(c) && (isHome(c) || !canReplace(c, policy, around)));
-  const reached = new Set(there.filter(isReachable).map(({ replica }) => replica));
+  const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c) && (volumeHostOf(c) ?? c.hostId) === c.hostId;
+  const mustMove = (c: PlacedContainer): boolean => conditions.mustLeave(c) && !hasVolumes(c.version);
+  const live = containers.filter((c) => !isGone(c) && (isOnVolumeHost(c) || !canReplace(c, policy, conditions)));
+  const reached = new Set(live.filter(isReachable).map(({ replica }) => replica));
   // If a replica has containers on both a lost and a reachable host, continue with the reachable one.
-  const counted = there.filter((c) => isHome(c) || !isAway(c, around) || !reached.has(c.replica));
+  const counted = live.filter((c) => isOnVolumeHost(c) || !isOnLostHost(c, conditions) || !reached.has(c.replica));
   const removing = containers.filter((c) => c.phase === 'removing');
   const { slots, excess } = arrangeSlots({
     replicas: deployment.replicas,
@@ -113,29 +113,29 @@ export function planDeployment(input: PlanInput): Plan {
   });
   const openSlots = slots.filter(({ isOpen }) => isOpen);
   // A container that only needs to move already runs the right version, so it counts until it is replaced.
-  const rightOf = ({ fit, outgoing }: Slot) =>
-    fit ?? (outgoing !== undefined && isNew(outgoing) ? outgoing : undefined);
+  const upToDateOf = ({ desired, outgoing }: Slot) =>
+    desired ?? (outgoing !== undefined && isNew(outgoing) ? outgoing : undefined);
   // Replicas on lost hosts count as done only if the version runs on a reachable host. Otherwise it is untested.
-  const isTried = input.pace.isReverting || openSlots.some((slot) => isHere(rightOf(slot)));
+  const isVersionTested = input.pace.isReverting || openSlots.some((slot) => isOnReachableHost(upToDateOf(slot)));
   const wereProven = input.pace.isReverting || (rollout !== undefined && rollout.proven >= rollout.open);
   const isProven = (slot: Slot): boolean => {
-    const right = rightOf(slot);
-    if (right === undefined) return isTried && isAway(slot.outgoing, around);
-    return isAway(right, around) ? wereProven : works(right) && input.isProven(right);
+    const upToDate = upToDateOf(slot);
+    if (upToDate === undefined) return isVersionTested && isOnLostHost(slot.outgoing, conditions);
+    return isOnLostHost(upToDate, conditions) ? wereProven : isAvailable(upToDate) && input.isProven(upToDate);
   };
-  const { takesContainers } = around;
+  const { takesContainers } = conditions;
   const { pace } = input;
-  const away = slots.filter(({ fit, outgoing }) => isAway(fit ?? outgoing, around)).length;
+  const onLostHosts = slots.filter(({ desired, outgoing }) => isOnLostHost(desired ?? outgoing, conditions)).length;
   // Replicas that the rollout adds do not count as unavailable. During a revert, neither do those on lost hosts.
   const before = Math.min(deployment.replicas, rollout?.from.replicas ?? deployment.replicas);
-  const replicas = before - (pace.isReverting ? away : 0);
-  const moves = exchange({ slots, pace, replicas, isProven: input.isProven, takesContainers });
+  const replicas = before - (pace.isReverting ? onLostHosts : 0);
+  const moves = planReplacements({ slots, pace, replicas, isProven: input.isProven, takesContainers });
   const actions: Action[] = [
     ...excess.filter(({ container }) => isReachable(container)).map(({ container, why }) => removal(container, why)),
     ...moves.removals.map(({ container, why }) => removal(container, why)),
   ];
   const missing = slots.filter((slot) => isMissing(slot, input.pace));
-  const canHeal = missing.length > 0 && isConfirmedMissing(policy, around, input.askedMsAgo);
+  const canHeal = missing.length > 0 && isConfirmedMissing(policy, conditions, input.operationAgeMs);
   const healed = canHeal ? limitClosed(missing, slots, deployment) : [];
   const leaving = [
     ...excess.map(({ container }) => container.id),
@@ -145,10 +145,11 @@ export function planDeployment(input: PlanInput): Plan {
   actions.push(...placements(healed, input, leaving, false), ...placements(moves.starts, input, leaving, true));
   const isClean = [...excess.map(({ container }) => container), ...removing].every((c) => !isReachable(c));
   const isDone = (slot: Slot): boolean => {
-    const right = rightOf(slot);
+    const upToDate = upToDateOf(slot);
     const isOldLeft = slot.outgoing !== undefined && !isNew(slot.outgoing) && isReachable(slot.outgoing);
-    const isRight = right === undefined ? isTried && isAway(slot.outgoing, around) : isSettled(right);
-    return slot.isOpen && isRight && !isOldLeft;
+    const isUpToDate =
+      upToDate === undefined ? isVersionTested && isOnLostHost(slot.outgoing, conditions) : isSettled(upToDate);
+    return slot.isOpen && isUpToDate && !isOldLeft;
   };
   return {
     actions,
@@ -156,10 +157,10 @@ export function planDeployment(input: PlanInput): Plan {
     proven: openSlots.filter(isProven).length,
     open: openSlots.length,
     order: slots.map(({ replica }) => replica),
-    inExchange: moves.inExchange,
+    replacing: moves.replacing,
     starts: moves.starts.length,
-    away,
-    heldByVolumes: counted.filter((c) => hasVolumes(c.version) && (around.mustLeave(c) || !isReachable(c))),
+    onLostHosts,
+    heldByVolumes: counted.filter((c) => hasVolumes(c.version) && (conditions.mustLeave(c) || !isReachable(c))),
   };
 }
 
@@ -167,17 +168,18 @@ export function planDeployment(input: PlanInput): Plan {
  * Checks whether a container is waiting for its lost host, which does not count against its version. An isolated member cannot
  * know which hosts are lost, so it always gets false.
  */
-const isAway = (container: PlacedContainer | undefined, { isolated }: MeshConditions): boolean =>
+const isOnLostHost = (container: PlacedContainer | undefined, { isolated }: MeshConditions): boolean =>
   container !== undefined && !isReachable(container) && !isolated;
 
-const isHere = (container: PlacedContainer | undefined): boolean => container !== undefined && isReachable(container);
+const isOnReachableHost = (container: PlacedContainer | undefined): boolean =>
+  container !== undefined && isReachable(container);
 
 /** Checks that the container is ready or was stopped by a user, and that its host is alive. */
-const works = (container: PlacedContainer): boolean => isSettled(container) && container.hostStatus === 'alive';
+const isAvailable = (container: PlacedContainer): boolean => isSettled(container) && container.hostStatus === 'alive';
 
 /** Checks that a slot has no container and no pending award. With `stopFirst`, the old container must also be gone. */
-const isMissing = ({ fit, outgoing, isPending, isLeaving }: Slot, pace: Pace): boolean =>
-  fit === undefined && outgoing === undefined && !isPending && !(isLeaving && pace.stopFirst);
+const isMissing = ({ desired, outgoing, isPending, isLeaving }: Slot, pace: Pace): boolean =>
+  desired === undefined && outgoing === undefined && !isPending && !(isLeaving && pace.stopFirst);
 
 /** Limits closed slots to the replica count before the rollout. Replicas that the rollout adds wait until they are opened. */
 function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout }: Deployment): readonly Slot[] {
@@ -190,27 +192,27 @@ function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout
 /** Returns one action per version and volume location. */
 function placements(
   slots: readonly Slot[],
-  { deployment, hasVolumes, around, origin }: PlanInput,
+  { deployment, hasVolumes, conditions, origin }: PlanInput,
   leaving: readonly ContainerId[],
-  isExchange: boolean,
+  isReplacement: boolean,
 ): PlaceAction[] {
   const { version, homes } = deployment;
   const groups = Map.groupBy(slots, ({ isOpen, replica }) => {
     const placed = isOpen ? version : (origin ?? version);
     return `${placed} ${(hasVolumes(placed) && homes?.[replica]) || ''}`;
   });
-  const isLeft = (c: PlacedContainer): boolean => around.mustLeave(c) || !around.takesContainers(c.hostId);
+  const isAvoided = (c: PlacedContainer): boolean => conditions.mustLeave(c) || !conditions.takesContainers(c.hostId);
   return [...groups].map(([key, group]) => {
-    const [number = '', home = ''] = key.split(' ');
+    const [number = '', volumeHost = ''] = key.split(' ');
     return {
       type: 'place',
       version: Number(number),
       replicas: group.map(({ replica }) => replica).sort((a, b) => a - b),
-      ...(home === '' ? {} : { home: home as HostId }),
+      ...(volumeHost === '' ? {} : { volumeHost: volumeHost as HostId }),
       // Never place a replacement on the host that the replica is leaving, even if that host would accept it by now.
-      avoid: [...new Set(group.flatMap(({ outgoing }) => (outgoing && isLeft(outgoing) ? outgoing.hostId : [])))],
+      avoid: [...new Set(group.flatMap(({ outgoing }) => (outgoing && isAvoided(outgoing) ? outgoing.hostId : [])))],
       leaving,
-      isExchange,
+      isReplacement,
     };
   });
 }
@@ -241,7 +243,7 @@ const PLACEMENT_ATTEMPTS = 3;
  * Decides whether to retry after containers failed. A container that exits or stays unhealthy would do so on any host, and its
  * host has already tried three times, so the operation gives up. A failed pull or an engine error may not recur on another host.
  */
-export function judgeFailures(
+export function evaluateFailures(
   failures: readonly { readonly code: string; readonly replica: number }[],
 ): FailureVerdict {
   if (failures.some((f) => f.code === 'container-exited' || f.code === 'container-unhealthy')) return 'give-up';

@@ -7,7 +7,7 @@ export interface Slot {
   /** An open slot should run the deployed version. A closed slot keeps its current version. */
   readonly isOpen: boolean;
   /** The container to keep: it runs an acceptable version, on a host where it may stay. */
-  readonly fit: PlacedContainer | undefined;
+  readonly desired: PlacedContainer | undefined;
   /** The container to replace. It stays until its replacement is proven. */
   readonly outgoing: PlacedContainer | undefined;
   /** True if the outgoing container must leave its host, as opposed to only being outdated. */
@@ -60,11 +60,11 @@ export function arrangeSlots(input: SlotsInput): {
   const excess: Excess[] = surplus.map((container) => ({ container, why: 'surplus' }));
   const slots = order.map((replica, index): Slot => {
     const isOpen = index < (input.open ?? order.length);
-    const { fit, outgoing, others } = sortOut(byReplica.get(replica) ?? [], isOpen, input);
+    const { desired, outgoing, others } = classifyContainers(byReplica.get(replica) ?? [], isOpen, input);
     excess.push(...others);
     const isMoving = outgoing !== undefined && input.mustMove(outgoing);
     const [isPending, isLeaving] = [input.pending.has(replica), leaving.has(replica)];
-    return { replica, isOpen, fit, outgoing, isMoving, isPending, isLeaving };
+    return { replica, isOpen, desired, outgoing, isMoving, isPending, isLeaving };
   });
   return { slots, excess };
 }
@@ -116,24 +116,24 @@ function openingOrder(
 ): readonly number[] {
   const chosen = new Set(input.first);
   const hasNew = (replica: number) => (byReplica.get(replica) ?? []).some(input.isNew);
-  const isAway = (replica: number) => byReplica.get(replica)?.every((c) => !isReachable(c)) === true;
+  const isOnLostHost = (replica: number) => byReplica.get(replica)?.every((c) => !isReachable(c)) === true;
   const rankOf = (replica: number) => {
     if (chosen.has(replica)) return 0;
-    return hasNew(replica) ? 1 : isAway(replica) ? 3 : 2;
+    return hasNew(replica) ? 1 : isOnLostHost(replica) ? 3 : 2;
   };
   return [...kept].sort((a, b) => rankOf(a) - rankOf(b) || a - b);
 }
 
-function sortOut(all: readonly PlacedContainer[], isOpen: boolean, { isNew, mustMove }: SlotsInput) {
+function classifyContainers(all: readonly PlacedContainer[], isOpen: boolean, { isNew, mustMove }: SlotsInput) {
   const fits = (c: PlacedContainer) => !mustMove(c) && (!isOpen || isNew(c));
   const fitting = all.filter(fits);
   // A closed slot prefers its old-version container.
-  const fit = (isOpen ? undefined : fitting.find((c) => !isNew(c))) ?? fitting[0];
+  const desired = (isOpen ? undefined : fitting.find((c) => !isNew(c))) ?? fitting[0];
   const outgoing = all.find((c) => !fits(c));
-  const whyNot = (c: PlacedContainer): ExcessReason =>
+  const excessReason = (c: PlacedContainer): ExcessReason =>
     mustMove(c) ? 'moved' : isOpen && !isNew(c) ? 'old-version' : 'duplicate';
   const others = all
-    .filter((c) => c !== fit && c !== outgoing)
-    .map((container) => ({ container, why: whyNot(container) }));
-  return { fit, outgoing, others };
+    .filter((c) => c !== desired && c !== outgoing)
+    .map((container) => ({ container, why: excessReason(container) }));
+  return { desired, outgoing, others };
 }

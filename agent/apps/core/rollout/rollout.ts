@@ -45,16 +45,16 @@ export function startRollout({ from, replicas, policy, canary, hold, nowMs }: St
 }
 
 /** The progress of a rollout, as observed by its steward. */
-export interface Sight {
+export interface ObservedRollout {
   readonly replicas: number;
   /** The number of open replicas that have been ready for at least `minHealthyMs`. */
   readonly proven: number;
   /** The number of replicas that are waiting for a lost host. */
-  readonly away: number;
+  readonly onLostHosts: number;
   /** How long this steward has seen the current batch open. */
   readonly batchMs: number;
   /** How long this steward has seen no change in `proven`. */
-  readonly stillMs: number;
+  readonly noProgressMs: number;
   readonly nowMs: number;
 }
 
@@ -67,12 +67,12 @@ export type Next =
 const STAY: Next = { kind: 'stay' };
 
 /** Opens the next batch once all open replicas are proven, or fails the rollout if a deadline has passed. */
-export function advance(rollout: Rollout, sight: Sight, operationId: string): Next {
-  const { replicas, proven, nowMs } = sight;
+export function advance(rollout: Rollout, observed: ObservedRollout, operationId: string): Next {
+  const { replicas, proven, nowMs } = observed;
   if (rollout.paused !== undefined) return STAY;
   if (proven < rollout.open) {
     if (proven > rollout.proven) return { kind: 'write', rollout: { ...rollout, proven } };
-    const late = lateness(rollout, sight);
+    const late = missedDeadline(rollout, observed);
     return late === undefined ? STAY : { kind: 'fail', problem: problemOf('timeout', late, operationId) };
   }
   if (isHeld(rollout) || rollout.open >= replicas) {
@@ -87,18 +87,21 @@ export function advance(rollout: Rollout, sight: Sight, operationId: string): Ne
  * Returns a message if the rollout missed a deadline. Deadlines do not apply to a revert, which has no further fallback. Nor do
  * they apply to replicas that were proven and then lost their host, which says nothing about the version.
  */
-function lateness(rollout: Rollout, { proven, away, batchMs, stillMs }: Sight): Message | undefined {
+function missedDeadline(
+  rollout: Rollout,
+  { proven, onLostHosts, batchMs, noProgressMs }: ObservedRollout,
+): Message | undefined {
   if (rollout.reverting !== undefined || rollout.proven >= rollout.open) return undefined;
   const counts = { count: rollout.open - proven, open: rollout.open };
   // Replicas on lost hosts count as unavailable, so they may be the reason why old containers could not stop.
   const withLostHosts = (message: Message) =>
-    away === 0
+    onLostHosts === 0
       ? message
-      : msg('common.sentences', { sentences: [message, msg('apps.waiting-for-lost-hosts', { count: away })] });
+      : msg('common.sentences', { sentences: [message, msg('apps.waiting-for-lost-hosts', { count: onLostHosts })] });
   if (batchMs > rollout.healthyDeadlineMs) {
     return withLostHosts(msg('apps.healthy-deadline', { ...counts, deadline: duration(rollout.healthyDeadlineMs) }));
   }
-  if (stillMs > rollout.progressDeadlineMs) {
+  if (noProgressMs > rollout.progressDeadlineMs) {
     return withLostHosts(msg('apps.progress-deadline', { ...counts, deadline: duration(rollout.progressDeadlineMs) }));
   }
   return undefined;
@@ -108,14 +111,14 @@ function lateness(rollout: Rollout, { proven, away, batchMs, stillMs }: Sight): 
  * Checks whether the rollout is waiting for replicas of version `placed`, so that failing to place one counts against it.
  * Replicas of the old version, and those that were already proven, would be unplaceable without the rollout too.
  */
-export const isOnTrial = ({ version, rollout }: Rolling, placed: number): boolean =>
+export const isAwaitingVersion = ({ version, rollout }: Rolling, placed: number): boolean =>
   placed === version &&
   rollout.paused === undefined &&
   rollout.reverting === undefined &&
   rollout.proven < rollout.open;
 
 /** Checks whether old containers must stay: the rollout is paused, or blue-green is waiting for all new replicas or for `continue`. */
-export function isReleaseHeld(rollout: Rollout, replicas: number, proven: number): boolean {
+export function mustKeepOld(rollout: Rollout, replicas: number, proven: number): boolean {
   if (rollout.paused !== undefined) return true;
   return rollout.strategy === 'blue-green' && (proven < replicas || isHeld(rollout));
 }
@@ -163,7 +166,7 @@ export function resume(deployment: Rolling, nowMs: number): Rolling {
 }
 
 /** Continues a rollout that is waiting after its canaries, or before the switch of blue-green. */
-export function release(deployment: Rolling): Rolling {
+export function continueRollout(deployment: Rolling): Rolling {
   const { holdAt: _over, ...rollout } = deployment.rollout;
   return { ...deployment, rollout };
 }
@@ -173,16 +176,16 @@ export const mayStopFirst = ({ rollout }: Rolling): boolean =>
   unavailableAllowed({ ...rollout, stopFirst: rollout.stopFirst ?? 'asked' }) > 0;
 
 /** Placement rules that the old container itself can trigger. They no longer apply once it has stopped. */
-const MADE_BY_THE_OLD: ReadonlySet<string> = new Set(['port-taken', 'max-per-host', 'anti-affinity']);
+const RULES_CAUSED_BY_OLD_CONTAINER: ReadonlySet<string> = new Set(['port-taken', 'max-per-host', 'anti-affinity']);
 
 /** Returns the refusal that stopping the old containers first would resolve, or undefined if that would not help. */
 export function whyStopFirst(refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): Message | undefined {
-  const blocking = refusals.find(({ rule, hostId }) => MADE_BY_THE_OLD.has(rule) && ownHosts.has(hostId));
+  const blocking = refusals.find(({ rule, hostId }) => RULES_CAUSED_BY_OLD_CONTAINER.has(rule) && ownHosts.has(hostId));
   return blocking && refusalMessage(blocking);
 }
 
 /** Like `whyStopFirst`, but a lack of memory or CPU counts too. Used for replacements outside a rollout. */
-export const isRoomTaken = (refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): boolean =>
+export const isBlockedByOldContainers = (refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): boolean =>
   whyStopFirst(refusals, ownHosts) !== undefined ||
   refusals.some(({ rule, hostId }) => rule.startsWith('insufficient-') && ownHosts.has(hostId));
 

@@ -2,12 +2,18 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { copyDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Move, MoveOperation, MoveOperationRecord, MoveStep } from '../../../../protocol/schemas/operation.ts';
 import { phaseName } from '../messages.ts';
-import { leftOf, leftOn, type MoveSight, replacementOf, type SeenContainer } from './judge.ts';
+import {
+  type ObservedContainer,
+  type ObservedMoves,
+  remainingMoves,
+  remainingOnHost,
+  replacementOf,
+} from './evaluate-moves.ts';
 
-interface Places {
+interface HostLookup {
   readonly nameOf: (hostId: HostId) => string;
   /** The containers in which to look for replacements. */
-  readonly containers: MoveSight['containers'];
+  readonly containers: ObservedMoves['containers'];
 }
 
 /**
@@ -18,25 +24,28 @@ interface Places {
  */
 export function composeMoves(
   record: MoveOperationRecord,
-  sight: MoveSight & Pick<Places, 'nameOf'>,
+  observed: ObservedMoves & Pick<HostLookup, 'nameOf'>,
   steward?: HostId,
   hasTargets = true,
 ): MoveOperation {
-  const places = { nameOf: sight.nameOf, containers: hasTargets ? sight.containers : [] };
+  const places = { nameOf: observed.nameOf, containers: hasTargets ? observed.containers : [] };
   const left = new Map(
-    (record.state !== 'running' ? [] : record.kind === 'drain' ? leftOn(record, sight) : leftOf(record, sight)).map(
-      (container) => [container.id, container],
-    ),
+    (record.state !== 'running'
+      ? []
+      : record.kind === 'drain'
+        ? remainingOnHost(record, observed)
+        : remainingMoves(record, observed)
+    ).map((container) => [container.id, container]),
   );
   const steps = [
     ...record.moves.map((move): MoveStep => {
       const container = left.get(move.containerId);
       left.delete(move.containerId);
-      return container === undefined ? overStep(move, record, places) : leavingStep(container, sight);
+      return container === undefined ? finishedStep(move, record, places) : leavingStep(container, observed);
     }),
-    ...[...left.values()].map((container) => leavingStep(container, sight)),
+    ...[...left.values()].map((container) => leavingStep(container, observed)),
   ];
-  const { host } = sight;
+  const { host } = observed;
   const isOpen = record.state === 'running' && record.kind === 'drain';
   return {
     ...record,
@@ -50,7 +59,7 @@ export function composeMoves(
 }
 
 /** Returns the step of a container that has left its host, or whose operation has ended. */
-function overStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: Places): MoveStep {
+function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: HostLookup): MoveStep {
   const ended = record.unmoved.find(({ containerId }) => containerId === move.containerId);
   const step = ended?.outcome ?? (record.state === 'cancelled' ? 'stayed' : 'moved');
   const replacement = step === 'moved' ? containers.find(isReplacementOf(move, record)) : undefined;
@@ -70,7 +79,7 @@ function overStep(move: Move, record: MoveOperationRecord, { nameOf, containers 
 /** Matches a replacement that was created while the operation ran. Later containers belong to other moves. */
 const isReplacementOf =
   (move: Move, { createdAt, finishedAt = '9' }: MoveOperationRecord) =>
-  (c: SeenContainer): boolean =>
+  (c: ObservedContainer): boolean =>
     c.group === move.group &&
     c.app === move.app &&
     c.cluster === move.cluster &&
@@ -79,9 +88,9 @@ const isReplacementOf =
     c.createdAt >= createdAt &&
     c.createdAt <= finishedAt;
 
-function leavingStep(container: SeenContainer, sight: MoveSight): MoveStep {
-  const replacement = replacementOf(container, sight);
-  const stuck = sight.stuck.get(container.id);
+function leavingStep(container: ObservedContainer, observed: ObservedMoves): MoveStep {
+  const replacement = replacementOf(container, observed);
+  const stuck = observed.stuck.get(container.id);
   const { id: containerId, name, group, app, hostId, hostName } = container;
   const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
   return {

@@ -17,7 +17,7 @@ interface Pending extends Placement {
 }
 
 /** Tracks awarded replicas until their hosts report them, so that they are not placed twice. */
-export class Awarded {
+export class PendingAwards {
   readonly #clock: Clock;
   readonly #pending = new Map<ContainerId, Pending>();
 

@@ -14,22 +14,22 @@ export interface Stuck {
   readonly reason: Message;
 }
 
-export interface StuckNotesParts {
+export interface StuckReporterDeps {
   readonly catalog: Pick<Catalog, 'list' | 'draft' | 'commit'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
 }
 
 /** Maintains the records that explain why containers of one app cannot leave their hosts. A record is written only when it changes. */
-export class StuckNotes {
-  readonly #parts: StuckNotesParts;
+export class StuckReporter {
+  readonly #deps: StuckReporterDeps;
   readonly #group: string;
   readonly #app: string;
 
-  constructor(group: string, app: string, parts: StuckNotesParts) {
+  constructor(group: string, app: string, deps: StuckReporterDeps) {
     this.#group = group;
     this.#app = app;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /**
@@ -38,9 +38,9 @@ export class StuckNotes {
    * @param found the containers that could not be moved in this step
    * @param isStill checks whether the record of a container that was not tried in this step still applies
    */
-  async update(found: readonly Stuck[], isStill: (id: ContainerId) => boolean): Promise<void> {
-    const { catalog, clock, events } = this.#parts;
-    const known = new Map(this.#known().map((note) => [note.containerId, note]));
+  async update(found: readonly Stuck[], isStillStuck: (id: ContainerId) => boolean): Promise<void> {
+    const { catalog, clock, events } = this.#deps;
+    const known = new Map(this.#known().map((record) => [record.containerId, record]));
     const writes: Write[] = [];
     for (const { container, rule, reason } of found) {
       const fields = toDetail(reason, 2_048);
@@ -48,7 +48,7 @@ export class StuckNotes {
       known.delete(container.id);
       if (before?.rule === rule && before.detail === fields.detail) continue;
       const { id: containerId, hostId, group, app } = container;
-      const note = {
+      const record = {
         containerId,
         hostId,
         group,
@@ -57,19 +57,19 @@ export class StuckNotes {
         ...fields,
         at: new Date(clock.nowMs()).toISOString(),
       };
-      writes.push({ key: stuckRecords.key(containerId), value: note satisfies StuckRecord });
+      writes.push({ key: stuckRecords.key(containerId), value: record satisfies StuckRecord });
       if (before?.rule === rule) continue;
       events.record({
         ...{ kind: 'container.stuck', message: msg('apps.event-stuck', { name: container.name, reason }) },
         ...{ host: hostId, group, app, container: containerId },
       });
     }
-    for (const id of known.keys()) if (!isStill(id)) writes.push({ key: stuckRecords.key(id), value: undefined });
+    for (const id of known.keys()) if (!isStillStuck(id)) writes.push({ key: stuckRecords.key(id), value: undefined });
     if (writes.length > 0) await catalog.commit(catalog.draft(writes));
   }
 
   #known(): readonly StuckRecord[] {
-    return this.#parts.catalog
+    return this.#deps.catalog
       .list(stuckRecords.prefix())
       .map(({ value }) => value)
       .filter(({ group, app }) => group === this.#group && app === this.#app);

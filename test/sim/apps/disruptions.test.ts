@@ -122,9 +122,9 @@ describe('several operators at once, on different hosts', () => {
           mesh.begin(3, { kind: 'app.scale', ...inDefault, replicas: 8 }),
           mesh.begin(5, { ...deployOf('web', 6, { memoryBytes: 66 * MiB }), ifRunning: 'refuse' }),
         ];
-        const answers = await mesh.settle(Promise.allSettled(asked));
-        const ids = answers.flatMap((answer) =>
-          answer.status === 'fulfilled' ? (answer.value.operationId ?? []) : [],
+        const responses = await mesh.settle(Promise.allSettled(asked));
+        const ids = responses.flatMap((response) =>
+          response.status === 'fulfilled' ? (response.value.operationId ?? []) : [],
         );
         const draining = await drain(mesh, 4, (seed % 5) + 1);
         const via = seed % 5 === 1 ? 1 : 2;

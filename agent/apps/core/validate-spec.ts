@@ -4,33 +4,33 @@ import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
-import { pathFaults, pathParts } from './file-paths.ts';
+import { pathParts, validateFilePaths } from './file-paths.ts';
 
 /** Docker labels with this prefix are reserved for the agent. */
 const RESERVED_LABELS = 'shoal.';
 
 /** Validates a spec beyond its schema. Returns no errors if it is valid. The pointers start at the command's `spec` field. */
-export function specFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
+export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
   return [
-    ...imageFaults(spec),
-    ...memoryFaults(spec, groupDefaultMemoryBytes),
-    ...portFaults(spec.ports ?? []),
-    ...volumeFaults(spec),
-    ...pathFaults(spec),
-    ...perHostFaults(spec),
-    ...healthFaults(spec),
+    ...validateImage(spec),
+    ...validateMemory(spec, groupDefaultMemoryBytes),
+    ...validatePorts(spec.ports ?? []),
+    ...validateVolumes(spec),
+    ...validateFilePaths(spec),
+    ...validateMaxPerHost(spec),
+    ...validateHealth(spec),
     ...validateConstraints(spec.constraints ?? [], '/spec/constraints'),
-    ...spreadFaults(spec),
-    ...labelFaults(spec),
+    ...validateSpread(spec),
+    ...validateLabels(spec),
   ];
 }
 
-function imageFaults({ image }: VersionSpec): FieldError[] {
+function validateImage({ image }: VersionSpec): FieldError[] {
   if (parseImageReference(image) !== undefined) return [];
   return [{ pointer: '/spec/image', detail: msg('apps.field-invalid-image') }];
 }
 
-function memoryFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
+function validateMemory(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
   if (spec.memoryBytes !== undefined || groupDefaultMemoryBytes !== undefined) return [];
   return [{ pointer: '/spec/memoryBytes', detail: msg('apps.field-memory-required') }];
 }
@@ -38,7 +38,7 @@ function memoryFaults(spec: VersionSpec, groupDefaultMemoryBytes: number | undef
 const protocolOf = (port: PortSpec): string => port.protocol ?? 'tcp';
 
 /** Each container port and each host port may appear only once per protocol. */
-function portFaults(ports: readonly PortSpec[]): FieldError[] {
+function validatePorts(ports: readonly PortSpec[]): FieldError[] {
   const fieldErrors: FieldError[] = [];
   const inContainer = new Set<string>();
   const onHost = new Set<string>();
@@ -65,7 +65,7 @@ function portFaults(ports: readonly PortSpec[]): FieldError[] {
 }
 
 /** Two volumes cannot share a mount point. `/data` and `/data/` are the same mount point. */
-function volumeFaults(spec: VersionSpec): FieldError[] {
+function validateVolumes(spec: VersionSpec): FieldError[] {
   const fieldErrors: FieldError[] = [];
   const targets = new Set<string>();
   for (const [index, volume] of (spec.volumes ?? []).entries()) {
@@ -81,13 +81,13 @@ function volumeFaults(spec: VersionSpec): FieldError[] {
   return fieldErrors;
 }
 
-function perHostFaults(spec: VersionSpec): FieldError[] {
+function validateMaxPerHost(spec: VersionSpec): FieldError[] {
   const port = spec.ports?.find(({ host }) => host !== undefined)?.host;
   if (port === undefined || spec.maxPerHost === undefined || spec.maxPerHost === 1) return [];
   return [{ pointer: '/spec/maxPerHost', detail: msg('apps.field-max-per-host-fixed-port', { port }) }];
 }
 
-function spreadFaults({ spread = [] }: VersionSpec): FieldError[] {
+function validateSpread({ spread = [] }: VersionSpec): FieldError[] {
   const labels = spread.map(({ label }) => label);
   return labels.flatMap((label, index) =>
     labels.indexOf(label) === index
@@ -96,7 +96,7 @@ function spreadFaults({ spread = [] }: VersionSpec): FieldError[] {
   );
 }
 
-function healthFaults({ health }: VersionSpec): FieldError[] {
+function validateHealth({ health }: VersionSpec): FieldError[] {
   if (health === undefined) return [];
   const given = (['command', 'http', 'tcp', 'none'] as const).filter((way) => health[way] !== undefined);
   if (given.length === 1) return [];
@@ -104,7 +104,7 @@ function healthFaults({ health }: VersionSpec): FieldError[] {
   return [{ pointer, detail: msg('apps.field-one-health-check') }];
 }
 
-function labelFaults(spec: VersionSpec): FieldError[] {
+function validateLabels(spec: VersionSpec): FieldError[] {
   return Object.keys(spec.labels ?? {})
     .filter((label) => label.startsWith(RESERVED_LABELS))
     .map((label) => ({

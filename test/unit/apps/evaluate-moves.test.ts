@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { judgeMoves, type MoveSight, replacementOf, type SeenContainer } from '../../../agent/apps/core/moves/judge.ts';
+import {
+  evaluateMoves,
+  type ObservedContainer,
+  type ObservedMoves,
+  replacementOf,
+} from '../../../agent/apps/core/moves/evaluate-moves.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
@@ -21,7 +26,7 @@ const record: MoveOperationRecord = {
 };
 
 /** Returns a ready container. `h1/0` is replica 0 on h1. */
-function container(place: string, hostStatus: Liveness = 'alive'): SeenContainer {
+function container(place: string, hostStatus: Liveness = 'alive'): ObservedContainer {
   const [hostId = '', replica = '0'] = place.split('/');
   const made = { id: `ct_${place}` as ContainerId, hostId: hostId as HostId, hostName: hostId, hostStatus };
   return {
@@ -37,7 +42,7 @@ function container(place: string, hostStatus: Liveness = 'alive'): SeenContainer
 interface Case {
   readonly name: string;
   readonly status?: Liveness;
-  readonly isEngineAway?: boolean;
+  readonly isEngineUnreachable?: boolean;
   readonly replaced: boolean;
   readonly blobsLeftBytes?: number;
   readonly hasOtherHosts?: boolean;
@@ -97,7 +102,7 @@ const cases: readonly Case[] = [
   },
   {
     name: 'ends at the deadline if the Docker engine is unreachable, and leaves the containers to be stopped later',
-    isEngineAway: true,
+    isEngineUnreachable: true,
     replaced: false,
     isLate: true,
     expected: stayed(
@@ -112,21 +117,21 @@ describe('a drain', () => {
     '$name',
     ({
       status = 'alive',
-      isEngineAway = false,
+      isEngineUnreachable = false,
       replaced,
       isLate,
       blobsLeftBytes = 0,
       hasOtherHosts = true,
       expected,
     }) => {
-      const sight: MoveSight = {
+      const observed: ObservedMoves = {
         containers: [container('h1/0', status), ...(replaced ? [container('h2/0')] : [])],
         stuck: new Map(),
-        host: { name: 'h1', status, isEngineAway, blobsLeftBytes },
+        host: { name: 'h1', status, isEngineUnreachable, blobsLeftBytes },
         hasOtherHosts,
         nowMs: isLate === true ? 60_000 : 1_000,
       };
-      expect(judgeMoves(record, sight)).toMatchObject(expected);
+      expect(evaluateMoves(record, observed)).toMatchObject(expected);
     },
   );
 
@@ -136,14 +141,14 @@ describe('a drain', () => {
       outcome: 'lost' as const,
       detail: 'no replacement became ready in time',
     };
-    const sight: MoveSight = {
+    const observed: ObservedMoves = {
       containers: [container('h1/0'), container('h1/1')],
       stuck: new Map(),
-      host: { name: 'h1', status: 'alive', isEngineAway: true, blobsLeftBytes: 0 },
+      host: { name: 'h1', status: 'alive', isEngineUnreachable: true, blobsLeftBytes: 0 },
       hasOtherHosts: true,
       nowMs: 60_000,
     };
-    expect(judgeMoves({ ...record, unmoved: [lost] }, sight)).toMatchObject({
+    expect(evaluateMoves({ ...record, unmoved: [lost] }, observed)).toMatchObject({
       kind: 'end',
       record: { unmoved: [lost, { containerId: 'ct_h1/1', outcome: 'stayed' }] },
     });
@@ -155,10 +160,10 @@ describe('a drain', () => {
   ])('stays within the record limit with $count stuck containers', ({ count, isCoded }) => {
     const containers = Array.from({ length: count }, (_, replica) => container(`h1/${replica}`));
     const reason = toDetail(msg('common.labelled', { label: 'h2', text: 'x'.repeat(600) }));
-    const decision = judgeMoves(record, {
+    const decision = evaluateMoves(record, {
       containers,
       stuck: new Map(containers.map(({ id }) => [id, reason as StuckRecord])),
-      host: { name: 'h1', status: 'alive', isEngineAway: false, blobsLeftBytes: 0 },
+      host: { name: 'h1', status: 'alive', isEngineUnreachable: false, blobsLeftBytes: 0 },
       hasOtherHosts: true,
       nowMs: 60_000,
     });
@@ -173,7 +178,7 @@ it('prefers a replacement of the same version during a blue-green rollout', () =
   const blue = container('h1/0');
   const green = { ...container('h2/0'), version: 2 };
   const moved = { ...container('h3/0'), version: 1 };
-  const find = (...others: SeenContainer[]) =>
+  const find = (...others: ObservedContainer[]) =>
     replacementOf({ ...blue, version: 1 }, { containers: [blue, ...others] } as never);
   expect(find(green)).toBe(green);
   expect(find(green, moved)).toBe(moved);

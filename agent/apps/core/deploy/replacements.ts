@@ -17,14 +17,14 @@ export interface Pace {
   /** The rollout is paused, so no more replicas change version. Moves to other hosts continue. */
   readonly isPaused: boolean;
   /** Keep old-version containers: the rollout is paused, or blue-green is waiting until all new containers are proven. */
-  readonly isReleaseHeld: boolean;
+  readonly mustKeepOld: boolean;
   /** The rollout is reverting, so outgoing containers that are not ready can be removed at once. */
   readonly isReverting: boolean;
   /** A recent move found no host. Moves then come last, so that they do not use up the batch of a rollout. */
   readonly areMovesStuck: boolean;
 }
 
-export interface ExchangeInput {
+export interface ReplacementsInput {
   readonly slots: readonly Slot[];
   readonly pace: Pace;
   readonly replicas: number;
@@ -32,7 +32,7 @@ export interface ExchangeInput {
   readonly takesContainers: MeshConditions['takesContainers'];
 }
 
-export interface Exchange {
+export interface Replacements {
   /** The slots that start a new container beside the old one. */
   readonly starts: readonly Slot[];
   readonly removals: readonly {
@@ -40,7 +40,7 @@ export interface Exchange {
     readonly why: 'old-version' | 'moved' | 'stop-first';
   }[];
   /** The number of replicas being replaced, including those that begin with this step. */
-  readonly inExchange: number;
+  readonly replacing: number;
 }
 
 /**
@@ -48,48 +48,54 @@ export interface Exchange {
  * replacement is proven. With `stopFirst` it is removed earlier, but only while at least `replicas - maxUnavailable` replicas
  * stay available according to the hosts' latest reports.
  */
-export function exchange({ slots, pace, replicas, isProven, takesContainers }: ExchangeInput): Exchange {
+export function planReplacements({
+  slots,
+  pace,
+  replicas,
+  isProven,
+  takesContainers,
+}: ReplacementsInput): Replacements {
   const starts: Slot[] = [];
-  const removals: Exchange['removals'][number][] = [];
-  const isUnderWay = ({ fit, outgoing, isOpen, isPending, isLeaving }: Slot): boolean =>
+  const removals: Replacements['removals'][number][] = [];
+  const isReplacing = ({ desired, outgoing, isOpen, isPending, isLeaving }: Slot): boolean =>
     isPending ||
     isLeaving ||
-    (fit !== undefined && isReachable(fit) && (outgoing !== undefined || (isOpen && !isProven(fit))));
+    (desired !== undefined && isReachable(desired) && (outgoing !== undefined || (isOpen && !isProven(desired))));
   // The unfinished replacements of a paused rollout do not count, so that they cannot block a drain.
-  let inExchange = slots.filter((slot) => isUnderWay(slot) && (slot.isMoving || !pace.isPaused)).length;
-  let working = slots.filter(({ fit, outgoing }) => isAtWork(fit) || isAtWork(outgoing)).length;
+  let replacing = slots.filter((slot) => isReplacing(slot) && (slot.isMoving || !pace.isPaused)).length;
+  let available = slots.filter(({ desired, outgoing }) => isAvailable(desired) || isAvailable(outgoing)).length;
   // Moves normally come first, because a drain has a deadline.
   const movesFirst = pace.areMovesStuck ? -1 : 1;
   const order = slots.toSorted((a, b) => movesFirst * (Number(b.isMoving) - Number(a.isMoving)));
   for (const slot of order) {
-    const { fit, outgoing, isPending, isMoving } = slot;
+    const { desired, outgoing, isPending, isMoving } = slot;
     if (outgoing === undefined || !isReachable(outgoing)) continue;
-    if (fit !== undefined) {
-      if (isAtWork(fit) && isProven(fit) && (isMoving || !pace.isReleaseHeld))
+    if (desired !== undefined) {
+      if (isAvailable(desired) && isProven(desired) && (isMoving || !pace.mustKeepOld))
         removals.push({ container: outgoing, why: isMoving ? 'moved' : 'old-version' });
       continue;
     }
     if (isPending) continue;
-    if (pace.isReverting && !isAtWork(outgoing)) {
+    if (pace.isReverting && !isAvailable(outgoing)) {
       removals.push({ container: outgoing, why: 'old-version' });
       continue;
     }
-    if (inExchange >= pace.batch || (pace.isPaused && !isMoving)) continue;
+    if (replacing >= pace.batch || (pace.isPaused && !isMoving)) continue;
     // A cordoned host would not accept the replacement, so stopping first would only lose the replica.
     if (!pace.stopFirst || isMoving || !takesContainers(outgoing.hostId)) {
       starts.push(slot);
-      inExchange += 1;
+      replacing += 1;
       continue;
     }
-    const isFree = !isAtWork(outgoing);
-    if (!isFree && working - 1 < replicas - pace.maxUnavailable) continue;
-    if (!isFree) working -= 1;
+    const isUnavailable = !isAvailable(outgoing);
+    if (!isUnavailable && available - 1 < replicas - pace.maxUnavailable) continue;
+    if (!isUnavailable) available -= 1;
     removals.push({ container: outgoing, why: 'stop-first' });
-    inExchange += 1;
+    replacing += 1;
   }
-  return { starts, removals, inExchange };
+  return { starts, removals, replacing };
 }
 
 /** Checks that the container is ready or was stopped by a user, and that its host is alive. */
-const isAtWork = (container: PlacedContainer | undefined): boolean =>
+const isAvailable = (container: PlacedContainer | undefined): boolean =>
   container !== undefined && isSettled(container) && container.hostStatus === 'alive';

@@ -4,11 +4,11 @@ import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts'
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
-import { isOnTrial } from '../core/rollout/rollout.ts';
-import type { Release } from './rollout-driver.ts';
+import { isAwaitingVersion } from '../core/rollout/rollout.ts';
+import type { ActiveRollout } from './rollout-driver.ts';
 
 /** The state of one deployment at the start of a step. */
-export interface Share {
+export interface DeploymentState {
   readonly app: App;
   readonly deployment: Deployment;
   readonly containers: readonly PlacedContainer[];
@@ -19,10 +19,10 @@ export interface Share {
   /** The running operation. Undefined if the controller is only keeping the app healthy. */
   readonly operation: AppOperationRecord | undefined;
   /** Present during a rollout. */
-  readonly release: Release | undefined;
+  readonly activeRollout: ActiveRollout | undefined;
   readonly policy: ResolvedPolicy;
 }
 
 /** Checks that no operation is waiting for replicas of this version. Failures are then retried with exponential backoff. */
-export const isOnItsOwn = ({ operation, release }: Share, version: number): boolean =>
-  operation === undefined || (release !== undefined && !isOnTrial(release.deployment, version));
+export const isUnattended = ({ operation, activeRollout }: DeploymentState, version: number): boolean =>
+  operation === undefined || (activeRollout !== undefined && !isAwaitingVersion(activeRollout.deployment, version));

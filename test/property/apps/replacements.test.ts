@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { exchange, type Pace } from '../../../agent/apps/core/deploy/exchange.ts';
+import { type Pace, planReplacements } from '../../../agent/apps/core/deploy/replacements.ts';
 import { arrangeSlots, type Slot } from '../../../agent/apps/core/deploy/slots.ts';
 import { type Rolling, rescale, resume, revert, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
@@ -33,7 +33,7 @@ const pace = fc.record<Pace>({
   maxUnavailable: fc.nat({ max: 3 }),
   stopFirst: fc.boolean(),
   isPaused: fc.boolean(),
-  isReleaseHeld: fc.boolean(),
+  mustKeepOld: fc.boolean(),
   isReverting: fc.constant(false),
   areMovesStuck: fc.boolean(),
 });
@@ -53,8 +53,9 @@ const arrange = ({
 const takesContainers = () => true;
 const works = (c: PlacedContainer | undefined) => c?.ready === true && c.hostStatus === 'alive';
 const working = (slots: readonly Slot[], gone: ReadonlySet<string> = new Set()) =>
-  slots.filter(({ fit, outgoing }) => [fit, outgoing].some((c) => works(c) && c !== undefined && !gone.has(c.id)))
-    .length;
+  slots.filter(({ desired, outgoing }) =>
+    [desired, outgoing].some((c) => works(c) && c !== undefined && !gone.has(c.id)),
+  ).length;
 
 describe('arrangeSlots', () => {
   it('assigns each container once, and returns one slot per desired replica with a unique number', () => {
@@ -63,7 +64,7 @@ describe('arrangeSlots', () => {
         const { slots, excess } = arrange(given);
         expect(slots).toHaveLength(given.replicas);
         expect(new Set(slots.map(({ replica }) => replica)).size).toBe(given.replicas);
-        const placed = slots.flatMap(({ fit, outgoing }) => [fit, outgoing].flatMap((c) => c?.id ?? []));
+        const placed = slots.flatMap(({ desired, outgoing }) => [desired, outgoing].flatMap((c) => c?.id ?? []));
         const all = [...placed, ...excess.map(({ container: { id } }) => id)].sort();
         expect(all).toEqual(given.counted.map(({ id }) => id).sort());
       }),
@@ -76,7 +77,7 @@ describe('planReplacements', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
-        const moves = exchange({
+        const moves = planReplacements({
           slots,
           pace: how,
           replicas: given.replicas,
@@ -94,7 +95,7 @@ describe('planReplacements', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
-        const { removals } = exchange({
+        const { removals } = planReplacements({
           slots,
           pace: how,
           replicas: given.replicas,
@@ -111,7 +112,7 @@ describe('planReplacements', () => {
     fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
-        const { starts } = exchange({
+        const { starts } = planReplacements({
           slots,
           pace: how,
           replicas: given.replicas,

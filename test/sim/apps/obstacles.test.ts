@@ -340,8 +340,8 @@ describe('a drain during a rollout', () => {
       await deployed(mesh, 1, deployOf('web', 2, { ports }));
       await drain(mesh, 1, 2);
       await mesh.advance(300_000);
-      const told = mesh.host(1).platform.events({ app: 'web', kind: 'app.unplaced' });
-      expect(told).toHaveLength(1);
+      const events = mesh.host(1).platform.events({ app: 'web', kind: 'app.unplaced' });
+      expect(events).toHaveLength(1);
     });
   });
 });

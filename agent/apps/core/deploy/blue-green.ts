@@ -7,17 +7,17 @@ import { isOfDeployed, type Plan, type PlanInput, planDeployment } from './plan.
  * Plans a blue-green rollout until its old containers may be removed. The old and the new containers are planned as two separate
  * deployments, so both versions stay complete even if a host is drained or lost.
  */
-export function planBeside(input: PlanInput, from: RolloutOrigin): Plan {
-  const { deployment, around, pace } = input;
-  const { rollout: _beside, ...settled } = deployment;
+export function planBlueGreen(input: PlanInput, from: RolloutOrigin): Plan {
+  const { deployment, conditions, pace } = input;
+  const { rollout: _rollout, ...settled } = deployment;
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c);
-  const [fresh, old] = [input.containers.filter(isNew), input.containers.filter((c) => !isNew(c))];
-  const own = new Set(fresh.map(({ id }) => id));
-  const renewed = new Set(fresh.filter((c) => !isGone(c)).map(({ replica }) => replica));
+  const [updatedContainers, old] = [input.containers.filter(isNew), input.containers.filter((c) => !isNew(c))];
+  const own = new Set(updatedContainers.map(({ id }) => id));
+  const updated = new Set(updatedContainers.filter((c) => !isGone(c)).map(({ replica }) => replica));
   const next = planDeployment({
     ...input,
-    containers: [...fresh, ...old.filter(({ replica }) => !renewed.has(replica))],
-    around: { ...around, mustLeave: (c) => own.has(c.id) && around.mustLeave(c) },
+    containers: [...updatedContainers, ...old.filter(({ replica }) => !updated.has(replica))],
+    conditions: { ...conditions, mustLeave: (c) => own.has(c.id) && conditions.mustLeave(c) },
   });
   const before = planDeployment({
     ...input,
@@ -25,7 +25,7 @@ export function planBeside(input: PlanInput, from: RolloutOrigin): Plan {
     specHash: undefined,
     // An earlier rollout may have left several versions. They all count as the old version.
     containers: old.map((c) => ({ ...c, version: from.version })),
-    pace: { ...pace, isReleaseHeld: false },
+    pace: { ...pace, mustKeepOld: false },
   });
   // The new version gets free capacity first: missing old replicas are recreated only after it is proven.
   const canHeal = next.proven >= deployment.replicas;
@@ -39,10 +39,10 @@ export function planBeside(input: PlanInput, from: RolloutOrigin): Plan {
         const gone = new Set([...action.leaving, ...leaving]);
         return { ...action, leaving: [...gone].slice(0, limits.leavingContainers) };
       }),
-      ...before.actions.filter((action) => action.type === 'remove' || action.isExchange || canHeal),
+      ...before.actions.filter((action) => action.type === 'remove' || action.isReplacement || canHeal),
     ],
     isSettled: next.isSettled && !old.some(isReachable),
-    inExchange: next.inExchange + before.inExchange,
+    replacing: next.replacing + before.replacing,
     starts: next.starts + before.starts,
   };
 }

@@ -3,17 +3,17 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { isSettled, type PlacedContainer } from '../../hosts/core/placed-container.ts';
-import { planBeside } from '../core/deploy/beside.ts';
-import type { Pace } from '../core/deploy/exchange.ts';
+import { planBlueGreen } from '../core/deploy/blue-green.ts';
 import { type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
+import type { Pace } from '../core/deploy/replacements.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
-import { isReleaseHeld, isRoomTaken } from '../core/rollout/rollout.ts';
+import { isBlockedByOldContainers, mustKeepOld } from '../core/rollout/rollout.ts';
 
 /** The reason why a version with volumes stops its old containers first. */
 export const STOPS_FOR_VOLUMES = msg('apps.stop-first-volumes');
 
 /** The state of one deployment that planning needs. */
-interface PlannedShare {
+interface PlannedState {
   readonly app: App;
   readonly deployment: Deployment;
   readonly containers: readonly PlacedContainer[];
@@ -23,12 +23,12 @@ interface PlannedShare {
 }
 
 /** The planning inputs that do not come from the deployment itself. */
-type Sight = Pick<PlanInput, 'hasVolumes' | 'isProven' | 'origin' | 'askedMsAgo' | 'pending' | 'around'> &
+type Observed = Pick<PlanInput, 'hasVolumes' | 'isProven' | 'origin' | 'operationAgeMs' | 'pending' | 'conditions'> &
   Partial<Pick<Pace, 'areMovesStuck'>>;
 
 /** Plans the next step of a deployment. The controller and the dry run both use it, so their results match. */
-export function planShare(share: PlannedShare, { areMovesStuck = false, ...sight }: Sight): Plan {
-  const { app, deployment, version, policy, containers } = share;
+export function planStep(state: PlannedState, { areMovesStuck = false, ...observed }: Observed): Plan {
+  const { app, deployment, version, policy, containers } = state;
   const { rollout, replicas } = deployment;
   const stopFirst = hasVolume(version) || policy.stopFirst !== undefined;
   const pace = {
@@ -39,23 +39,23 @@ export function planShare(share: PlannedShare, { areMovesStuck = false, ...sight
     isReverting: rollout?.reverting !== undefined,
     areMovesStuck,
   };
-  const hasVolumes = askedOnce(sight.hasVolumes);
-  const input = { app, deployment, specHash: version?.specHash, containers, ...sight, hasVolumes };
-  const released = { ...input, pace: { ...pace, isReleaseHeld: false } };
-  if (rollout === undefined) return planDeployment(released);
-  const held = { ...input, pace: { ...pace, isReleaseHeld: true } };
-  const isBeside = rollout.strategy === 'blue-green' && !stopFirst && !pace.isReverting;
-  const plan = isBeside ? planBeside(held, rollout.from) : planDeployment(held);
-  return isReleaseHeld(rollout, replicas, plan.proven) ? plan : planDeployment(released);
+  const hasVolumes = memoize(observed.hasVolumes);
+  const input = { app, deployment, specHash: version?.specHash, containers, ...observed, hasVolumes };
+  const removingOld = { ...input, pace: { ...pace, mustKeepOld: false } };
+  if (rollout === undefined) return planDeployment(removingOld);
+  const keepingOld = { ...input, pace: { ...pace, mustKeepOld: true } };
+  const isBlueGreen = rollout.strategy === 'blue-green' && !stopFirst && !pace.isReverting;
+  const plan = isBlueGreen ? planBlueGreen(keepingOld, rollout.from) : planDeployment(keepingOld);
+  return mustKeepOld(rollout, replicas, plan.proven) ? plan : planDeployment(removingOld);
 }
 
 /** Caches the lookup: a plan calls it many times per container, and there are few versions. */
-function askedOnce(ask: (version: number) => boolean): (version: number) => boolean {
-  const answers = new Map<number, boolean>();
+function memoize(lookup: (version: number) => boolean): (version: number) => boolean {
+  const cache = new Map<number, boolean>();
   return (version) => {
-    const answer = answers.get(version) ?? ask(version);
-    answers.set(version, answer);
-    return answer;
+    const result = cache.get(version) ?? lookup(version);
+    cache.set(version, result);
+    return result;
   };
 }
 
@@ -63,14 +63,14 @@ function askedOnce(ask: (version: number) => boolean): (version: number) => bool
  * Checks whether old containers may stop first outside a rollout, after their replacements found no host. Stopping them must free
  * what the replacements need. With `maxUnavailable` 0, none of them may be ready.
  */
-export function mayMakeRoom({ app, deployment, containers }: PlannedShare, refusals: readonly Refusal[]): boolean {
-  const areWorking = containers.some((c) => c.version !== deployment.version && isSettled(c));
-  if (app.rollout?.maxUnavailable === 0 && areWorking) return false;
-  return isRoomTaken(refusals, new Set(containers.map(({ hostId }) => hostId)));
+export function canStopOldFirst({ app, deployment, containers }: PlannedState, refusals: readonly Refusal[]): boolean {
+  const hasReadyOld = containers.some((c) => c.version !== deployment.version && isSettled(c));
+  if (app.rollout?.maxUnavailable === 0 && hasReadyOld) return false;
+  return isBlockedByOldContainers(refusals, new Set(containers.map(({ hostId }) => hostId)));
 }
 
 /** Checks whether either all replicas must be placed or none. This applies to an operation's new replicas, outside a rollout. */
-export const isAllOrNothing = ({ deployment, operation }: PlannedShare, { isExchange }: PlaceAction): boolean =>
-  operation !== undefined && deployment.rollout === undefined && !isExchange;
+export const isAllOrNothing = ({ deployment, operation }: PlannedState, { isReplacement }: PlaceAction): boolean =>
+  operation !== undefined && deployment.rollout === undefined && !isReplacement;
 
 export const hasVolume = (version: Version | undefined): boolean => (version?.spec.volumes ?? []).length > 0;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Efforts } from '../../../agent/apps/controller/efforts.ts';
+import { PlacementBackoff } from '../../../agent/apps/controller/placement-backoff.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { RESERVATION_MS } from '../../../agent/placement/core/ledger.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
@@ -9,49 +9,49 @@ const deployment = (operationId: string): Deployment => ({ cluster: 'default', v
 describe('PlacementBackoff', () => {
   it('doubles the delay after each failed attempt, up to about a minute', async () => {
     const clock = new FakeClock();
-    const efforts = new Efforts(clock);
+    const backoff = new PlacementBackoff(clock);
     for (const about of [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]) {
-      const waitMs = efforts.failed();
+      const waitMs = backoff.failed();
       expect(waitMs / about).toBeGreaterThanOrEqual(0.75);
       expect(waitMs / about).toBeLessThanOrEqual(1.25);
-      expect(efforts.waitMs()).toBe(waitMs);
+      expect(backoff.waitMs()).toBe(waitMs);
       await clock.advance(waitMs);
-      expect(efforts.waitMs()).toBe(0);
+      expect(backoff.waitMs()).toBe(0);
     }
   });
 
   it('is not affected when the wall clock is set back', () => {
     const clock = new FakeClock();
-    const efforts = new Efforts(clock);
-    efforts.failed();
+    const backoff = new PlacementBackoff(clock);
+    backoff.failed();
     clock.nowMs = () => 0;
-    expect(efforts.waitMs()).toBeLessThanOrEqual(1_250);
+    expect(backoff.waitMs()).toBeLessThanOrEqual(1_250);
   });
 
   it('resets once the desired state is reached', () => {
-    const efforts = new Efforts(new FakeClock());
-    efforts.failed();
-    expect(efforts.waitMs()).toBeGreaterThan(0);
-    efforts.reached();
-    expect(efforts.waitMs()).toBe(0);
+    const backoff = new PlacementBackoff(new FakeClock());
+    backoff.failed();
+    expect(backoff.waitMs()).toBeGreaterThan(0);
+    backoff.reset();
+    expect(backoff.waitMs()).toBe(0);
   });
 
   it('detects a repeat of the last reported failure', () => {
-    const efforts = new Efforts(new FakeClock());
-    const heard = ['no memory', 'no memory', 'no port', 'no memory'].map((text) => efforts.isNews(text));
+    const backoff = new PlacementBackoff(new FakeClock());
+    const heard = ['no memory', 'no memory', 'no port', 'no memory'].map((text) => backoff.isNewFailure(text));
     expect(heard).toEqual([true, false, true, true]);
   });
 
   it('lets each operation retry with growing delays until competing reservations have expired', async () => {
     const clock = new FakeClock();
-    const efforts = new Efforts(clock);
+    const backoff = new PlacementBackoff(clock);
     for (const operation of [deployment('op_1'), deployment('op_2')]) {
       const startMs = clock.monotonicMs();
       let tries = 0;
-      for (; efforts.mayContend(operation); tries++) await clock.advance(efforts.contentionMs(operation) + 1);
+      for (; backoff.retryContention(operation); tries++) await clock.advance(backoff.contentionDelayMs(operation) + 1);
       expect(clock.monotonicMs() - startMs).toBeGreaterThan(RESERVATION_MS);
       expect(tries).toBeLessThan(100);
     }
-    expect(efforts.contentionMs(deployment('op_1'))).toBe(0);
+    expect(backoff.contentionDelayMs(deployment('op_1'))).toBe(0);
   });
 });

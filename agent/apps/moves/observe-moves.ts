@@ -2,30 +2,30 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import type { MoveSight } from '../core/moves/judge.ts';
+import type { ObservedMoves } from '../core/moves/evaluate-moves.ts';
 import { stuckRecords } from '../records.ts';
 
-export interface MoveSightParts {
+export interface ObserveMovesDeps {
   readonly catalog: Pick<Catalog, 'list'>;
   readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
 }
 
 /** Collects this member's observed state for a drain or rebalance. */
-export function seeMoves(
+export function observeMoves(
   { hostId }: Pick<MoveOperationRecord, 'hostId'>,
-  parts: MoveSightParts,
+  deps: ObserveMovesDeps,
   nowMs: number,
-): MoveSight {
-  const { catalog, view } = parts;
+): ObservedMoves {
+  const { catalog, view } = deps;
   const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
   // A host whose engine is lost counts as dead: nothing can be removed there, so containers with a ready replacement count as
   // moved.
-  const asItStands = (c: Container): Container =>
+  const withEffectiveStatus = (c: Container): Container =>
     c.hostId === hostId ? { ...c, hostStatus: view.effectiveStatusOf(hostId).hostStatus } : c;
   return {
-    containers: view.containers().map(asItStands),
+    containers: view.containers().map(withEffectiveStatus),
     stuck: new Map(stuck),
     host:
       host === undefined
@@ -33,7 +33,7 @@ export function seeMoves(
         : {
             name: host.name,
             status: host.status,
-            isEngineAway: host.status === 'alive' && host.record?.engine.state === 'unreachable',
+            isEngineUnreachable: host.status === 'alive' && host.record?.engine.state === 'unreachable',
             // A host without a blob store has no blobs to hand over.
             blobsLeftBytes: host.record !== undefined && blobs === undefined ? 0 : blobs?.leftBytes,
           },

@@ -6,12 +6,12 @@ import {
 } from '../../../hosts/core/placed-container.ts';
 
 /** Returns the replacements of moving containers that a user had stopped. They must be stopped too. */
-export function toBeStopped(
+export function replacementsToStop(
   containers: readonly PlacedContainer[],
   { mustLeave }: Pick<MeshConditions, 'mustLeave'>,
 ): readonly PlacedContainer[] {
   const nameOf = ({ replica, version }: PlacedContainer) => `${replica} ${version}`;
-  const there = containers.filter((c) => !isGone(c));
-  const stopped = new Set(there.filter((c) => c.wanted === 'stopped' && isReachable(c) && mustLeave(c)).map(nameOf));
-  return there.filter((c) => c.wanted === 'running' && !mustLeave(c) && stopped.has(nameOf(c)));
+  const live = containers.filter((c) => !isGone(c));
+  const stopped = new Set(live.filter((c) => c.wanted === 'stopped' && isReachable(c) && mustLeave(c)).map(nameOf));
+  return live.filter((c) => c.wanted === 'running' && !mustLeave(c) && stopped.has(nameOf(c)));
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../lib/clock.ts';
  * Tracks how long containers have been continuously ready. It uses this steward's own clock, because the clocks of hosts may be
  * wrong. A new steward starts from zero, which only delays replacements a little.
  */
-export class WorkTimes {
+export class ReadyTimes {
   readonly #clock: Clock;
   readonly #sinceMs = new Map<ContainerId, number>();
 
@@ -15,15 +15,15 @@ export class WorkTimes {
   }
 
   /** Updates the timers from the current state of all containers of the app. */
-  see(containers: readonly PlacedContainer[]): void {
-    const isThere = (c: PlacedContainer) => c.ready || c.phase === 'stopped';
-    const working = new Set(containers.filter((c) => isThere(c) && c.hostStatus === 'alive').map(({ id }) => id));
-    for (const id of this.#sinceMs.keys()) if (!working.has(id)) this.#sinceMs.delete(id);
-    for (const id of working) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, this.#clock.monotonicMs());
+  observe(containers: readonly PlacedContainer[]): void {
+    const isUp = (c: PlacedContainer) => c.ready || c.phase === 'stopped';
+    const ready = new Set(containers.filter((c) => isUp(c) && c.hostStatus === 'alive').map(({ id }) => id));
+    for (const id of this.#sinceMs.keys()) if (!ready.has(id)) this.#sinceMs.delete(id);
+    for (const id of ready) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, this.#clock.monotonicMs());
   }
 
   /** Checks whether a container has been ready for at least `forMs`. */
-  hasWorked(id: ContainerId, forMs: number): boolean {
+  hasBeenReady(id: ContainerId, forMs: number): boolean {
     const sinceMs = this.#sinceMs.get(id);
     return sinceMs !== undefined && this.#clock.monotonicMs() - sinceMs >= forMs;
   }

@@ -5,7 +5,7 @@ import { byKeepPriority, type PlacedContainer } from '../../../hosts/core/placed
 import { sortedByKey } from '../../../lib/core/order.ts';
 
 /** The updated volume locations of a deployment. */
-export interface Homes {
+export interface VolumeLocations {
   /** The host that holds the volumes of each replica, by replica number. */
   readonly locations: Readonly<Record<string, HostId>>;
   /** The replicas whose volumes were lost because their host left the mesh. */
@@ -18,11 +18,11 @@ export interface Homes {
  *
  * @returns undefined if nothing changed
  */
-export function updateHomes(
+export function updateVolumeLocations(
   { homes = {} }: Pick<Deployment, 'homes'>,
   containers: readonly PlacedContainer[],
   isMember: (hostId: HostId) => boolean,
-): Homes | undefined {
+): VolumeLocations | undefined {
   const kept = Object.entries(homes).filter(([, hostId]) => isMember(hostId));
   const lost = Object.keys(homes).filter((replica) => kept.every(([other]) => other !== replica));
   const next: Record<string, HostId> = Object.fromEntries(kept);
@@ -42,7 +42,7 @@ export function withoutDeployment(app: App, { cluster, homes }: Deployment): App
 }
 
 /** Returns the volume locations that an earlier deployment in the cluster left behind. */
-export function homesLeft({ undeployed = [] }: App, cluster: string): Pick<Deployment, 'homes'> {
+export function savedVolumeLocations({ undeployed = [] }: App, cluster: string): Pick<Deployment, 'homes'> {
   const left = undeployed.find((one) => one.cluster === cluster);
   return left === undefined ? {} : { homes: left.homes };
 }
