@@ -31,7 +31,7 @@ export const EXIT_CODES: HelpTable = [
 const helpSection = (title: string, rows: HelpTable): string =>
   ['', `${title}:`, ...rows.map(([name, description]) => `  ${name.padEnd(18)}${description}`)].join('\n');
 
-/** Builds the command tree. Help, shell completion and `docs/cli.md` are all generated from it. */
+/** Builds the command tree. Help, shell completion and `docs/reference/cli.md` are all generated from it. */
 export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Command {
   const program = new Command('shoal')
     .description('Turns plain Docker hosts into one platform.')

@@ -858,7 +858,7 @@ export const en = {
   'topology.old': 'being replaced',
   'topology.removeContainer': 'Remove a container',
   'topology.runsThere': 'v{version} (current)',
-  'topology.search': 'Search apps, hosts or containers',
+  'topology.search': 'Search app, host or container',
   'topology.wanted': 'desired replicas: {replicas}',
   'undeploy.action': 'Undeploy',
   'undeploy.description':

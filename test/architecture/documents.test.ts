@@ -1,0 +1,47 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { root } from './import-graph.ts';
+
+const documents = globSync(['*.md', '{agent,console,docs,protocol,scripts,test}/**/*.md'], { cwd: root });
+
+const read = (file: string) => readFileSync(join(root, file), 'utf8');
+const withoutCodeBlocks = (text: string) => text.replaceAll(/^```[\s\S]*?^```/gm, '');
+
+/** Lists the targets of a document's links and images, except those with a URL scheme. */
+function relativeLinksOf(file: string): string[] {
+  const prose = withoutCodeBlocks(read(file)).replaceAll(/`[^`\n]*`/g, '');
+  return [...prose.matchAll(/\]\((?![a-z]+:)([^)\s]+)\)/g)].map(([, target = '']) => target);
+}
+
+/** Lists the anchors that GitHub generates for a document's headings. */
+function anchorsOf(file: string): string[] {
+  return [...withoutCodeBlocks(read(file)).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function isResolvable(file: string, link: string): boolean {
+  const [path = '', anchor] = link.split('#');
+  const target = path === '' ? file : join(dirname(file), path);
+  if (!existsSync(join(root, target))) return false;
+  return anchor === undefined || !target.endsWith('.md') || anchorsOf(target).includes(anchor);
+}
+
+describe('documents', () => {
+  it('link only to files and headings that exist', () => {
+    const links = documents.flatMap((file) => relativeLinksOf(file).map((link) => ({ file, link })));
+    expect(links.length).toBeGreaterThan(50);
+    expect(links.filter(({ file, link }) => !isResolvable(file, link))).toEqual([]);
+  });
+
+  it.each([
+    ['README.md', 1_000],
+    ['ARCHITECTURE.md', 2_000],
+  ])('%s has fewer than %i words', (file, limit) => {
+    expect(read(file).trim().split(/\s+/).length).toBeLessThan(limit);
+  });
+});
