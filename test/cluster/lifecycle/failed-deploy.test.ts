@@ -80,7 +80,7 @@ const unplaceable: readonly Unplaceable[] = [
   {
     name: 'an app too big for every host',
     options: { spec: { memoryBytes: 2048 * MiB } },
-    problem: /^1 of 1 replicas/,
+    problem: /^1 of 1 replica cannot/,
     rule: 'insufficient-memory',
     detail: /needs 2 GiB, 512 MiB free of 512 MiB/,
     numbers: { neededBytes: 2048 * MiB, allocatableBytes: 512 * MiB, promisedBytes: 0 },
@@ -96,7 +96,7 @@ const unplaceable: readonly Unplaceable[] = [
   {
     name: 'more CPU than a host has',
     options: { spec: { cpuMilli: 3_000 } },
-    problem: /^1 of 1 replicas/,
+    problem: /^1 of 1 replica cannot/,
     rule: 'insufficient-cpu',
     detail: /needs 3 cores, the host has 2 cores/,
     numbers: { neededCpuMilli: 3_000, totalCpuMilli: 2_000 },
@@ -112,7 +112,7 @@ const unplaceable: readonly Unplaceable[] = [
   {
     name: 'a port that the host itself uses',
     options: { spec: { ports: [{ container: 80, host: 7_421 }] } },
-    problem: /^1 of 1 replicas/,
+    problem: /^1 of 1 replica cannot/,
     rule: 'port-taken',
     detail: /port tcp\/7421 is taken by a process that Shoal does not manage/,
     numbers: { port: 7_421 },
@@ -120,7 +120,7 @@ const unplaceable: readonly Unplaceable[] = [
   {
     name: 'a constraint that no host meets',
     options: { spec: { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] } },
-    problem: /^1 of 1 replicas/,
+    problem: /^1 of 1 replica cannot/,
     rule: 'constraint',
     detail: /disk/,
     numbers: {},

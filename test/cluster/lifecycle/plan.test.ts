@@ -62,7 +62,7 @@ describe('a deployment plan', () => {
     const args = ['deploy', 'team/web', '--from', 'latest', '--dry-run'];
     const rollout = await shoal(...args, '--memory', '32m', '--strategy', 'blue-green', '--max-unavailable', '1');
     expect(rollout).toMatchObject({ exitCode: 0, out: expect.stringMatching(/rolls out v1 -> v2.*order: 0,1/) });
-    expect(rollout.out).toMatch(/blue-green: all 2 new replicas/);
+    expect(rollout.out).toMatch(/blue-green: 2 new replicas/);
     const large = await shoal('deploy', 'team/big', '--image', 'shoal-test:1', '--memory', '2g', '--dry-run');
     expect(large).toMatchObject({ exitCode: 1, err: expect.stringMatching(/does not fit/) });
     expect(large.out).toMatch(/h1 +insufficient-memory +needs 2 GiB/);

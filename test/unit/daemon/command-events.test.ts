@@ -12,7 +12,7 @@ describe('the event of a command', () => {
   it.each<[Command, string, RegExp]>([
     [{ kind: 'app.scale', ...inApp, replicas: 5 }, 'app.scaled', /shop\/web.*5 replicas/],
     [{ kind: 'app.deploy', ...inApp, image: 'nginx:2' }, 'app.deployed', /nginx:2/],
-    [{ kind: 'app.rollback', ...inApp }, 'app.rolled-back', /what ran before/],
+    [{ kind: 'app.rollback', ...inApp }, 'app.rolled-back', /the previous version/],
     [{ kind: 'host.set', hostId: 'x' as never, cordoned: true }, 'host.cordoned', /h1/],
     [{ kind: 'host.drain', hostId: 'x' as never, moves: [] }, 'host.draining', /h1/],
     [{ kind: 'app.rollout', ...inApp, action: 'pause' }, 'rollout.pause', /shop\/web/],
