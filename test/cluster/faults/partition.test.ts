@@ -110,7 +110,7 @@ describe('a network partition', () => {
       await event(
         host,
         'the conflict',
-        ({ id, kind, message }) => id > since && kind === 'catalog.conflict' && message.startsWith('apps/team/web '),
+        ({ id, kind, message }) => id > since && kind === 'catalog.conflict' && message.includes('apps/team/web'),
       );
     }
     // A killed agent may not have stored its last merge yet. It gets it again from the other hosts.

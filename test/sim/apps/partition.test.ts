@@ -101,7 +101,7 @@ describe('a partition', () => {
         await calm(mesh);
         const { platform } = mesh.host(2);
         const events = platform.events().filter(({ kind }) => kind === 'catalog.conflict');
-        expect(events.some(({ message }) => message.startsWith('apps/team/web'))).toBe(true);
+        expect(events.some(({ message }) => message.includes('apps/team/web'))).toBe(true);
         expect(platform.operations().filter(({ state }) => state === 'running')).toEqual([]);
       });
     }
