@@ -9,6 +9,7 @@ import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
+import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
@@ -21,6 +22,7 @@ export type Adapters = MeshModuleDeps &
   Pick<CatalogModuleDeps, 'meshKey'> &
   RuntimeAdapters &
   ImagesAdapters &
+  NetworkAdapters &
   LogsAdapters &
   MetricsAdapters;
 
@@ -38,12 +40,13 @@ export interface Services {
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
   const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
-    Pick<RuntimeModuleDeps, 'contentOf' | 'images'> = {
+    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork'> = {
     authorize,
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
     images: () => services.images,
+    containerNetwork: () => services.containerNetwork,
   };
   const { services, api, instances } = ModuleChain.from({
     ...adapters,
@@ -60,6 +63,7 @@ export function assemble(adapters: Adapters): Services {
     .add((deps) => createRuntimeModule({ ...deps, ...upcalls }))
     .add(createAppsModule)
     .add(createImagesModule)
+    .add(createNetworkModule)
     .add(createLogsModule)
     .add(createTerminalModule)
     .add((deps, earlier) =>

@@ -9,6 +9,7 @@ import type { Routes } from '../http/route-context.ts';
 import { imagesModule } from '../images/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
+import { networkModule } from '../network/index.ts';
 import { operationsModule } from '../operations/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { terminalModule } from '../terminal/index.ts';
@@ -30,6 +31,7 @@ const modules: readonly ModuleDeclaration[] = [
   runtimeModule,
   appsModule,
   imagesModule,
+  networkModule,
   logsModule,
   terminalModule,
   metricsModule,

@@ -201,6 +201,8 @@ export class FakeEngine implements Engine {
     });
   }
 
+  async ensureNetwork(): Promise<void> {}
+
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {
       const { name, image, labels, memoryBytes, cpuMilli, ports } = request;

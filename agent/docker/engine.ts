@@ -43,7 +43,28 @@ export interface EngineImage {
   readonly hasHealthcheck: boolean;
 }
 
+/** A user-defined bridge network on which Docker neither masquerades nor lets containers talk. Shoal's own rules do both. */
+export interface EngineNetwork {
+  readonly name: string;
+  /** The name of the Linux bridge. */
+  readonly bridge: string;
+  readonly subnet: string;
+  readonly gateway: string;
+  readonly mtu: number;
+}
+
+/** A container's place on an {@link EngineNetwork}. Such a container loses NET_RAW, with which it could forge its address. */
+export interface EngineAttachment {
+  readonly network: string;
+  readonly address: string;
+  readonly dnsServer: string;
+  /** The host file to mount as `/etc/resolv.conf`. Docker's own resolver would reveal the names of all containers on the bridge. */
+  readonly resolvConfPath: string;
+}
+
 export interface CreateContainer {
+  /** Default: Docker's default bridge. */
+  readonly network?: 'host' | 'none' | EngineAttachment;
   readonly name: string;
   readonly image: string;
   readonly command?: readonly string[];
@@ -173,6 +194,12 @@ export interface Engine {
    * @throws ShoalError conflict if a container uses the image, or if the reference is a digest and the image also has a tag
    */
   removeImage(reference: string, signal: AbortSignal): Promise<void>;
+  /**
+   * Creates a network if it does not exist, and recreates it if its subnet differs.
+   *
+   * @throws ShoalError create-failed, or conflict if it has the wrong subnet and is still in use
+   */
+  ensureNetwork(network: EngineNetwork, signal: AbortSignal): Promise<void>;
   /** Creates a container and returns its engine id. */
   create(container: CreateContainer, signal: AbortSignal): Promise<string>;
   start(engineId: string, signal: AbortSignal): Promise<void>;

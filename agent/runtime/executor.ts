@@ -2,10 +2,11 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
-import type { CreateContainer, Engine } from '../docker/engine.ts';
+import type { CreateContainer, Engine, EngineAttachment } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { ContainerFiles } from './container-files.ts';
+import type { ContainerNetwork } from './container-network.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
@@ -38,6 +39,7 @@ export interface ExecutorDeps {
   readonly engine: Engine;
   readonly images: ImageFetcher;
   readonly files: Pick<ContainerFiles, 'prepare'>;
+  readonly network: () => ContainerNetwork | undefined;
   readonly meshId: MeshId;
   /** Returns the host's CPU count. */
   readonly processors: () => number;
@@ -93,21 +95,30 @@ export class Executor {
       case 'start':
         return this.#start(identity, effect.engineId).then(nothing);
       case 'stop':
-        return this.#stopsAndRemovals.run(() => engine.stop(effect.engineId, effect.graceMs, signal)).then(nothing);
+        return this.#afterWithdrawal(identity, effect.graceMs, () =>
+          engine.stop(effect.engineId, effect.graceMs, signal).then(nothing),
+        );
       case 'kill':
         return engine.kill(effect.engineId, effect.signal, signal).then(nothing);
       case 'remove':
-        return this.#stopsAndRemovals.run(() => this.#remove(identity, effect));
+        return this.#afterWithdrawal(identity, effect.graceMs, () => this.#remove(identity, effect));
       case 'discard':
         return this.#stopsAndRemovals.run(() => this.#discard(identity, effect.engineId));
     }
+  }
+
+  /** Takes the container out of routing on all hosts before it gets the stop signal. */
+  async #afterWithdrawal(identity: ContainerIdentity, graceMs: number, stop: () => Promise<Result>): Promise<Result> {
+    await this.#deps.network()?.beforeStop(identity, graceMs);
+    return this.#stopsAndRemovals.run(stop);
   }
 
   async #create(identity: ContainerIdentity): Promise<Result> {
     const { engine, images, files, meshId } = this.#deps;
     const { signal } = this.#stopped;
     const { mounts } = await files.prepare(identity, signal);
-    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, meshId);
+    const attachment = await this.#deps.network()?.attach(identity, signal);
+    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, meshId, attachment);
     return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
   }
 
@@ -120,6 +131,7 @@ export class Executor {
       const fields = { container: identity.containerId, files: written };
       log.warn(fields, 'restored missing or modified container files');
     }
+    await this.#deps.network()?.beforeStart(identity, signal);
     await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
   }
 
@@ -234,15 +246,18 @@ function createRequest(
   image: string,
   files: CreateContainer['files'],
   meshId: MeshId,
+  attachment: EngineAttachment | undefined,
 ): CreateContainer {
   const { spec } = identity;
+  const network = spec.networkMode ?? attachment;
   return {
     name: identity.name,
     image,
     ...(spec.command === undefined ? {} : { command: spec.command }),
     ...(spec.entrypoint === undefined ? {} : { entrypoint: spec.entrypoint }),
     env: spec.env ?? {},
-    labels: encodeLabels(identity, meshId),
+    labels: encodeLabels(identity, meshId, attachment),
+    ...(network === undefined ? {} : { network }),
     memoryBytes: spec.memoryBytes,
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,

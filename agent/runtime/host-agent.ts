@@ -89,6 +89,7 @@ export class HostAgent implements HostService {
       engine,
       images,
       files: this.#files,
+      network: () => options.containerNetwork?.(),
       meshId: identity.meshId,
       processors: () => this.#facts?.cores ?? 1,
       machine,
@@ -225,6 +226,7 @@ export class HostAgent implements HostService {
       memory: this.#bidder.memory,
       ledger: this.#bidder.ledger,
       containers: this.#supervisor.containers,
+      addressesOf: (containerId) => this.#options.containerNetwork?.()?.addressesOf(containerId) ?? {},
       unmanaged: this.#unmanaged,
       images: this.#images,
       blobs: this.#options.images?.blobs(),
@@ -275,7 +277,8 @@ export class HostAgent implements HostService {
     this.#bidder.adopt(toAdopt.map(({ identity }) => identity));
     this.#bidder.refresh([...own.values()].map(({ identity }) => identity));
     this.#supervisor.reconcile(new Map([...own].map(([id, { observed }]) => [id, observed])), mark, isAfterLoss);
-    for (const { identity, observed } of toAdopt) {
+    for (const { identity, observed, addresses } of toAdopt) {
+      this.#options.containerNetwork?.()?.adopt(identity, addresses);
       this.#supervisor.adopt(identity, observed, this.#wanted.get(identity.containerId));
     }
     if (this.#engine === 'unknown') this.#save(this.#wanted.retain(new Set(own.keys())));
@@ -317,6 +320,7 @@ export class HostAgent implements HostService {
 
   #free(container: ContainerIdentity): void {
     this.#bidder.free(container);
+    this.#options.containerNetwork?.()?.release(container.containerId);
     if (container.spec.files !== undefined) this.#collectFiles();
     this.#save(this.#wanted.set(container.containerId, 'running'));
   }

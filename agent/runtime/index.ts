@@ -1,5 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../protocol/schemas/host.ts';
@@ -22,7 +22,7 @@ export const runtimeModule = { commands: runtimeCommands, routes: [containerRout
 export interface RuntimeAdapters
   extends Omit<
     HostAgentOptions,
-    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'beforeRemove'
+    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'containerNetwork' | 'beforeRemove'
   > {
   readonly name: string;
   readonly meshId: MeshId;
@@ -32,8 +32,8 @@ export interface RuntimeAdapters
   readonly transport: Transport;
 }
 
-/** Functions of the `apps` and `images` modules. They are created later, so none of these is called before the agent starts. */
-type FromLaterModules = Pick<HostAgentOptions, 'contentOf'> & {
+/** Functions of the `apps`, `images` and `network` modules. They are created later, so none of these is called before the agent starts. */
+type FromLaterModules = Required<Pick<HostAgentOptions, 'contentOf' | 'containerNetwork'>> & {
   readonly images: () => HostImages;
 };
 
@@ -87,6 +87,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       findLocalContainer: (id: string) => localContainers().find((container) => container.id === id),
       /** Publishes the host record again, because something that another module adds to it has changed. */
       hostRecordChanged: () => host.changed(),
+      removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
       beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
     },
     metrics: runtimeMetrics(() => view.recordOf(hostId)),

@@ -2,10 +2,11 @@ import Type from 'typebox';
 import { Check } from 'typebox/value';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
 import { ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
+import { Ipv4 } from '../../protocol/schemas/network.ts';
 import { ResolvedSpec } from '../../protocol/schemas/version.ts';
 import type { EngineContainer } from '../docker/engine.ts';
 import type { Award, Claim } from '../placement/core/types.ts';
-import type { ContainerIdentity } from './core/container.ts';
+import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
 
 /** The Docker labels that identify managed containers. The agent rebuilds its state from them when it starts. */
 export const labelKeys = {
@@ -21,6 +22,8 @@ export const labelKeys = {
   operation: 'shoal.operation',
   /** JSON of the spec fields that the agent needs after the container is created. */
   spec: 'shoal.spec',
+  /** Its address on the container network. Docker does not report the address of a stopped container. */
+  address: 'shoal.address',
 } as const;
 
 const RESERVED = 'shoal.';
@@ -67,7 +70,11 @@ const engineName = (group: string, app: string, replica: number, containerId: Co
   `${group}-${app}-${replica}-${containerId.slice(-4).toLowerCase()}`;
 
 /** Returns the Docker labels of a managed container: those from its spec, plus Shoal's own. */
-export function encodeLabels(identity: ContainerIdentity, meshId: MeshId): Record<string, string> {
+export function encodeLabels(
+  identity: ContainerIdentity,
+  meshId: MeshId,
+  { address }: ContainerAddresses = {},
+): Record<string, string> {
   const own = Object.entries(identity.spec.labels ?? {}).filter(([key]) => !key.startsWith(RESERVED));
   return {
     ...Object.fromEntries(own),
@@ -82,6 +89,7 @@ export function encodeLabels(identity: ContainerIdentity, meshId: MeshId): Recor
     [labelKeys.specHash]: identity.specHash,
     [labelKeys.operation]: identity.operationId,
     [labelKeys.spec]: JSON.stringify(keptSpec(identity.spec)),
+    ...(address === undefined ? {} : { [labelKeys.address]: address }),
   };
 }
 
@@ -90,7 +98,19 @@ export function encodeLabels(identity: ContainerIdentity, meshId: MeshId): Recor
  * it repeats all labels in every event.
  */
 function keptSpec(spec: ResolvedSpec): ResolvedSpec {
-  const { image, resolvedImage, memoryBytes, cpuMilli, files, restart, health, stopGraceMs, stopSignal } = spec;
+  const {
+    image,
+    resolvedImage,
+    memoryBytes,
+    cpuMilli,
+    files,
+    restart,
+    health,
+    stopGraceMs,
+    stopSignal,
+    networks,
+    networkMode,
+  } = spec;
   return {
     image,
     memoryBytes,
@@ -101,6 +121,8 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     ...(health === undefined ? {} : { health }),
     ...(stopGraceMs === undefined ? {} : { stopGraceMs }),
     ...(stopSignal === undefined ? {} : { stopSignal }),
+    ...(networks === undefined ? {} : { networks }),
+    ...(networkMode === undefined ? {} : { networkMode }),
   };
 }
 
@@ -133,6 +155,12 @@ export function decodeLabels(container: EngineContainer, meshId: MeshId): Contai
     ports: container.ports,
     createdAtMs: Date.parse(container.createdAt),
   };
+}
+
+/** Reads a managed container's addresses from its labels. */
+export function decodeAddresses({ labels }: EngineContainer): ContainerAddresses {
+  const address = labels[labelKeys.address];
+  return Check(Ipv4, address) ? { address } : {};
 }
 
 function parseSpec(text: string): ResolvedSpec | undefined {

@@ -8,6 +8,7 @@ import type { Log } from '../lib/log.ts';
 import type { Store } from '../mesh/store.ts';
 import type { PortRange } from '../placement/core/ports.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
+import type { ContainerNetwork } from './container-network.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { TimelineKind } from './core/messages.ts';
 import type { Machine, MachineFacts } from './machine.ts';
@@ -62,6 +63,8 @@ export interface HostAgentOptions {
   readonly onEvent?: (event: HostEvent) => void;
   /** Connects to the images module. Without it, Docker pulls each image directly by the reference that the user gave. */
   readonly images?: HostImages;
+  /** Connects to the network module. Without it, containers use Docker's default bridge. Not called before `start`. */
+  readonly containerNetwork?: () => ContainerNetwork | undefined;
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];

@@ -1,3 +1,4 @@
+import type { ContainerId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { Capacity, HostBlobs, HostRecord, HostTask, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
@@ -5,7 +6,7 @@ import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { type Ledger, totals } from '../placement/core/ledger.ts';
-import type { ManagedContainer } from './core/container.ts';
+import type { ContainerAddresses, ManagedContainer } from './core/container.ts';
 import { report } from './core/report.ts';
 import type { HostIdentity } from './options.ts';
 
@@ -29,6 +30,7 @@ export interface HostRecordInput {
   readonly memory: Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes'>;
   readonly ledger: Ledger;
   readonly containers: readonly ManagedContainer[];
+  readonly addressesOf: (containerId: ContainerId) => ContainerAddresses;
   readonly unmanaged: readonly UnmanagedContainer[];
   readonly images: readonly string[];
   readonly blobs: HostBlobs | undefined;
@@ -52,7 +54,9 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     labels: { ...input.labels },
     engine: { state: input.isEngineReady ? 'ready' : 'unreachable', version: input.engineVersion },
     capacity: { ...input.memory, allocatableBytes, promisedBytes, heldBytes, cpuMilli, promisedCpuMilli },
-    containers: input.containers.map(report).sort((a, b) => (a.id < b.id ? -1 : 1)),
+    containers: input.containers
+      .map((container) => ({ ...report(container), ...input.addressesOf(container.identity.containerId) }))
+      .sort((a, b) => (a.id < b.id ? -1 : 1)),
     unmanaged: [...input.unmanaged]
       .sort((a, b) => (a.engineId < b.engineId ? -1 : 1))
       .slice(0, limits.containersPerHost - input.containers.length),

@@ -1,19 +1,24 @@
 import { access } from './access.ts';
 import { apps } from './apps.ts';
 import { catalog } from './catalog.ts';
+import { certificates } from './certificates.ts';
 import { common } from './common.ts';
 import { daemon } from './daemon.ts';
+import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
 import { events } from './events.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { images } from './images.ts';
+import { ingress } from './ingress.ts';
 import { lib } from './lib.ts';
 import { logs } from './logs.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
+import { network } from './network.ts';
 import { operations } from './operations.ts';
 import { placement } from './placement.ts';
+import { proxy } from './proxy.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { terminal } from './terminal.ts';
@@ -35,6 +40,11 @@ export const english = {
   ...apps,
   ...images,
   ...registry,
+  ...network,
+  ...dataplane,
+  ...certificates,
+  ...ingress,
+  ...proxy,
   ...logs,
   ...terminal,
   ...metrics,

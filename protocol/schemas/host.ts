@@ -14,6 +14,7 @@ import {
 import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
 import { codedDetail } from './message.ts';
+import { containerNetworkFields } from './network.ts';
 import { command, force, requestBody } from './request.ts';
 
 /** The lifecycle phase of a container on its host. */
@@ -71,6 +72,7 @@ export const ContainerState = Type.Object(
     memoryBytes: Bytes,
     cpuMilli: CpuMilli,
     ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
+    ...containerNetworkFields,
     phase: ContainerPhase,
     /** The desired state. It is `stopped` from a user's stop until the next start. */
     wanted: Type.Union([Type.Literal('running'), Type.Literal('stopped')]),

@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { Bytes, Constraint, CpuMilli, Description, Labels, memoryLimit, Name, signal, Timestamp } from './common.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
+import { networkSpecFields } from './network.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
@@ -134,6 +135,7 @@ export const VersionSpec = Type.Object(
       }),
     ),
     ports: Type.Optional(Type.Array(PortSpec, { maxItems: limits.ports })),
+    ...networkSpecFields,
     memoryBytes: Type.Optional(memoryLimit('A hard memory limit in bytes. Optional if the group has a default.')),
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),

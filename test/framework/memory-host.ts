@@ -7,6 +7,7 @@ import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
+import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
@@ -23,6 +24,8 @@ export class MemoryHost {
   /** The config files that are mounted into containers. */
   readonly files: FakeMountFiles;
   readonly #folders = new Map<string, FakeFolder>();
+  /** Its network service, which outlives the agent. */
+  readonly dataplane: FakeDataplane;
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */
@@ -45,6 +48,7 @@ export class MemoryHost {
     disk: FakeDisk,
     layers: FakeBlobStore,
     files: FakeMountFiles,
+    dataplane: FakeDataplane,
   ) {
     this.number = number;
     this.identity = identity;
@@ -53,6 +57,7 @@ export class MemoryHost {
     this.disk = disk;
     this.layers = layers;
     this.files = files;
+    this.dataplane = dataplane;
   }
 
   /** Returns a folder of the agent's data directory. */

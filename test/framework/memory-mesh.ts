@@ -20,6 +20,7 @@ import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
+import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
@@ -102,7 +103,8 @@ export class MemoryMesh {
       });
       const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
       const identity = new FakeIdentity(`${seed}/${index + 1}`);
-      return new MemoryHost(index + 1, identity, engine, memoryBytes, new FakeDisk(contents), layers, files);
+      const dataplane = new FakeDataplane(identity.hostId, (subnet) => this.#canReach(identity.hostId, subnet));
+      return new MemoryHost(index + 1, identity, engine, memoryBytes, new FakeDisk(contents), layers, files, dataplane);
     });
   }
 
@@ -198,6 +200,8 @@ export class MemoryMesh {
       meshKey: MESH_KEY,
       openFolder: (name) => host.folder(name),
       collectors: this.collectors,
+      dataplane: process.wrap(host.dataplane),
+      tunnelPort: 7423,
     });
     host.agent = { process, services, transport, blobs };
     await this.settle(services.start());
@@ -265,6 +269,12 @@ export class MemoryMesh {
   }
 
   /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
+  /** A host responds through the tunnel while it has power and is not cut off, even if its agent is dead. */
+  #canReach(from: HostId, subnet: string): boolean {
+    const host = this.hosts.find(({ dataplane }) => dataplane.state?.subnet === subnet);
+    return host !== undefined && !host.dataplane.isDown && !this.network.isCut(from, host.id);
+  }
+
   readonly #decode: DecodeHostRecord = (payload) => {
     const decoded = this.#decoded.get(payload) ?? decodeHostRecord(payload);
     this.#decoded.set(payload, decoded);

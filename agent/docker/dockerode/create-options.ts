@@ -1,12 +1,15 @@
 import type Docker from 'dockerode';
-import type { CreateContainer } from '../engine.ts';
+import type { CreateContainer, EngineNetwork } from '../engine.ts';
 
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
+const RESOLV_CONF = '/etc/resolv.conf';
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
-  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes } = container;
+  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network } = container;
+  const attachment = typeof network === 'object' ? network : undefined;
+  const hasOwnResolver = attachment === undefined || files.some(({ target }) => target === RESOLV_CONF);
   return {
     name: container.name,
     Image: container.image,
@@ -18,7 +21,15 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     ...(container.stopSignal === undefined ? {} : { StopSignal: container.stopSignal }),
     StopTimeout: seconds(container.stopGraceMs),
     ...healthcheck(container.health),
+    ...(attachment && {
+      NetworkingConfig: {
+        EndpointsConfig: { [attachment.network]: { IPAMConfig: { IPv4Address: attachment.address } } },
+      },
+    }),
     HostConfig: {
+      ...(typeof network === 'string' && { NetworkMode: network }),
+      // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
+      ...(attachment && { NetworkMode: attachment.network, Dns: [attachment.dnsServer], CapDrop: ['NET_RAW'] }),
       Memory: memoryBytes,
       // Setting this to the memory limit disables swap.
       MemorySwap: memoryBytes,
@@ -28,6 +39,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
         ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target }) => mount('bind', source, target, true)),
+        ...(hasOwnResolver ? [] : [mount('bind', attachment.resolvConfPath, RESOLV_CONF, true)]),
       ],
       // Without an init, a program that was not written to be PID 1 ignores SIGTERM.
       Init: container.init ?? true,
@@ -39,6 +51,19 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     },
   };
 }
+
+/** Builds the request for `POST /networks/create`. */
+export const networkOptions = ({ name, bridge, subnet, gateway, mtu }: EngineNetwork): Docker.NetworkCreateOptions => ({
+  Name: name,
+  CheckDuplicate: true,
+  IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
+  Options: {
+    'com.docker.network.bridge.name': bridge,
+    'com.docker.network.bridge.enable_icc': 'false',
+    'com.docker.network.bridge.enable_ip_masquerade': 'false',
+    'com.docker.network.driver.mtu': String(mtu),
+  },
+});
 
 const mount = (type: 'volume' | 'bind', source: string, target: string, isReadOnly: boolean): Docker.MountSettings => ({
   Type: type,

@@ -12,6 +12,7 @@ import {
   type EngineContainer,
   type EngineEvent,
   type EngineImage,
+  type EngineNetwork,
   type Exec,
   type ExecRequest,
   type LogMessage,
@@ -20,7 +21,7 @@ import {
   SUBSCRIBED,
 } from '../engine.ts';
 import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
-import { createOptions, seconds } from './create-options.ts';
+import { createOptions, networkOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
 import { type CallKind, isCorruptLayer, isErrorResponse, translate } from './errors.ts';
 import { engineEventOf, eventFilter } from './events.ts';
@@ -220,6 +221,19 @@ export class DockerEngine implements Engine {
     } catch (error) {
       undefinedIf('not-found', error);
     }
+  }
+
+  async ensureNetwork(wanted: EngineNetwork, signal: AbortSignal): Promise<void> {
+    const network = this.#docker.getNetwork(wanted.name);
+    const found = await this.#read(signal, () => network.inspect()).catch((error: unknown) =>
+      undefinedIf('not-found', error),
+    );
+    if (found?.IPAM?.Config?.[0]?.Subnet === wanted.subnet) return;
+    if (found !== undefined)
+      await this.#call('change', WRITE_MS, signal, (abortSignal) => network.remove({ abortSignal }));
+    await this.#call('create', WRITE_MS, signal, (abortSignal) =>
+      this.#docker.createNetwork({ ...networkOptions(wanted), abortSignal }),
+    );
   }
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {

@@ -21,6 +21,9 @@ export interface ContainerIdentity {
   readonly createdAtMs: number;
 }
 
+/** The addresses that the network module has assigned to a container. They are stored in its Docker labels. */
+export type ContainerAddresses = Pick<ContainerState, 'address' | 'lanAddress'>;
+
 export type Health = ContainerState['health'];
 export type DesiredState = ContainerState['wanted'];
 

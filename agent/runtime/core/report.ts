@@ -38,6 +38,8 @@ const described = (identity: ContainerIdentity) => ({
   operationId: identity.operationId,
   image: identity.spec.image,
   ...(identity.spec.resolvedImage === undefined ? {} : { resolvedImage: identity.spec.resolvedImage }),
+  ...(identity.spec.networkMode === undefined ? {} : { networkMode: identity.spec.networkMode }),
+  ...(identity.spec.networks === undefined ? {} : { networks: identity.spec.networks }),
   memoryBytes: 0,
   cpuMilli: 0,
   ports: [],

@@ -1,0 +1,17 @@
+/** A certificate with its private key, ready to be served. */
+export interface ServedCertificate {
+  readonly names: readonly string[];
+  /** The certificate followed by its chain, and its private key, in PEM. */
+  readonly certPem: string;
+  readonly keyPem: string;
+}
+
+/** What the certificates module offers to the ingress, as the service `certificates`. */
+export interface CertificateSource {
+  /** Sets the names that need a certificate. Every member passes the same names, whether or not it is an ingress host. */
+  setNames(names: readonly string[]): void;
+  /** Returns what to serve, most preferred first. The same object is returned until something changes. */
+  served(): { readonly certificates: readonly ServedCertificate[]; readonly acmeThumbprint?: string };
+  /** Calls back when the result of `served` has changed. */
+  onChange(handler: () => void): void;
+}

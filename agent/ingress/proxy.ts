@@ -1,0 +1,18 @@
+import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
+
+/**
+ * The HTTP proxy of this host. It runs in its own process and keeps the last state that it was given, also when it restarts.
+ *
+ * Every method throws ShoalError not-ready when the proxy does not respond.
+ */
+export interface HttpProxy {
+  /**
+   * Resolves once every worker uses the state. Applying an unchanged state is cheap and reconfigures nothing.
+   *
+   * @returns the ports that another program is using. Everything else is served, and each call tries these ports again.
+   */
+  apply(state: ProxyState, signal: AbortSignal): Promise<{ readonly takenPorts: readonly number[] }>;
+  stats(signal: AbortSignal): Promise<ProxyStats>;
+  /** Counts the requests in flight to these addresses, without WebSockets. */
+  countRequests(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+}

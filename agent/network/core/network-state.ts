@@ -1,0 +1,98 @@
+import type { ContainerId, HostId } from '../../../protocol/ids.ts';
+import type { NetworkAttachment, ServiceEndpoint } from '../../../protocol/schemas/network.ts';
+
+/** The Linux bridge of the Docker network that containers join. The agent creates it through Docker. */
+export const BRIDGE = 'shoal0';
+/** The WireGuard interface. */
+export const TUNNEL = 'shoalwg';
+
+/**
+ * Everything that one host's kernel and DNS server need. It is JSON, and all lists are sorted, so equal states have equal text.
+ *
+ * Network names in it are unique in the mesh: the default network of the group `shop` is `shop/default`.
+ */
+export interface NetworkState {
+  /** The whole range of the mesh, and the part of it that holds service addresses. */
+  readonly range: string;
+  readonly serviceRange: string;
+  /** This host's subnet. Its first usable address is the gateway, where DNS is served. */
+  readonly subnet: string;
+  /** The UDP port on which WireGuard listens. */
+  readonly port: number;
+  /** The MTU of the tunnel: the smallest of all hosts. */
+  readonly mtu: number;
+  readonly peers: readonly Peer[];
+  /** All containers in the mesh that have an address. Those in `subnet` are local, and are listed before they start. */
+  readonly containers: readonly NetworkContainer[];
+  readonly services: readonly NetworkService[];
+  readonly portForwards: readonly PortForward[];
+  readonly proxyRedirects: readonly ProxyRedirect[];
+}
+
+/** Another host. */
+export interface Peer {
+  readonly hostId: HostId;
+  readonly publicKey: string;
+  /** `ADDRESS:PORT` of its tunnel, with brackets around an IPv6 address. The address may be a host name. Absent if unknown. */
+  readonly endpoint?: string;
+  readonly subnet: string;
+  /** The host is dead and does not respond through the tunnel. Connections to its subnet are reset when this becomes true. */
+  readonly isLost: boolean;
+}
+
+export interface NetworkContainer {
+  readonly id: ContainerId;
+  readonly hostId: HostId;
+  readonly address: string;
+  /** Two containers can reach each other only if they have one of these in common. Empty in host mode. */
+  readonly networks: readonly string[];
+  /** All its networks are internal, so it has no route out and cannot resolve external names. */
+  readonly isInternal: boolean;
+  /** It runs in host mode, and `address` is its host's gateway. It gets no firewall rules. */
+  readonly isHostMode: boolean;
+  readonly group: string;
+  readonly app: string;
+  readonly cluster: string;
+  readonly replica: number;
+  readonly version: number;
+  readonly isReady: boolean;
+}
+
+/** Selects the requests that go to canary endpoints, whatever their weight. A name without a value matches any value. */
+export interface CanaryMatch {
+  readonly header?: { readonly name: string; readonly value?: string };
+  readonly cookie?: { readonly name: string; readonly value?: string };
+}
+
+/** An app, with its DNS names and the replicas that receive its traffic. */
+export interface NetworkService {
+  readonly group: string;
+  readonly app: string;
+  /** The virtual IP address, which balances all TCP and UDP ports over `endpoints`. */
+  readonly address?: string;
+  /** Its names resolve only for containers on one of these networks. */
+  readonly networks: readonly NetworkAttachment[];
+  /** An endpoint with weight 0 gets only the requests that `canaryMatch` selects. */
+  readonly endpoints: readonly ServiceEndpoint[];
+  readonly canaryMatch?: CanaryMatch;
+}
+
+/** Forwards a port on every address of this host to a service. */
+export interface PortForward {
+  readonly protocol: 'tcp' | 'udp';
+  readonly port: number;
+  /** `group/app` */
+  readonly service: string;
+  readonly targetPort: number;
+}
+
+/**
+ * Sends TCP connections for one port of a service's address to the local proxy, at `gateway:proxyPort`. Only containers that share a
+ * network with the service are let through, and `proxyPort` cannot be reached in any other way.
+ */
+export interface ProxyRedirect {
+  /** `group/app` */
+  readonly service: string;
+  readonly port: number;
+  readonly proxyPort: number;
+}

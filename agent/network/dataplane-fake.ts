@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import { ShoalError } from '../../protocol/errors.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
+import type { NetworkState } from './core/network-state.ts';
+import type { Dataplane, DataplaneStatus, ProbeResult } from './dataplane.ts';
+
+/** A network service in memory. Like the real one, it outlives the agent. */
+export class FakeDataplane implements Dataplane {
+  state: NetworkState | undefined;
+  /** How many times the state has changed. */
+  reconfigurations = 0;
+  isDown = false;
+  mtu = 1_420;
+  /** Open connections, by container address. */
+  readonly connections = new Map<string, number>();
+  readonly #publicKey: string;
+  readonly #canReach: (subnet: string) => boolean;
+
+  constructor(seed: string, canReach: (subnet: string) => boolean = () => true) {
+    this.#publicKey = createHash('sha256').update(seed).digest('base64');
+    this.#canReach = canReach;
+  }
+
+  async status(): Promise<DataplaneStatus> {
+    this.#checkUp();
+    return {
+      publicKey: this.#publicKey,
+      mtu: this.mtu,
+      resolvConfPath: '/run/resolv.conf',
+      hasState: this.state !== undefined,
+    };
+  }
+
+  async lastState(): Promise<NetworkState | undefined> {
+    this.#checkUp();
+    return this.state;
+  }
+
+  async apply(state: NetworkState): Promise<void> {
+    this.#checkUp();
+    if (JSON.stringify(state) !== JSON.stringify(this.state)) this.reconfigurations += 1;
+    this.state = state;
+  }
+
+  async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {
+    this.#checkUp();
+    const isReachable = this.#canReach(subnet);
+    return depth === 'quick'
+      ? { isReachable }
+      : { isReachable, passesFullPackets: isReachable, servesDns: isReachable };
+  }
+
+  async countConnections(addresses: readonly string[]): Promise<number> {
+    this.#checkUp();
+    return addresses.reduce((sum, address) => sum + (this.connections.get(address) ?? 0), 0);
+  }
+
+  #checkUp(): void {
+    if (this.isDown) throw new ShoalError('not-ready', verbatim('the fake network service is down'));
+  }
+}

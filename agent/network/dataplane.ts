@@ -1,0 +1,45 @@
+import type { Message } from '../../protocol/messages/message.ts';
+import type { NetworkState } from './core/network-state.ts';
+
+export interface DataplaneStatus {
+  /** The WireGuard public key of this host. It changes when the host reboots. */
+  readonly publicKey: string;
+  /** The largest packet that fits through the tunnel: the MTU of the underlay minus 80. */
+  readonly mtu: number;
+  /** The file that containers mount as `/etc/resolv.conf`. It exists once a state has been applied. */
+  readonly resolvConfPath: string;
+  /** False until the first state after a reboot is applied. */
+  readonly hasState: boolean;
+  /** Why the state cannot be applied at the moment. */
+  readonly problem?: Message;
+}
+
+/** What a peer's gateway returned through the tunnel. */
+export interface ProbeResult {
+  /** Seconds since the last WireGuard handshake. Absent if there never was one. */
+  readonly handshakeAgeS?: number;
+  /** A small packet came back. */
+  readonly isReachable: boolean;
+  /** A packet as large as the tunnel's MTU came back. Checked only by a full probe. */
+  readonly passesFullPackets?: boolean;
+  /** Its DNS server responded. Checked only by a full probe. */
+  readonly servesDns?: boolean;
+}
+
+/**
+ * The network service of this host: WireGuard, nftables and DNS. It runs in its own process, keeps the last state that it was given,
+ * and repairs the kernel's configuration when that is changed from outside.
+ *
+ * Every method throws ShoalError not-ready when the service does not respond.
+ */
+export interface Dataplane {
+  status(signal: AbortSignal): Promise<DataplaneStatus>;
+  /** Returns the state that was applied last, or undefined after a reboot. */
+  lastState(signal: AbortSignal): Promise<NetworkState | undefined>;
+  /** Resolves once the state is in effect. Applying an unchanged state reconfigures nothing. */
+  apply(state: NetworkState, signal: AbortSignal): Promise<void>;
+  /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second. */
+  probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult>;
+  /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
+  countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+}

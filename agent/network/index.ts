@@ -1,0 +1,99 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { appRecords, versionRecords } from '../apps/records.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { ContainerNetwork } from '../runtime/container-network.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
+import type { Dataplane } from './dataplane.ts';
+import { LocalContainers } from './local-containers.ts';
+import { NetworkController } from './network-controller.ts';
+import type { NetworkHandle } from './network-extension.ts';
+import { networkRecords, networkSettingsRecord, serviceAddressRecords, subnetRecords } from './records.ts';
+import { ServiceAddresses } from './service-addresses.ts';
+import { SubnetClaims } from './subnet-claims.ts';
+import { Withdrawals } from './withdrawals.ts';
+
+export const networkModule = { records: [networkSettingsRecord, networkRecords, subnetRecords, serviceAddressRecords] };
+
+/** What the network module needs from the machine and from the agent's configuration. */
+export interface NetworkAdapters {
+  readonly dataplane: Dataplane;
+  /** The UDP port of this host's WireGuard tunnel. Undefined turns the container network off on this host. */
+  readonly tunnelPort: number | undefined;
+}
+
+export type NetworkModuleDeps = NetworkAdapters &
+  RuntimeAdapters &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  RuntimeServices & { readonly hostId: HostId };
+
+/** The service addresses of a member that was not ready yet are assigned this much later, at most. */
+const ADDRESSES_EVERY_MS = 60_000;
+
+/** Creates the services that connect this host's containers to the container network. */
+export function createNetworkModule(deps: NetworkModuleDeps) {
+  const { tunnelPort, catalog, hostChanges } = deps;
+  const controller: NetworkController = new NetworkController({
+    ...deps,
+    tunnelPort: tunnelPort ?? 0,
+    claims: new SubnetClaims(deps),
+    attachedLocally: () => local.attached(),
+  });
+  const local = new LocalContainers({ ...deps, controller, withdrawals: new Withdrawals({ ...deps, controller }) });
+  const addressLoop = serviceAddressLoop(deps);
+  const isOn = tunnelPort !== undefined;
+
+  // Their replacements get addresses in the new subnet.
+  controller.onApplied(({ subnet }) => {
+    for (const containerId of local.stranded(subnet)) deps.removeLocalContainer(containerId, 'subnet changed');
+  });
+  const wake = (): void => controller.wake();
+  catalog.onChange((keys) => {
+    if (keys.some((key) => appRecords.owns(key) || serviceAddressRecords.owns(key))) addressLoop.wake();
+    if (keys.some((key) => [appRecords, versionRecords, ...networkModule.records].some((kind) => kind.owns(key))))
+      wake();
+  });
+  hostChanges.record.on(wake);
+  hostChanges.members.on(wake);
+  hostChanges.liveness.on(() => {
+    addressLoop.wake();
+    controller.livenessChanged();
+  });
+
+  const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
+  const network: NetworkHandle = controller;
+  return {
+    services: { network, containerNetwork },
+    start() {
+      addressLoop.start();
+      if (isOn) controller.start();
+    },
+    stop() {
+      addressLoop.stop();
+      controller.stop();
+    },
+  };
+}
+
+export type NetworkServices = ReturnType<typeof createNetworkModule>['services'];
+
+function serviceAddressLoop(deps: NetworkModuleDeps): ReconcileLoop {
+  const addresses = new ServiceAddresses(deps);
+  return new ReconcileLoop({
+    ...deps,
+    what: 'assigning service addresses',
+    soonMs: 0,
+    everyMs: ADDRESSES_EVERY_MS,
+    retryMs: 500,
+    round: async () => {
+      if (!deps.isReady()) throw new ShoalError('not-ready', msg('network.starting'));
+      await addresses.reconcile();
+    },
+  });
+}

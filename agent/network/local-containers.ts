@@ -1,0 +1,127 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { ContainerId } from '../../protocol/ids.ts';
+import { contains, gatewayOf, numberToAddress } from '../../protocol/ipv4.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Engine, EngineAttachment } from '../docker/engine.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { ContainerNetwork } from '../runtime/container-network.ts';
+import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
+import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
+import type { AttachedContainer } from './core/desired-state.ts';
+import { BRIDGE, type NetworkState } from './core/network-state.ts';
+import type { Applied, NetworkController } from './network-controller.ts';
+import type { Withdrawals } from './withdrawals.ts';
+
+/** The name of the Docker network that containers join. */
+const DOCKER_NETWORK = 'shoal';
+/** How long a create or start waits for the network service, which may be restarting. */
+const NETWORK_WAIT_MS = 30_000;
+
+export interface LocalContainersDeps {
+  readonly engine: Pick<Engine, 'ensureNetwork'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'wake' | 'waitFor' | 'services'>;
+  readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
+  readonly clock: Clock;
+}
+
+/** Gives this host's containers their addresses, and ties their starts and stops to the network's configuration. */
+export class LocalContainers implements ContainerNetwork {
+  readonly #deps: LocalContainersDeps;
+  readonly #leases = new Map<ContainerId, ContainerAddresses & { readonly identity: ContainerIdentity }>();
+  #lastAddress: string;
+  /** Docker 20.10 creates duplicates if it is asked twice at once, so concurrent creates share one call. */
+  #ensuring: Promise<void> | undefined;
+
+  constructor(deps: LocalContainersDeps) {
+    this.#deps = deps;
+    // A random start makes it unlikely that a restarted agent reuses an address that was just freed.
+    this.#lastAddress = numberToAddress(Math.floor(deps.clock.random() * 2 ** 32));
+  }
+
+  /** Returns the containers that have an address. */
+  attached(): readonly Omit<AttachedContainer, 'isReady'>[] {
+    return [...this.#leases.values()].flatMap(({ address, identity }) => {
+      const { containerId: id, group, app, appUid, cluster, replica, version, spec } = identity;
+      const networks = spec.networks === undefined ? {} : { networks: spec.networks };
+      return address === undefined ? [] : { id, group, app, appUid, cluster, replica, version, address, ...networks };
+    });
+  }
+
+  /** Returns the containers whose address is outside this host's subnet, because the host has lost its earlier subnet to another. */
+  stranded(subnet: string): readonly ContainerId[] {
+    return this.attached().flatMap(({ id, address }) => (address === undefined || contains(subnet, address) ? [] : id));
+  }
+
+  async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<EngineAttachment | undefined> {
+    if (identity.spec.networkMode !== undefined) return undefined;
+    const { state, status } = await this.#waitFor(({ subnet }) => this.stranded(subnet).length === 0);
+    const { subnet } = state;
+    const gateway = gatewayOf(subnet);
+    const address = this.#leases.get(identity.containerId)?.address ?? this.#assign(identity, subnet);
+    this.#ensuring ??= this.#deps.engine
+      .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway, mtu: status.mtu }, signal)
+      .finally(() => {
+        this.#ensuring = undefined;
+      });
+    await this.#ensuring;
+    return { network: DOCKER_NETWORK, address, dnsServer: gateway, resolvConfPath: status.resolvConfPath };
+  }
+
+  adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {
+    if (addresses.address === undefined) return;
+    this.#leases.set(identity.containerId, { ...addresses, identity });
+    this.#deps.controller.wake();
+  }
+
+  addressesOf(containerId: ContainerId): ContainerAddresses {
+    const { identity: _identity, ...addresses } = this.#leases.get(containerId) ?? {};
+    return addresses;
+  }
+
+  async beforeStart({ containerId }: ContainerIdentity): Promise<void> {
+    if (this.#leases.has(containerId))
+      await this.#waitFor(({ containers }) => containers.some(({ id }) => id === containerId));
+  }
+
+  async beforeStop({ containerId, group, app }: ContainerIdentity, graceMs: number): Promise<void> {
+    const { controller, withdrawals } = this.#deps;
+    const container = controller.applied?.state.containers.find(({ id }) => id === containerId);
+    if (container === undefined) return;
+    // Without another replica, waiting for idle pooled connections would only lengthen the outage.
+    const hasOthers = controller
+      .services()
+      .get(`${group}/${app}`)
+      ?.endpoints.some((endpoint) => endpoint.containerId !== containerId);
+    // Containers in host mode share one address, so their requests cannot be counted separately.
+    await withdrawals.withdraw({
+      containerId,
+      address: container.address,
+      drainMs: hasOthers && !container.isHostMode ? graceMs : 0,
+    });
+  }
+
+  release(containerId: ContainerId): void {
+    if (this.#leases.delete(containerId)) this.#deps.controller.wake();
+  }
+
+  #assign(identity: ContainerIdentity, subnet: string): string {
+    const taken = new Set(this.attached().flatMap(({ address }) => address ?? []));
+    const address = nextContainerAddress(subnet, this.#lastAddress, taken);
+    if (address === undefined) {
+      throw new ShoalError(
+        'create-failed',
+        msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) }),
+      );
+    }
+    this.#lastAddress = address;
+    this.adopt(identity, { address });
+    return address;
+  }
+
+  async #waitFor(condition: (state: NetworkState) => boolean): Promise<Applied> {
+    const { controller } = this.#deps;
+    const applied = await controller.waitFor(condition, NETWORK_WAIT_MS);
+    if (applied !== undefined) return applied;
+    throw new ShoalError('create-failed', msg('network.not-ready', { reason: controller.problem }));
+  }
+}

@@ -1,0 +1,26 @@
+import type { NetworkService, NetworkState } from './core/network-state.ts';
+
+/** Lets a later module, the ingress, route traffic to the same endpoints as the container network. */
+export interface NetworkExtension {
+  /** Returns what the kernel must forward for it. Call `network.wake()` when the result may have changed. */
+  rules(): Pick<NetworkState, 'portForwards' | 'proxyRedirects'>;
+  /**
+   * Makes it use these services, by `group/app`. It is called in every round, whether or not something changed, and at least every
+   * 5 seconds. It is not called before the view of the mesh is good enough to act on.
+   *
+   * @param gateway this host's address on the container network
+   * @throws ShoalError if that failed. The round is then retried.
+   */
+  apply(services: ReadonlyMap<string, NetworkService>, gateway: string, signal: AbortSignal): Promise<void>;
+  /** Counts the requests in flight from this host to these containers, without WebSockets. A replica is stopped only after they end. */
+  countRequests(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+}
+
+/** What the network module offers to later modules, as the service `network`. */
+export interface NetworkHandle {
+  extend(extension: NetworkExtension): void;
+  /** Starts a round soon. */
+  wake(): void;
+  /** Returns the services of the last round, by `group/app`. */
+  services(): ReadonlyMap<string, NetworkService>;
+}

@@ -1,0 +1,49 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import type { SubnetRecord } from '../../protocol/schemas/network.ts';
+import type { Dataplane } from './dataplane.ts';
+
+/** Limit on concurrent probes. */
+const PROBES_MAX = 16;
+
+/**
+ * Finds out whether a host whose agent is dead has lost power, or only its agent. In the second case its containers still work, and
+ * their connections must not be reset.
+ */
+export class PeerProber {
+  readonly #dataplane: Pick<Dataplane, 'probe'>;
+  #unreachable: ReadonlySet<HostId> = new Set();
+
+  constructor(dataplane: Pick<Dataplane, 'probe'>) {
+    this.#dataplane = dataplane;
+  }
+
+  isUnreachable(hostId: HostId): boolean {
+    return this.#unreachable.has(hostId);
+  }
+
+  /** Probes these hosts and forgets all others. Returns whether any result changed. */
+  async probe(silent: readonly SubnetRecord[], signal: AbortSignal): Promise<boolean> {
+    const unreachable = new Set<HostId>();
+    const queue = [...silent];
+    const work = async (): Promise<void> => {
+      for (let claim = queue.pop(); claim !== undefined; claim = queue.pop()) {
+        if (!(await this.#isReachable(claim, signal))) unreachable.add(claim.hostId);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(PROBES_MAX, queue.length) }, work));
+    const hasChanged = unreachable.symmetricDifference(this.#unreachable).size > 0;
+    this.#unreachable = unreachable;
+    return hasChanged;
+  }
+
+  async #isReachable({ hostId, subnet }: SubnetRecord, signal: AbortSignal): Promise<boolean> {
+    try {
+      return (await this.#dataplane.probe(subnet, 'quick', signal)).isReachable;
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      // The local network service is down, which says nothing about the peer.
+      return !this.#unreachable.has(hostId);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { NetworkRecord, NetworkSettings, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** The address range of the mesh. It is written when the mesh is created and never changes. */
+export const networkSettingsRecord = defineRecordKind({ name: 'settings/network', schema: NetworkSettings });
+
+/** Named networks. The default network of a group has no record. */
+export const networkRecords = defineRecordKind({
+  name: 'networks',
+  schema: NetworkRecord,
+  path: (name: string) => name,
+  idOf: (network) => [network.name] as const,
+  topics: ['apps'],
+});
+
+/** Each host's claim to a subnet. */
+export const subnetRecords = defineRecordKind({
+  name: 'subnets',
+  schema: SubnetRecord,
+  path: (hostId: HostId) => hostId,
+  idOf: (claim) => [claim.hostId] as const,
+  topics: ['hosts'],
+});
+
+/** Each app's claim to a virtual IP address. */
+export const serviceAddressRecords = defineRecordKind({
+  name: 'vips',
+  schema: ServiceAddressRecord,
+  path: (group: string, app: string) => `${group}/${app}`,
+  idOf: (claim) => [claim.group, claim.app] as const,
+  topics: ['apps'],
+});

@@ -1,0 +1,82 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../protocol/schemas/network.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Clock } from '../lib/clock.ts';
+import { chooseSubnet, winningClaims } from './core/address-plan.ts';
+import { networkSettingsRecord, subnetRecords } from './records.ts';
+
+export interface SubnetClaimsDeps {
+  readonly hostId: HostId;
+  readonly catalog: Catalog;
+  readonly view: Pick<MeshView, 'isMember' | 'nameOf'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+  /** Whether this member's catalog is recent enough to choose a subnet. */
+  readonly isReady: () => boolean;
+}
+
+/** Returns the address range of the mesh. */
+export const rangeOf = (catalog: Pick<Catalog, 'get'>): string =>
+  catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE;
+
+/** Reads the subnets of all hosts, and maintains the claim of this one. */
+export class SubnetClaims {
+  readonly #deps: SubnetClaimsDeps;
+
+  constructor(deps: SubnetClaimsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the claim that holds each subnet. The subnet of an evicted host is free again. */
+  winners(): ReadonlyMap<string, SubnetRecord> {
+    const { catalog, view } = this.#deps;
+    const claims = catalog
+      .list(subnetRecords.prefix())
+      .flatMap(({ value }) => (view.isMember(value.hostId) ? value : []));
+    return winningClaims(
+      claims,
+      ({ subnet }) => subnet,
+      ({ hostId }) => hostId,
+    );
+  }
+
+  /**
+   * Makes sure that this host holds a subnet, and that its claim has the current tunnel settings.
+   *
+   * @throws ShoalError not-ready, or quota-exceeded if no subnet is free
+   */
+  async ensure(tunnel: Pick<SubnetRecord, 'publicKey' | 'port' | 'mtu'>): Promise<SubnetRecord> {
+    const { hostId, catalog, view, events, clock, isReady } = this.#deps;
+    const winners = this.winners();
+    const own = catalog.get(subnetRecords.key(hostId))?.value;
+    const winner = own && winners.get(own.subnet);
+    if (own !== undefined && winner?.hostId === hostId) {
+      const isCurrent = own.publicKey === tunnel.publicKey && own.port === tunnel.port && own.mtu === tunnel.mtu;
+      return isCurrent ? own : this.#write({ ...own, ...tunnel });
+    }
+    if (!isReady()) throw new ShoalError('not-ready', msg('network.no-subnet-yet'));
+    const range = rangeOf(catalog);
+    const subnet = chooseSubnet(range, hostId, new Set(winners.keys()));
+    if (subnet === undefined) throw new ShoalError('quota-exceeded', msg('network.subnets-exhausted', { range }));
+    if (winner !== undefined) {
+      const names = { host: view.nameOf(hostId), winner: view.nameOf(winner.hostId) };
+      events.record({
+        kind: 'network.subnet-conflict',
+        host: hostId,
+        message: msg('network.subnet-conflict', { ...names, lost: winner.subnet, subnet }),
+      });
+    }
+    return this.#write({ hostId, subnet, claimedAt: new Date(clock.nowMs()).toISOString(), ...tunnel });
+  }
+
+  /** Only this host writes its claim, so the write needs no steward. */
+  async #write(claim: SubnetRecord): Promise<SubnetRecord> {
+    const { catalog } = this.#deps;
+    await catalog.commit(catalog.draft([{ key: subnetRecords.key(claim.hostId), value: claim }]));
+    return claim;
+  }
+}

@@ -1,0 +1,120 @@
+import Type from 'typebox';
+import { Compile } from 'typebox/compile';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
+import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
+import { Ipv4 } from '../../protocol/schemas/network.ts';
+import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Transport } from '../mesh/transport.ts';
+import type { NetworkController } from './network-controller.ts';
+
+const METHOD = 'network.withdraw';
+/** How long a host waits for the gossip that says the containers are stopping. */
+const APPLY_MS = 2_000;
+const CALL_MS = APPLY_MS + 1_000;
+/** Stops within this time share one call to each host. */
+const BATCH_MS = 10;
+const POLL_MS = 200;
+
+const Request = Type.Object({
+  containerIds: Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost }),
+  /** The addresses whose requests in flight are counted. */
+  addresses: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
+});
+type Request = Type.Static<typeof Request>;
+const Response = Type.Object({ inFlight: Type.Integer({ minimum: 0 }) });
+type Response = Type.Static<typeof Response>;
+const validators = { request: Compile(Request), response: Compile(Response) };
+
+export interface Withdrawal {
+  readonly containerId: ContainerId;
+  readonly address: string;
+  /** How long to wait for its requests in flight. 0 waits only until it gets no new ones. */
+  readonly drainMs: number;
+}
+
+export interface WithdrawalsDeps {
+  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly view: Pick<MeshView, 'aliveIds'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight'>;
+  readonly clock: Clock;
+}
+
+/**
+ * Delays the stop of a container until no host sends it traffic. The host record already says that the container is stopping; this
+ * class only waits until every reachable host has acted on that.
+ */
+export class Withdrawals {
+  readonly #deps: WithdrawalsDeps;
+  /** The batches that are still collecting, by `drainMs`. */
+  readonly #open = new Map<number, { readonly items: Withdrawal[]; readonly done: Promise<void> }>();
+
+  constructor(deps: WithdrawalsDeps) {
+    this.#deps = deps;
+    deps.transport.handle(METHOD, async (_from, body) =>
+      encodeJson(
+        await this.#confirm(decodeJson<Request>(body, (value) => validators.request.Check(value), 'withdrawal')),
+      ),
+    );
+  }
+
+  withdraw(item: Withdrawal): Promise<void> {
+    const batch = this.#open.get(item.drainMs) ?? this.#openBatch(item.drainMs);
+    batch.items.push(item);
+    return batch.done;
+  }
+
+  #openBatch(drainMs: number) {
+    const { view, clock } = this.#deps;
+    const items: Withdrawal[] = [];
+    const done = this.#sleep(BATCH_MS).then(async () => {
+      this.#open.delete(drainMs);
+      const request = {
+        containerIds: items.map((item) => item.containerId),
+        addresses: drainMs === 0 ? [] : items.map((item) => item.address),
+      };
+      const deadlineMs = clock.monotonicMs() + drainMs;
+      await Promise.all(
+        view.aliveIds().map(async (hostId) => {
+          while ((await this.#countOn(hostId, request)) > 0 && clock.monotonicMs() < deadlineMs)
+            await this.#sleep(POLL_MS);
+        }),
+      );
+    });
+    this.#open.set(drainMs, { items, done });
+    return { items, done };
+  }
+
+  /** A host that does not respond is not waited for. */
+  async #countOn(hostId: HostId, request: Request): Promise<number> {
+    const { transport } = this.#deps;
+    if (hostId === transport.hostId) return (await this.#confirm(request)).inFlight;
+    try {
+      const body = await transport.call(hostId, METHOD, encodeJson(request), { timeoutMs: CALL_MS });
+      return decodeJson<Response>(body, (value) => validators.response.Check(value), 'withdrawal').inFlight;
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      return 0;
+    }
+  }
+
+  async #confirm({ containerIds, addresses }: Request): Promise<Response> {
+    const { controller } = this.#deps;
+    if (controller.applied === undefined) return { inFlight: 0 };
+    const stopping = new Set(containerIds);
+    const applied = await controller.waitFor(
+      ({ containers }) => !containers.some(({ id, isReady }) => isReady && stopping.has(id)),
+      APPLY_MS,
+    );
+    // A host that still routes to them has, in effect, a request in flight.
+    if (applied === undefined) return { inFlight: 1 };
+    return { inFlight: addresses.length === 0 ? 0 : await controller.countInFlight(addresses) };
+  }
+
+  #sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.#deps.clock.after(delayMs, resolve));
+  }
+}

@@ -1,0 +1,23 @@
+import type { ContainerId } from '../../protocol/ids.ts';
+import type { EngineAttachment } from '../docker/engine.ts';
+import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
+
+/** What the runtime needs from the network module. */
+export interface ContainerNetwork {
+  /**
+   * Assigns the addresses of a container that is about to be created. Repeating it returns the same ones.
+   *
+   * @returns undefined if the container needs no address, or if the container network is off on this host
+   * @throws ShoalError create-failed
+   */
+  attach(identity: ContainerIdentity, signal: AbortSignal): Promise<EngineAttachment | undefined>;
+  /** Registers the addresses of a container that was found on the engine. */
+  adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void;
+  addressesOf(containerId: ContainerId): ContainerAddresses;
+  /** Resolves once this host's firewall knows the container. @throws ShoalError create-failed */
+  beforeStart(identity: ContainerIdentity, signal: AbortSignal): Promise<void>;
+  /** Resolves once reachable hosts send the container no more traffic, and its requests have ended or `graceMs` has passed. */
+  beforeStop(identity: ContainerIdentity, graceMs: number): Promise<void>;
+  /** Frees the addresses of a container that no longer exists. */
+  release(containerId: ContainerId): void;
+}
