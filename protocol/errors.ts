@@ -1,4 +1,4 @@
-import { formatMessage, type Message, type MessageOrText, toMessage, verbatim } from './messages/message.ts';
+import { formatMessage, type Message, verbatim } from './messages/message.ts';
 
 /**
  * The codes of all operational errors. `status` is the HTTP status of the problem document, `exit` is the exit code of the CLI,
@@ -77,7 +77,7 @@ export const exitCodes = {
 export interface FieldError {
   /** A JSON pointer into the request. */
   readonly pointer: string;
-  readonly detail: MessageOrText;
+  readonly detail: Message;
 }
 
 /** An operational error. `message` is the English text of `codedMessage`. */
@@ -88,13 +88,13 @@ export class ShoalError extends Error {
 
   constructor(
     code: ErrorCode,
-    message: MessageOrText,
+    message: Message,
     options: { fieldErrors?: readonly FieldError[]; cause?: unknown } = {},
   ) {
     super(formatMessage(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'ShoalError';
     this.code = code;
-    this.codedMessage = toMessage(message);
+    this.codedMessage = message;
     this.fieldErrors = options.fieldErrors ?? [];
   }
 }

@@ -1,11 +1,11 @@
 import { type ErrorCode, errors, type FieldError, isErrorCode, ShoalError } from './errors.ts';
-import { type MessageOrText, msg, toDetail } from './messages/message.ts';
+import { type Message, msg, toDetail } from './messages/message.ts';
 import type { Problem } from './schemas/common.ts';
 
 /** Builds an RFC 9457 problem document. `instance` is the id of the request or operation that failed. */
 export function problemOf(
   code: string,
-  message: MessageOrText,
+  message: Message,
   instance?: string,
   fieldErrors: readonly FieldError[] = [],
 ): Problem {

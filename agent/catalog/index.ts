@@ -19,7 +19,7 @@ import { Watchers } from './watchers.ts';
 export const catalogModule = { records: [operationRecords, idempotencyRecords, retrySlotRecords] };
 
 /** What the catalog needs to know about the members of the mesh. The `hosts` module provides it. */
-export interface Membership {
+interface Membership {
   aliveIds(): readonly HostId[];
   stewardOf(key: string): HostId | undefined;
   isEvicted(hostId: HostId): boolean;

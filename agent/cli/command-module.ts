@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { Listing } from './listing.ts';
 import type { Session } from './session.ts';
 
 /** Runs a command. `flags` holds the command's own flags, and `args` its positional arguments. */
@@ -6,16 +7,6 @@ export type Handler<Flags> = (session: Session, flags: Flags, args: readonly str
 
 /** Attaches a handler to a command. It is injected so that the command tree can be built without running anything. */
 export type Handle = <Flags>(command: Command, handler: Handler<Flags>) => void;
-
-/** A command that lists the resources of one kind, with their names in the first column. */
-export interface Listing {
-  /** The arguments after `shoal`, such as `host ls`. */
-  readonly command: string;
-  /** Collections in API paths, such as `hosts`. A "not found" error under one of them suggests this command. */
-  readonly collections?: readonly string[];
-  /** Names of positional arguments that shell completion fills in from this command's output. */
-  readonly completes?: readonly string[];
-}
 
 /** A group of related commands. Each one is a file in `commands/`, listed in `commands/index.ts`. */
 export interface CommandModule {

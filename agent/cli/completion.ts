@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import type { Listing } from './command-module.ts';
+import type { Listing } from './listing.ts';
 
 /** Returns a shell pipeline that prints the names from a list command. It gives up quickly if no member responds. */
 const namesBy = (list: string): string => `shoal --timeout 2s ${list} 2>/dev/null | tail -n +2 | cut -d ' ' -f 1`;

@@ -1,5 +1,5 @@
 import { type HostId, newId } from '../../protocol/ids.ts';
-import { type MessageOrText, msg, toDetail } from '../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -14,7 +14,7 @@ const MESSAGE_LENGTH_MAX = 2_048;
 
 /** An event to record. The recorder adds the id, the time and the source host. */
 export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
-  readonly message: MessageOrText;
+  readonly message: Message;
 };
 
 export interface EventRecorderDeps {

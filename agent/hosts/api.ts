@@ -5,7 +5,7 @@ import type { Token } from '../../protocol/schemas/join-token.ts';
 import type { CatalogApi, Revisioned } from '../catalog/api.ts';
 import type { ServingMember } from '../http/route-context.ts';
 
-export interface ContainerFilter {
+interface ContainerFilter {
   readonly group?: string;
   readonly app?: string;
   /** Host id or name. */

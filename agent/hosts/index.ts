@@ -2,10 +2,10 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
-import { humanBytes } from '../lib/core/format.ts';
 import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import { hostCommands } from './commands.ts';
@@ -96,5 +96,8 @@ function checkNoImagesLeft(view: MeshView, { hostId, force }: CommandOf<'host.re
   const host = view.host(hostId);
   const leftBytes = host?.record?.blobs?.leftBytes ?? 0;
   if (force === true || host?.drainedAt === undefined || leftBytes === 0) return;
-  throw new ShoalError('conflict', msg('hosts.images-not-copied', { host: host.name, size: humanBytes(leftBytes) }));
+  throw new ShoalError(
+    'conflict',
+    msg('hosts.images-not-copied', { host: host.name, size: formatBytesRoundedDown(leftBytes) }),
+  );
 }

@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { MessageOrText } from '../../protocol/messages/message.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
@@ -38,14 +38,10 @@ export function actorOf(request: FastifyRequest): Actor {
 }
 
 /** Responds with an object and its `ETag`, or with 404. */
-export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefined, what: MessageOrText): FastifyReply {
-  if (found === undefined) throw noSuch(what);
+export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefined, notFound: Message): FastifyReply {
+  if (found === undefined) throw new ShoalError('not-found', notFound);
   return reply.header('etag', `"${found.revision}"`).send(found.item);
 }
-
-/** Creates a `not-found` error from a complete message, or from the English name of the missing object. */
-export const noSuch = (what: MessageOrText): ShoalError =>
-  new ShoalError('not-found', typeof what === 'string' ? `There is no ${what}.` : what);
 
 function idempotencyKeyOf(request: FastifyRequest): string | undefined {
   const key = request.headers['idempotency-key'];

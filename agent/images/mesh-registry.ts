@@ -6,6 +6,7 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
+import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import { may } from '../access/core/access.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
@@ -13,7 +14,6 @@ import type { CommandTable } from '../catalog/core/command.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
-import { humanBytes } from '../lib/core/format.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
@@ -243,11 +243,11 @@ export class MeshRegistry implements RegistryBackend {
       ...this.#pending.of(namespace).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined),
     ]);
     if (usedBytes + sizeBytes <= quotaBytes) return;
-    const usage = { namespace, used: humanBytes(usedBytes), quota: humanBytes(quotaBytes) };
+    const usage = { namespace, used: formatBytesRoundedDown(usedBytes), quota: formatBytesRoundedDown(quotaBytes) };
     const message =
       usedBytes >= quotaBytes
         ? msg('images.quota-full', usage)
-        : msg('images.quota-upload-too-large', { ...usage, size: humanBytes(sizeBytes) });
+        : msg('images.quota-upload-too-large', { ...usage, size: formatBytesRoundedDown(sizeBytes) });
     throw new ShoalError('quota-exceeded', message);
   }
 

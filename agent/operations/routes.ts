@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import { Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
@@ -14,7 +15,6 @@ import {
   OperationState,
 } from '../../protocol/schemas/operation.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
-import { noSuch } from '../http/command.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
@@ -140,7 +140,7 @@ function cancellationOf(operation: Operation): Command {
 
 function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {
   const operation = platform.operation(id);
-  if (operation === undefined) throw noSuch(msg('operations.not-found', { id }));
+  if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
   return operation;
 }
 

@@ -4,6 +4,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
 import type { CreateContainer, Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
@@ -12,7 +13,6 @@ import type { ContainerEvent, Effect } from './core/messages.ts';
 import { STOP_GRACE_MS } from './core/transitions.ts';
 import type { ImageFetcher } from './image-fetcher.ts';
 import { encodeLabels } from './labels.ts';
-import { Limiter } from './limiter.ts';
 import type { Machine } from './machine.ts';
 
 /** Limit on the total size of a container's log files. */

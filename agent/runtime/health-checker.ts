@@ -2,10 +2,10 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
 import type { Engine } from '../docker/engine.ts';
+import { Limiter } from '../lib/limiter.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
-import { Limiter } from './limiter.ts';
 import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
 /** Limit on concurrent checks. Further checks are queued. */

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import { pause } from '../lib/pause.ts';
 import type { Store } from '../mesh/store.ts';
-import { Limiter } from '../runtime/limiter.ts';
 
 const PREFIX = 'shells/';
 /** The delay before retrying when Docker is unavailable. */

@@ -14,8 +14,8 @@ import {
 import type { Holder } from '../access/credentials.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { HostLoss } from '../hosts/host-loss.ts';
+import { Limiter } from '../lib/limiter.ts';
 import type { Transport } from '../mesh/transport.ts';
-import { Limiter } from '../runtime/limiter.ts';
 import type { OpenShell, Shells } from './shells.ts';
 
 const OPEN_TIMEOUT_MS = 15_000;

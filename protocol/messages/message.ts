@@ -3,9 +3,6 @@ import { isMessage, MESSAGE_JSON_MAX, type Message, type Param, render } from '.
 
 export type { Message } from './template.ts';
 
-/** A message, or English text that has no code yet. */
-export type MessageOrText = Message | string;
-
 type NameOf<P> = P extends `${infer Name}|${string}` ? Name : P extends `${infer Name}*${string}` ? Name : P;
 type NamesIn<T> = T extends `${string}{${infer P}}${infer Rest}` ? NameOf<P> | NamesIn<Rest> : never;
 type Args<Name extends string> = [Name] extends [never] ? [] : [params: { readonly [N in Name]: Param }];
@@ -21,12 +18,9 @@ const VERBATIM = 'common.verbatim';
 /** Wraps third-party text that is never translated, such as an error from Docker or the output of a container. */
 export const verbatim = (text: string): Message => msg(VERBATIM, { text });
 
-export const toMessage = (message: MessageOrText): Message =>
-  typeof message === 'string' ? verbatim(message) : message;
-
 /** Returns the English text of a message. */
-export function formatMessage(message: MessageOrText): string {
-  return typeof message === 'string' ? message : (render(english, message) ?? message.code);
+export function formatMessage(message: Message): string {
+  return render(english, message) ?? message.code;
 }
 
 /** How a message appears in JSON: its English text, and its coded form for clients that translate. */
@@ -39,9 +33,9 @@ export interface Detail {
  * Returns the JSON fields of a message, to spread into a record or a response. `detail` is cut to `maxLength` characters.
  * `codedDetail` always passes its schema: long parameters are cut, and it is left out if it is still too large or is only verbatim text.
  */
-export function toDetail(message: MessageOrText, maxLength = Number.POSITIVE_INFINITY): Detail {
+export function toDetail(message: Message, maxLength = Number.POSITIVE_INFINITY): Detail {
   const detail = formatMessage(message).slice(0, maxLength);
-  const codedDetail = withinLimits(toMessage(message), maxLength);
+  const codedDetail = withinLimits(message, maxLength);
   return codedDetail === undefined ? { detail } : { detail, codedDetail };
 }
 

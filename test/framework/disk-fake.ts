@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { StoreOp } from '../../agent/mesh/store.ts';
 import { FakeStore } from '../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
 
 /** An in-memory store that counts writes, can simulate a full disk, and can be compared with another. */
 export class FakeDisk extends FakeStore {
@@ -17,7 +18,7 @@ export class FakeDisk extends FakeStore {
   }
 
   override async write(ops: readonly StoreOp[]): Promise<void> {
-    if (this.isFull) throw new ShoalError('not-stored', 'No space left on device.');
+    if (this.isFull) throw new ShoalError('not-stored', verbatim('No space left on device.'));
     this.writes += 1;
     await super.write(ops);
     for (const op of ops) if (op.type === 'del') this.#hashes.delete(op.key);

@@ -3,6 +3,7 @@ import type { BlobStore, PutPiece, StoredBlob } from '../../agent/images/blob-st
 import { pieceCountOf, pieceRange } from '../../agent/images/core/pieces.ts';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
 
 /** The part of `BlobStore` that piece transfers need, in memory and with fault injection. */
 export class FakePieceStore implements Pick<BlobStore, 'stat' | 'readPiece' | 'putPiece'> {
@@ -54,9 +55,9 @@ export class FakePieceStore implements Pick<BlobStore, 'stat' | 'readPiece' | 'p
   }
 
   async putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string): Promise<PutPiece> {
-    if (this.isFull) throw new ShoalError('not-stored', 'the disk is full');
+    if (this.isFull) throw new ShoalError('not-stored', verbatim('the disk is full'));
     const blob = this.#blobs.get(digest);
-    if (blob === undefined) throw new ShoalError('not-found', 'no such blob');
+    if (blob === undefined) throw new ShoalError('not-found', verbatim('no such blob'));
     if (createHash('sha256').update(bytes).digest('hex') !== sha256) return { ok: false, reason: 'corrupt' };
     blob.pieces.set(piece, bytes.slice());
     return { ok: true };

@@ -17,6 +17,7 @@ import { composeImageOperation, type ObservedHost } from '../../agent/images/cor
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
@@ -69,7 +70,7 @@ export class FakePlatform implements Platform {
 
   usage: Platform['usage'] = async () => ({ hosts: [], containers: [], missing: [] });
   usageHistory: Platform['usageHistory'] = async () => {
-    throw new ShoalError('not-found', 'nothing is known');
+    throw new ShoalError('not-found', verbatim('nothing is known'));
   };
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
@@ -120,7 +121,7 @@ export class FakePlatform implements Platform {
     const verdict = this.world.ask(command);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     if (context.ifMatch !== undefined && this.#revisionOf(verdict.primaryKey) !== context.ifMatch) {
-      throw new ShoalError('precondition-failed', 'changed meanwhile');
+      throw new ShoalError('precondition-failed', verbatim('changed meanwhile'));
     }
     const isNew = !this.#revisions.has(verdict.primaryKey);
     this.world.apply(verdict.writes);

@@ -1,7 +1,6 @@
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Platform } from '../../agent/daemon/platform.ts';
-import { humanBytes } from '../../agent/lib/core/format.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { framed } from '../../agent/terminal/frame-stream.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
@@ -11,6 +10,7 @@ import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { LogEntry, LogLine } from '../../protocol/schemas/logs.ts';
 import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
 import { encodeShellFrame } from '../../protocol/shell-frames.ts';
+import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import { FakePlatform } from './platform-fake.ts';
 
 const MiB = 1024 ** 2;
@@ -129,8 +129,8 @@ export class SyntheticMesh extends FakePlatform {
       const isAlive = status === 'alive';
       const replicas = isAlive ? Math.floor((allocatableBytes - promisedBytes - heldBytes) / memoryBytes) : 0;
       const rule = isAlive ? ('insufficient-memory' as const) : ('not-alive' as const);
-      const free = humanBytes(allocatableBytes - promisedBytes - heldBytes);
-      const detail = isAlive ? `${free} free of ${humanBytes(allocatableBytes)}` : `the host is ${status}`;
+      const free = formatBytesRoundedDown(allocatableBytes - promisedBytes - heldBytes);
+      const detail = isAlive ? `${free} free of ${formatBytesRoundedDown(allocatableBytes)}` : `the host is ${status}`;
       return { hostId: id, hostName: name, zone, replicas, rule, detail, allocatableBytes, promisedBytes, heldBytes };
     });
     return { memoryBytes, cpuMilli: 0, cluster, total: hosts.reduce((sum, { replicas }) => sum + replicas, 0), hosts };

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Deployment, DeployRequest, ScaleRequest } from '../../../protocol/schemas/app.ts';
@@ -6,7 +7,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import { actorOf, noSuch } from '../../http/command.ts';
+import { actorOf } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -37,7 +38,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request) => {
       const { group, app: name } = request.params;
       const found = platform.app(group, name);
-      if (found === undefined) throw noSuch(msg('apps.app-not-found', { group, app: name }));
+      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
       return pageOfItems(found.item.deployments, ({ cluster }) => cluster, request.query);
     },
   );

@@ -5,7 +5,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { DrainRequest, RebalanceRequest } from '../../../protocol/schemas/move.ts';
 import { Move, Operation } from '../../../protocol/schemas/operation.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { force, query, ref, responses } from '../../http/schemas.ts';
@@ -134,6 +134,6 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
 
 function find({ platform }: RouteContext<AppsPlatform>, idOrName: string): Host {
   const host = platform.host(idOrName);
-  if (host === undefined) throw noSuch(msg('apps.host-not-found', { host: idOrName }));
+  if (host === undefined) throw new ShoalError('not-found', msg('apps.host-not-found', { host: idOrName }));
   return host;
 }

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { FileDigest } from '../../../protocol/schemas/file.ts';
-import { noSuch } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { responses } from '../../http/schemas.ts';
@@ -44,7 +44,8 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request, reply) => {
       const { group, app: name, sha256 } = request.params;
       const content = platform.file(group, name, sha256);
-      if (content === undefined) throw noSuch(msg('apps.file-not-found', { group, app: name, sha256 }));
+      if (content === undefined)
+        throw new ShoalError('not-found', msg('apps.file-not-found', { group, app: name, sha256 }));
       return reply.headers(downloadHeaders).header('etag', `"${sha256}"`).type(typeOf(content)).send(content);
     },
   );

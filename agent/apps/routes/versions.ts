@@ -5,7 +5,7 @@ import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { noSuch, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -20,7 +20,8 @@ const path = '/v1/groups/:group/apps/:app/versions';
 
 export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   const versionsOf = ({ group, app: name }: { group: string; app: string }): readonly Version[] => {
-    if (platform.app(group, name) === undefined) throw noSuch(msg('apps.app-not-found', { group, app: name }));
+    if (platform.app(group, name) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
     return platform.versions(group, name);
   };
 
@@ -109,7 +110,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
 };
 
 const versionNotFound = ({ group, app }: Type.Static<typeof params>, version: string): ShoalError =>
-  noSuch(msg('apps.version-not-found', { group, app, version }));
+  new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
 
 /** Pads the version number, so that keys sort in numeric order. */
 const keyOf = (version: Version): string => String(version.number).padStart(6, '0');

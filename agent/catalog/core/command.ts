@@ -1,6 +1,6 @@
 import type { AccessAction } from '../../../protocol/actions.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { MessageOrText } from '../../../protocol/messages/message.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
@@ -12,7 +12,7 @@ export type AnyCommand = Command | AdmitCommand;
 
 /** The timeline entry for a command. It must not contain secrets or the values of environment variables. */
 export type CommandEvent = Pick<Event, 'kind' | 'host' | 'group' | 'app' | 'container'> & {
-  readonly message: MessageOrText;
+  readonly message: Message;
 };
 
 /** Returns the name of a host, or its id when the name is not known. */

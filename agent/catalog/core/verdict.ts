@@ -1,7 +1,7 @@
 import type { ErrorCode, FieldError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { formatMessage, type Message, type MessageOrText, msg, toMessage } from '../../../protocol/messages/message.ts';
+import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
@@ -58,11 +58,11 @@ export interface Refused {
 
 export type Verdict = Accepted | Refused;
 
-export const refuse = (code: ErrorCode, message: MessageOrText, fieldErrors: readonly FieldError[] = []): Refused => ({
+export const refuse = (code: ErrorCode, message: Message, fieldErrors: readonly FieldError[] = []): Refused => ({
   ok: false,
   code,
   detail: formatMessage(message),
-  codedDetail: toMessage(message),
+  codedDetail: message,
   fieldErrors,
 });
 

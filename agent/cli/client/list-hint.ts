@@ -1,5 +1,5 @@
 import type { Problem } from '../../../protocol/schemas/common.ts';
-import type { Listing } from '../command-module.ts';
+import type { Listing } from '../listing.ts';
 
 /** The error codes for which a listing helps, with the advice that follows the command. */
 const ADVICE: Partial<Record<string, string>> = {

@@ -5,7 +5,7 @@ import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
-import type { Listing } from '../command-module.ts';
+import type { Listing } from '../listing.ts';
 import { listHint } from './list-hint.ts';
 import { readProblem } from './read-problem.ts';
 import { NotConnectedError, readBody, sendRequest } from './send-request.ts';

@@ -3,8 +3,8 @@ import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { humanBytes } from '../../lib/core/format.ts';
 import { chooseEvictions, type Evictable, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobProgress } from './blob-progress.ts';
@@ -313,7 +313,7 @@ export class FakeBlobStore implements BlobStore {
     }
     const isFreeSoon = willBeFree(this.#evictables(), shortage, this.#clock.nowMs());
     if (isFreeSoon) throw new ShoalError('not-ready', msg('registry.store-busy'));
-    const [used, quota] = [humanBytes(this.#usedBytes()), humanBytes(this.#quotaBytes)];
+    const [used, quota] = [formatBytesRoundedDown(this.#usedBytes()), formatBytesRoundedDown(this.#quotaBytes)];
     throw new ShoalError('not-stored', msg('registry.store-full', { used, quota }));
   }
 

@@ -1,8 +1,8 @@
 import { statfs } from 'node:fs/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { humanBytes } from '../../lib/core/format.ts';
 import { chooseEvictions, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import type { BlobManager } from './blob-manager.ts';
 import { writing } from './disk-errors.ts';
@@ -86,7 +86,10 @@ export class DiskSpace {
       }
       throw new ShoalError(
         'not-stored',
-        msg('registry.store-full', { used: humanBytes(usedBytes), quota: humanBytes(quotaBytes) }),
+        msg('registry.store-full', {
+          used: formatBytesRoundedDown(usedBytes),
+          quota: formatBytesRoundedDown(quotaBytes),
+        }),
       );
     }
     await this.#freeDisk(neededBytes);
@@ -102,7 +105,10 @@ export class DiskSpace {
     if (isFreed && (await lacking()) <= 0) return;
     throw new ShoalError(
       'not-stored',
-      msg('registry.disk-low', { free: humanBytes(await this.diskFreeBytes()), minFree: humanBytes(minFreeBytes) }),
+      msg('registry.disk-low', {
+        free: formatBytesRoundedDown(await this.diskFreeBytes()),
+        minFree: formatBytesRoundedDown(minFreeBytes),
+      }),
     );
   }
 

@@ -1,7 +1,7 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { type Message, msg, toMessage } from '../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../protocol/schemas/image.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
 
@@ -51,7 +51,7 @@ export function readManifestFacts(value: unknown, { digest, sizeBytes, mediaType
 /** Returns the result for a manifest that failed validation, with a message that lists all errors. */
 export function invalidManifest(fieldErrors: readonly FieldError[]): ReadFacts {
   const problems = fieldErrors.map(({ pointer, detail }) =>
-    pointer === '' ? toMessage(detail) : msg('images.manifest-field-error', { pointer, problem: detail }),
+    pointer === '' ? detail : msg('images.manifest-field-error', { pointer, problem: detail }),
   );
   return { ok: false, message: msg('images.manifest-invalid', { problems }), fieldErrors };
 }

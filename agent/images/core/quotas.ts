@@ -2,6 +2,7 @@ import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../../protocol/schemas/image.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -10,7 +11,6 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { humanBytes } from '../../lib/core/format.ts';
 import { manifestRecords, namespaceRecords } from '../records.ts';
 import { blobsOf, uniqueSizeBytes } from './sizes.ts';
 
@@ -59,6 +59,10 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
   const beforeBytes = uniqueSizeBytes(blobs);
   const afterBytes = uniqueSizeBytes([...blobs, ...blobsOf(manifest)]);
   if (afterBytes <= quotaBytes || afterBytes <= beforeBytes) return undefined;
-  const sizes = { quota: humanBytes(quotaBytes), used: humanBytes(beforeBytes), after: humanBytes(afterBytes) };
+  const sizes = {
+    quota: formatBytesRoundedDown(quotaBytes),
+    used: formatBytesRoundedDown(beforeBytes),
+    after: formatBytesRoundedDown(afterBytes),
+  };
   return refuse('quota-exceeded', msg('images.quota-image-too-large', { namespace, ...sizes }));
 }

@@ -3,8 +3,8 @@ import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { humanBytes } from '../../lib/core/format.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Blobs } from '../blobs.ts';
 import { type BlobLocations, type ImageCalls, LOCATED_MAX } from '../image-calls.ts';
@@ -87,9 +87,9 @@ export class Replication {
     if (pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
     this.#leases.forgetCopy(digest);
     const sizes = {
-      limit: humanBytes(quotaBytes * PINNED_SHARE_MAX),
-      used: humanBytes(pinnedBytes),
-      size: humanBytes(sizeBytes),
+      limit: formatBytesRoundedDown(quotaBytes * PINNED_SHARE_MAX),
+      used: formatBytesRoundedDown(pinnedBytes),
+      size: formatBytesRoundedDown(sizeBytes),
     };
     throw new ShoalError('not-stored', msg('images.replica-quota-exceeded', sizes));
   }

@@ -25,8 +25,8 @@ import {
 } from './image-thread-contract.ts';
 import { listeningAs } from './listening.ts';
 import { LocalBlobs } from './local-blobs.ts';
-import { sendLog } from './log-forwarding.ts';
 import { serve } from './serve.ts';
+import { sendLog } from './thread-log.ts';
 
 // The entry point of the worker thread that handles all blob data. start-image-thread.ts starts it.
 // Everything imported here is loaded a second time in the process, so do not import libraries.

@@ -15,9 +15,9 @@ import {
   type ImageThreadSettings,
   threadMethods,
 } from './image-thread-contract.ts';
-import { receiveLog } from './log-forwarding.ts';
 import { remoteBlobs } from './remote-blobs.ts';
 import { serve } from './serve.ts';
+import { receiveLog } from './thread-log.ts';
 
 /** The time limit for a graceful stop. After it, the thread is terminated. */
 const STOP_MS = 10_000;

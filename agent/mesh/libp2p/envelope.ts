@@ -1,13 +1,7 @@
 import { type ErrorCode, isErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { shoal } from '../../../protocol/generated/wire.js';
 import { limits } from '../../../protocol/limits.ts';
-import {
-  fromDetail,
-  type Message,
-  type MessageOrText,
-  parseMessage,
-  toDetail,
-} from '../../../protocol/messages/message.ts';
+import { fromDetail, type Message, parseMessage, toDetail } from '../../../protocol/messages/message.ts';
 import { MESSAGE_JSON_MAX } from '../../../protocol/messages/template.ts';
 
 const wire = shoal.call;
@@ -69,7 +63,7 @@ export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAliv
   return { ok: false, error: new ShoalError(known, decodeDetail(detail), { fieldErrors: parsed }), keepAlive };
 }
 
-function encodeDetail(message: MessageOrText): { detail: string; codedDetail?: string } {
+function encodeDetail(message: Message): { detail: string; codedDetail?: string } {
   const { detail, codedDetail } = toDetail(message, TEXT_MAX);
   return codedDetail === undefined ? { detail } : { detail, codedDetail: JSON.stringify(codedDetail) };
 }

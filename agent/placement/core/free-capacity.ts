@@ -1,7 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { copyDetail, type Detail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { RefusalRule } from '../../../protocol/schemas/operation.ts';
-import { humanBytes } from '../../lib/core/format.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { affinityLimits } from './affinity.ts';
 import { type HostLimits, type HostView, refuseHost } from './filter.ts';
 import type { Requirement } from './types.ts';
@@ -77,8 +77,8 @@ function limitsOf(
     rule: 'insufficient-memory',
     replicas: Math.floor(freeBytes / memoryBytes),
     message: msg('placement.memory-free', {
-      free: humanBytes(freeBytes),
-      total: humanBytes(capacity.allocatableBytes),
+      free: formatBytesRoundedDown(freeBytes),
+      total: formatBytesRoundedDown(capacity.allocatableBytes),
     }),
   };
   const others: RuleLimit[] = [];

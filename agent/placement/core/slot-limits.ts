@@ -1,7 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { RefusalRule } from '../../../protocol/schemas/operation.ts';
-import { humanBytes } from '../../lib/core/format.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { type Ledger, RESERVATIONS_MAX, type Reservation, totals } from './ledger.ts';
 import type { Requirement } from './types.ts';
 
@@ -64,12 +64,12 @@ export function memoryMessage(numbers: {
 }): Message {
   const { neededBytes, allocatableBytes, promisedBytes, heldBytes } = numbers;
   const limit = msg('placement.not-enough', {
-    needed: humanBytes(neededBytes),
-    free: humanBytes(allocatableBytes - promisedBytes - heldBytes),
-    total: humanBytes(allocatableBytes),
-    reserved: humanBytes(promisedBytes),
+    needed: formatBytesRoundedDown(neededBytes),
+    free: formatBytesRoundedDown(allocatableBytes - promisedBytes - heldBytes),
+    total: formatBytesRoundedDown(allocatableBytes),
+    reserved: formatBytesRoundedDown(promisedBytes),
   });
-  return withHeld(limit, heldBytes, humanBytes(heldBytes));
+  return withHeld(limit, heldBytes, formatBytesRoundedDown(heldBytes));
 }
 
 /** Explains a CPU limit: `needs 2 cores, 0.5 cores free of 4 cores: 3.5 cores reserved`. */

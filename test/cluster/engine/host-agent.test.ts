@@ -10,6 +10,7 @@ import { NetProber } from '../../../agent/runtime/net-prober.ts';
 import { createMachine } from '../../../agent/runtime/system-machine.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { FakeAuctioneer } from '../../unit/runtime/auctioneer-fake.ts';
 import { RealHost } from './real-host.ts';
 
@@ -43,7 +44,7 @@ class RealWorld extends FakeAuctioneer {
       log: silentLog,
       onEvent: (event) => this.kinds.push(event.kind),
       mountFiles: new FakeMountFiles(),
-      contentOf: () => Promise.reject(new ShoalError('not-found', 'there are no files')),
+      contentOf: () => Promise.reject(new ShoalError('not-found', verbatim('there are no files'))),
     });
   }
 

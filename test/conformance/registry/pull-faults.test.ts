@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf, errorCode, jsonOf, randomBlob } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
@@ -136,7 +137,7 @@ describe('a blob that is still arriving', () => {
     await put(0);
     const got = await begun(pathOf(digest));
     await waitFor('the first piece', () => got.bytes.length === 262_144);
-    world.store.fail(digest, new ShoalError('upstream-unavailable', 'The origin is gone.'));
+    world.store.fail(digest, new ShoalError('upstream-unavailable', verbatim('The origin is gone.')));
     await waitFor('the cut', () => got.isCut);
     expect(got.isWhole).toBe(false);
   });
@@ -154,7 +155,7 @@ describe('a blob that never arrives', () => {
     const asked = world.client.ask('GET', pathOf(digest), { headers });
     await waitFor('the wantBlob call', () => world.backend.wanted === 1);
     await world.clock.advance(STALL_MS);
-    world.store.fail(digest, new ShoalError(error, 'The origin \u2014 is gone.'));
+    world.store.fail(digest, new ShoalError(error, verbatim('The origin \u2014 is gone.')));
     const reply = await asked;
     expect(reply.status).toBe(status);
     expect(jsonOf(reply)).toMatchObject({
@@ -220,7 +221,7 @@ describe('a backend error', () => {
     { ...blob, error: 'rate-limited', status: 503, code: 'UNKNOWN' },
     { ...tags, error: 'not-found', status: 404, code: 'NAME_UNKNOWN' },
   ] as const)('$error is $status $code at $path', async ({ method, path, error, status, code }) => {
-    world.backend.failAt(method, new ShoalError(error, 'What went wrong.'));
+    world.backend.failAt(method, new ShoalError(error, verbatim('What went wrong.')));
     const reply = await world.client.ask('GET', path);
     expect([reply.status, errorCode(reply)]).toEqual([status, code]);
     expect(jsonOf(reply)).toMatchObject({ errors: [{ message: 'What went wrong.' }] });
@@ -229,7 +230,7 @@ describe('a backend error', () => {
   });
 
   it('from an upstream that requires a login explains how to add one', async () => {
-    world.backend.failAt('resolve', new ShoalError('upstream-denied', 'It returned 401.'));
+    world.backend.failAt('resolve', new ShoalError('upstream-denied', verbatim('It returned 401.')));
     const reply = await world.client.ask('GET', manifest.path);
     expect([reply.status, errorCode(reply)]).toEqual([403, 'DENIED']);
     expect(reply.body.toString()).toMatch(/It returned 401\. .*shoal upstream set/);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf, errorCode, newImage, randomBlob, responseTo, withDigest } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
@@ -154,7 +155,7 @@ describe('a push', () => {
   });
 
   it('succeeds only after the blob is replicated', async () => {
-    world.backend.failAt('uploaded', new ShoalError('not-replicated', 'No second host has it.'));
+    world.backend.failAt('uploaded', new ShoalError('not-replicated', verbatim('No second host has it.')));
     const bytes = randomBlob();
     const path = `/v2/team/app/blobs/uploads/?digest=${digestOf(bytes)}`;
     const reply = await world.client.ask('POST', path, { body: bytes });

@@ -12,6 +12,7 @@ import { compareNames } from '../../../agent/lib/core/order.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 
 interface Stored extends ResolvedManifest {
   readonly bytes: Uint8Array;
@@ -85,7 +86,7 @@ export class FakeRegistryBackend implements RegistryBackend {
       const isThere =
         this.#store.stat(digest)?.isComplete === true ||
         this.#repositories.get(manifest.repository)?.manifests.has(digest) === true;
-      if (!isThere) throw new ShoalError('blob-unknown', `${digest} is not there.`);
+      if (!isThere) throw new ShoalError('blob-unknown', verbatim(`${digest} is not there.`));
     }
     const { digest, subject } = this.#put(manifest);
     return { digest, subject };
@@ -162,8 +163,8 @@ export class FakeRegistryBackend implements RegistryBackend {
 
   async admitUpload(repository: string, sizeBytes: number): Promise<void> {
     await this.#enter('admitUpload', repository);
-    if (upstreamOf(repository) !== undefined) throw new ShoalError('forbidden', 'That is another registry.');
-    if (sizeBytes > this.quotaBytes) throw new ShoalError('quota-exceeded', 'The quota is used up.');
+    if (upstreamOf(repository) !== undefined) throw new ShoalError('forbidden', verbatim('That is another registry.'));
+    if (sizeBytes > this.quotaBytes) throw new ShoalError('quota-exceeded', verbatim('The quota is used up.'));
   }
 
   async uploaded(repository: string): Promise<void> {
@@ -209,7 +210,7 @@ export class FakeRegistryBackend implements RegistryBackend {
 }
 
 const none = '' as Digest;
-const notFound = () => new ShoalError('not-found', 'It is not there.');
+const notFound = () => new ShoalError('not-found', verbatim('It is not there.'));
 
 function sha256(bytes: Uint8Array): Digest {
   const digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
@@ -229,7 +230,7 @@ function parse(bytes: Uint8Array): Record<string, unknown> {
   try {
     return Object(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    throw new ShoalError('invalid-request', 'The manifest is not JSON.');
+    throw new ShoalError('invalid-request', verbatim('The manifest is not JSON.'));
   }
 }
 

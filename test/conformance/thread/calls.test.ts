@@ -1,11 +1,13 @@
 // Calls between threads deliver their arguments, results and errors intact. They can be cancelled, and they never hang when
 // the other thread exits.
+
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type CallerOptions, callerOf, type MethodOf } from '../../../agent/images/thread/caller.ts';
 import { serve } from '../../../agent/images/thread/serve.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 /** The object that the tests call. */
@@ -22,7 +24,9 @@ class Target {
   }
 
   async refuse(): Promise<void> {
-    throw new ShoalError('conflict', 'It is taken.', { fieldErrors: [{ pointer: '/name', detail: 'taken' }] });
+    throw new ShoalError('conflict', verbatim('It is taken.'), {
+      fieldErrors: [{ pointer: '/name', detail: verbatim('taken') }],
+    });
   }
 
   async break(): Promise<void> {
@@ -131,7 +135,7 @@ describe('calls between threads', () => {
 
   it('keep the code of an error that is passed as an argument', async () => {
     const { remote, target } = connected();
-    await remote.report('reader', new ShoalError('upstream-denied', 'No.'));
+    await remote.report('reader', new ShoalError('upstream-denied', verbatim('No.')));
     expect(target.reported).toBeInstanceOf(ShoalError);
     expect(target.reported).toMatchObject({ code: 'upstream-denied', message: 'No.' });
   });
@@ -141,7 +145,7 @@ describe('calls between threads', () => {
     const stop = new AbortController();
     const waiting = remote.wait(stop.signal);
     await remote.double('reached');
-    stop.abort(new ShoalError('superseded', 'Something better came.'));
+    stop.abort(new ShoalError('superseded', verbatim('Something better came.')));
     await expect(waiting).resolves.toBe('cancelled');
     expect(target.cancelled).toMatchObject([{ code: 'superseded' }]);
     await expect(remote.wait(AbortSignal.abort())).resolves.toBe('cancelled');

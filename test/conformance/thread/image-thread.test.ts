@@ -16,6 +16,7 @@ import {
 import { silentLog } from '../../../agent/lib/log.ts';
 import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { digestOf } from '../blobs/content.ts';
 
@@ -59,7 +60,7 @@ async function started(options: Partial<Omit<ImageThreadOptions, 'secure'>> = {}
 function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
   const unknown = async () => undefined;
   const refuse = async () => {
-    throw new ShoalError('forbidden', 'Nothing can be changed here.');
+    throw new ShoalError('forbidden', verbatim('Nothing can be changed here.'));
   };
   return {
     authenticate: async () => undefined,

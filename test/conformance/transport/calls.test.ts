@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { eventually, Mesh, ping, type TestAgent } from './world.ts';
 import { FakeWorld, Libp2pWorld } from './worlds.ts';
 
@@ -33,7 +34,7 @@ describe.each([
   it.each([
     [
       'a ShoalError',
-      new ShoalError('conflict', 'taken', { fieldErrors: [{ pointer: '/a', detail: 'b' }] }),
+      new ShoalError('conflict', verbatim('taken'), { fieldErrors: [{ pointer: '/a', detail: verbatim('b') }] }),
       'conflict',
       'taken',
       1,
@@ -78,7 +79,7 @@ describe.each([
     b.transport.handle('hang', (_, __, signal) => {
       signals.push(signal);
       return new Promise((_, reject) =>
-        signal.addEventListener('abort', () => reject(new ShoalError('cancelled', 'stopped'))),
+        signal.addEventListener('abort', () => reject(new ShoalError('cancelled', verbatim('stopped')))),
       );
     });
     return signals;
@@ -181,7 +182,7 @@ describe.each([
   it('reports to the non-member why its join was rejected', async () => {
     mesh.isJoinOpen = true;
     b.transport.handleJoin(async () => {
-      throw new ShoalError('token-invalid', 'used up');
+      throw new ShoalError('token-invalid', verbatim('used up'));
     });
     const { reply } = await mesh.join(b, empty);
     await expect(reply).rejects.toMatchObject({ code: 'token-invalid', message: 'used up' });

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { eventually, Mesh, type TestAgent } from './world.ts';
 import { FakeWorld, Libp2pWorld } from './worlds.ts';
 
@@ -52,7 +53,7 @@ describe.each([
 
   it('can be rejected with an error code before it opens', async () => {
     b.transport.handleStream('no', async () => {
-      throw new ShoalError('conflict', 'not now');
+      throw new ShoalError('conflict', verbatim('not now'));
     });
     await expect(open('no')).rejects.toMatchObject({ code: 'conflict', message: 'not now' });
     await expect(open('nothing')).rejects.toMatchObject({ code: 'invalid-request' });

@@ -4,6 +4,7 @@ import { type Pace, planReplacements } from '../../../agent/apps/core/deploy/rep
 import { arrangeSlots, type Slot } from '../../../agent/apps/core/deploy/slots.ts';
 import { type Rolling, rescale, resume, revert, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4'];
@@ -146,7 +147,7 @@ describe('a rollout', () => {
       fc.property(rolling, steps, (start, acts) => {
         let state: Rolling = start;
         for (const act of acts) {
-          if (act === 'revert') state = revert(state, problemOf('cancelled', 'x'), 0);
+          if (act === 'revert') state = revert(state, problemOf('cancelled', verbatim('x')), 0);
           else if (act === 'resume') state = resume(state, 0);
           else if (typeof act === 'number') state = rescale(state, act);
           expect(state.rollout.open).toBeLessThanOrEqual(state.replicas);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { AppOperation, Move } from '../../../protocol/schemas/operation.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -256,7 +257,7 @@ describe('a rollback', () => {
         engine.create = async (container, signal) => {
           if (failures === 0) return create(container, signal);
           failures -= 1;
-          throw new ShoalError('create-failed', 'no space left on device');
+          throw new ShoalError('create-failed', verbatim('no space left on device'));
         };
       }
       await deployed(mesh, 1, deployOf('web', 4));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import {
@@ -25,7 +26,7 @@ const hostsOf = (mesh: MemoryMesh): string[] =>
 /** Makes every image pull on this host fail. */
 function breakPulls({ engine }: MemoryHost): void {
   engine.pull = async () => {
-    throw new ShoalError('image-not-found', 'the registry is not responding');
+    throw new ShoalError('image-not-found', verbatim('the registry is not responding'));
   };
 }
 

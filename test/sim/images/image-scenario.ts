@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Limiter } from '../../../agent/runtime/limiter.ts';
+import { Limiter } from '../../../agent/lib/limiter.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';

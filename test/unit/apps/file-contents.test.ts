@@ -7,6 +7,7 @@ import { rank } from '../../../agent/mesh/core/rendezvous.ts';
 import type { CallHandler } from '../../../agent/mesh/transport.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const content = Buffer.from('port = 80\n');
@@ -35,7 +36,7 @@ function world(responseOf: (hostId: HostId, round: number) => Reply = () => unde
       call: async (to) => {
         asked.push(to);
         const response = responseOf(to, Math.ceil(asked.length / 4));
-        if (response === undefined) throw new ShoalError('host-unreachable', 'away');
+        if (response === undefined) throw new ShoalError('host-unreachable', verbatim('away'));
         return response;
       },
     },

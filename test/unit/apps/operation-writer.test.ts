@@ -7,6 +7,7 @@ import type { NewEvent } from '../../../agent/events/event-recorder.ts';
 import type { PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import type { ContainerId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Decision } from '../../../protocol/schemas/operation.ts';
@@ -56,7 +57,7 @@ const operation: AppOperationRecord = {
   decisions: [],
   failures: [],
 };
-const problem = problemOf('unplaceable', 'no capacity', operation.id);
+const problem = problemOf('unplaceable', verbatim('no capacity'), operation.id);
 
 function fileOf(content: string) {
   const sha256 = createHash('sha256').update(content).digest('hex');

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { advance, type ObservedRollout, startRollout } from '../../../agent/apps/core/rollout/rollout.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Rollout } from '../../../protocol/schemas/rollout.ts';
 
@@ -25,7 +26,7 @@ describe('replicas of a batch that miss the deadline', () => {
     },
     {
       name: 'are waited for if the rollout is reverting',
-      rollout: { ...begun, proven: 1, reverting: problemOf('timeout', 'too late') },
+      rollout: { ...begun, proven: 1, reverting: problemOf('timeout', verbatim('too late')) },
       expected: 'stay',
     },
   ])('$name', ({ rollout, expected }) => {

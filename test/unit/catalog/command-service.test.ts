@@ -11,6 +11,7 @@ import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { HISTORY_PREFIX } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';
 
@@ -43,7 +44,7 @@ function world() {
     const outcome = await deliver(request);
     if (!state.isAnswerLost) return encodeJson(outcome);
     state.isAnswerLost = false;
-    throw new ShoalError('timeout', 'No response.');
+    throw new ShoalError('timeout', verbatim('No response.'));
   };
   const alive = [asker.hostId, first.hostId];
   const service = new CommandService({

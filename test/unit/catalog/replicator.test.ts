@@ -5,6 +5,7 @@ import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 type Serve = (body: Uint8Array) => Promise<Uint8Array>;
@@ -23,7 +24,7 @@ function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalErro
         handle: (_method, handler) => serving.set(member.hostId, (body) => handler(self.hostId, body, abort.signal)),
         call: async (to, _method, body) => {
           asked.push(to);
-          if (away.some((name) => hostIdOf(name) === to)) throw new ShoalError('host-unreachable', 'away');
+          if (away.some((name) => hostIdOf(name) === to)) throw new ShoalError('host-unreachable', verbatim('away'));
           return serving.get(to)?.(body) ?? new Uint8Array();
         },
       },
@@ -96,19 +97,19 @@ describe('Replicator', () => {
   });
 
   it('stores both copies on other members when its own disk fails, even if one of them forwarded the request', async () => {
-    const { commit, holders, self } = world([], 0, new ShoalError('not-stored', 'No space left on device.'));
+    const { commit, holders, self } = world([], 0, new ShoalError('not-stored', verbatim('No space left on device.')));
     await commit({ copiesElsewhere: 1 });
     expect(holders()).toEqual([one, two]);
     expect(self.catalog.get(groupRecords.key('team'))).toBeUndefined();
   });
 
   it('fails with the disk error when too few other members are available', async () => {
-    const { commit } = world(['two'], 0, new ShoalError('not-stored', 'No space left on device.'));
+    const { commit } = world(['two'], 0, new ShoalError('not-stored', verbatim('No space left on device.')));
     await expect(commit()).rejects.toMatchObject({ code: 'not-stored' });
   });
 
   it('does not treat other errors as a disk failure', async () => {
-    const { commit, holders } = world([], 0, new ShoalError('not-ready', 'The store is closed'));
+    const { commit, holders } = world([], 0, new ShoalError('not-ready', verbatim('The store is closed')));
     await expect(commit()).rejects.toMatchObject({ code: 'not-ready' });
     expect(holders()).toEqual([one]);
   });

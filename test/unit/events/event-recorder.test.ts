@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
 import { eventRecords } from '../../../agent/events/records.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';
 
@@ -23,7 +24,7 @@ function world() {
     },
   });
   const events = () => catalog.list<Event>(eventRecords.prefix()).map(({ value }) => value);
-  const record = (message: string) => recorder.record({ kind: 'test.happened', message });
+  const record = (message: string) => recorder.record({ kind: 'test.happened', message: verbatim(message) });
   return { member, recorder, record, events, commits, state };
 }
 
@@ -55,7 +56,7 @@ describe('EventRecorder', () => {
   it('still records other apps when one app floods the timeline', async () => {
     const { member, recorder, record, events } = world();
     const of = { kind: 'container.exited', group: 'team', app: 'loop' };
-    for (let count = 0; count < 500; count++) recorder.record({ ...of, message: `${count}` });
+    for (let count = 0; count < 500; count++) recorder.record({ ...of, message: verbatim(`${count}`) });
     for (let count = 0; count < 100; count++) record('other');
     await member.clock.advance(1_000);
     expect(events().filter(({ app }) => app === 'loop')).toHaveLength(60);
@@ -65,8 +66,9 @@ describe('EventRecorder', () => {
   it('still records user actions when containers flood the timeline', async () => {
     const { member, recorder, events } = world();
     const of = { group: 'team', app: 'loop' };
-    for (let count = 0; count < 500; count++) recorder.record({ kind: 'container.exited', ...of, message: `${count}` });
-    recorder.record({ kind: 'shell.opened', ...of, message: 'opened', actor: 'ann' });
+    for (let count = 0; count < 500; count++)
+      recorder.record({ kind: 'container.exited', ...of, message: verbatim(`${count}`) });
+    recorder.record({ kind: 'shell.opened', ...of, message: verbatim('opened'), actor: 'ann' });
     await member.clock.advance(1_000);
     expect(events().at(-1)).toMatchObject({ kind: 'shell.opened', actor: 'ann' });
   });

@@ -6,6 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { ShellPlatform } from '../../../agent/terminal/api.ts';
 import { framed } from '../../../agent/terminal/frame-stream.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/logs.ts';
 import { encodeShellFrame } from '../../../protocol/shell-frames.ts';
 import { deploy, openApi } from '../../framework/api-fixture.ts';
@@ -114,7 +115,7 @@ describe('the socket of a shell', () => {
     const { app, platform } = await opened();
     platform.shells = {
       attach: async () => {
-        throw new ShoalError('forbidden', 'The ticket is not valid.');
+        throw new ShoalError('forbidden', verbatim('The ticket is not valid.'));
       },
     } as unknown as ShellPlatform;
     await expect(app.injectWS(url, { headers })).rejects.toThrow(String(status));

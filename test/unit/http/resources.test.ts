@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { deploy, openApi } from '../../framework/api-fixture.ts';
@@ -64,7 +65,7 @@ describe('a deployment plan', () => {
     const { ask, platform } = await openApi();
     const responses = (payload: object) =>
       Promise.all([url, url.replace('/plan', '')].map((to) => ask({ method: 'POST', url: to, payload })));
-    platform.images.known.set('nginx:2', new ShoalError('image-not-found', 'because'));
+    platform.images.known.set('nginx:2', new ShoalError('image-not-found', verbatim('because')));
     for (const payload of [{ replicas: -1 }, { typo: 1 }, { spec: { image: 'nginx:2' } }]) {
       const [plan, deployed] = (await responses(payload)).map((response) => {
         const { instance: _instance, ...problem } = response.json();

@@ -6,6 +6,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 
 const [digest, tracker] = [`sha256:${'a'.repeat(64)}` as Digest, 'tracker' as HostId];
 
@@ -45,7 +46,7 @@ function world() {
 }
 
 describe('LocalBlobIndex', () => {
-  it.each([undefined, new ShoalError('timeout', 'The response was lost.')])(
+  it.each([undefined, new ShoalError('timeout', verbatim('The response was lost.'))])(
     'announces the removal of a blob that was removed while its announcement was in flight (%s)',
     async (error) => {
       const { clock, localIndex, announcements, held, respond } = world();

@@ -7,6 +7,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 
 const digest = `sha256:${'a'.repeat(64)}` as Digest;
 const [first, successor, peer] = ['first', 'successor', 'peer'] as HostId[] as [HostId, HostId, HostId];
@@ -65,7 +66,7 @@ it('rejoins at the interval that the tracker asks for, and sooner if it is unrea
   expect(asked).toHaveLength(1);
   await clock.advance(200);
   expect(asked).toHaveLength(2);
-  asked[1]?.fail(new ShoalError('host-unreachable', 'The host did not respond.'));
+  asked[1]?.fail(new ShoalError('host-unreachable', verbatim('The host did not respond.')));
   await clock.advance(2_100);
   expect(asked.slice(2).map(({ tracker }) => tracker)).toEqual([successor, first]);
   asked[2]?.respond({ peers: [peer] });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { humanBytes } from '../../../agent/lib/core/format.ts';
 import { memoryCapacity } from '../../../agent/placement/core/capacity.ts';
 import { cores } from '../../../agent/placement/core/slot-limits.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { MiB } from './fixtures.ts';
 
 const host = { totalBytes: 8_192 * MiB, reserveBytes: 512 * MiB, unlimitedBytes: 256 * MiB };
@@ -32,7 +32,7 @@ describe('formatted quantities', () => {
     [512 * MiB, '512 MiB'],
     [1_228.8 * MiB, '1.2 GiB'],
     [1_023.99 * MiB, '1023.9 MiB'],
-  ])('%d bytes are %s, never rounded up', (bytes, text) => expect(humanBytes(bytes)).toBe(text));
+  ])('%d bytes are %s, never rounded up', (bytes, text) => expect(formatBytesRoundedDown(bytes)).toBe(text));
 
   it.each([
     [500, '0.5 cores'],

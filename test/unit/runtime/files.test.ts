@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { HostWorld } from './host-world.ts';
 
 const text = 'port = 80\n';
@@ -52,7 +53,7 @@ describe('a container with configuration files', () => {
   });
 
   it('fails with the disk error if a file cannot be written', async () => {
-    world.mountFiles.put = () => Promise.reject(new ShoalError('not-stored', 'no space left on device'));
+    world.mountFiles.put = () => Promise.reject(new ShoalError('not-stored', verbatim('no space left on device')));
     const id = await run();
     expect(world.state(id)).toMatchObject({
       phase: 'failed',

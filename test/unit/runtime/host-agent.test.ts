@@ -2,6 +2,7 @@ import { Check } from 'typebox/value';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { HostRecord } from '../../../protocol/schemas/host.ts';
 import { MiB } from './auctioneer-fake.ts';
 import { HostWorld, RESOLVED } from './host-world.ts';
@@ -177,7 +178,9 @@ describe('power operations', () => {
     await world.clock.advance(2_000);
     if (id === undefined) throw new Error('no container');
     await world.agent.power(id, 'stop');
-    vi.spyOn(world.store, 'write').mockRejectedValueOnce(new ShoalError('not-stored', 'No space left on device.'));
+    vi.spyOn(world.store, 'write').mockRejectedValueOnce(
+      new ShoalError('not-stored', verbatim('No space left on device.')),
+    );
     await expect(world.agent.power(id, 'start')).rejects.toMatchObject({ code: 'not-stored' });
     await world.agent.power(id, 'start');
     await world.clock.advance(2_000);
@@ -304,7 +307,9 @@ describe('engine outages and changes made outside Shoal', () => {
   it('a single error does not mark the engine unreachable', async () => {
     await world.run();
     await world.clock.advance(2_000);
-    vi.spyOn(world.engine, 'list').mockRejectedValueOnce(new ShoalError('engine-unavailable', 'layer is nil'));
+    vi.spyOn(world.engine, 'list').mockRejectedValueOnce(
+      new ShoalError('engine-unavailable', verbatim('layer is nil')),
+    );
     await world.clock.advance(60_000);
     expect(world.engine.list).toHaveBeenCalled();
     expect(world.kinds()).not.toContain('engine.lost');

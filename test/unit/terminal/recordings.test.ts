@@ -7,6 +7,7 @@ import { type RecordedShell, Recordings } from '../../../agent/terminal/recordin
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 
 const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
@@ -113,7 +114,8 @@ describe('recordings of a host', () => {
 
   it('fail to start and leave nothing behind if the disk is full', async () => {
     const folder = new FakeFolder();
-    folder.append = folder.put = () => Promise.reject(new ShoalError('not-stored', 'No space left on device.'));
+    folder.append = folder.put = () =>
+      Promise.reject(new ShoalError('not-stored', verbatim('No space left on device.')));
     const recordings = host(folder).start();
     await expect(recordings.begin(shell(1))).rejects.toMatchObject({ code: 'not-stored' });
     expect(await recordings.list()).toEqual([]);

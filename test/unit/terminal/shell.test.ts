@@ -7,7 +7,7 @@ import { FrameSplitter, framed } from '../../../agent/terminal/frame-stream.ts';
 import { ShellSession, type ShellSessionDeps } from '../../../agent/terminal/shell-session.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { PendingInput } from '../../../protocol/pending-input.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -190,7 +190,7 @@ describe('a shell session', () => {
         const all = super.output;
         return (async function* () {
           yield* all;
-          throw new ShoalError('engine-unavailable', 'The stream was closed before its end.');
+          throw new ShoalError('engine-unavailable', verbatim('The stream was closed before its end.'));
         })();
       }
     }

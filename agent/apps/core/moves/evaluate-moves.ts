@@ -5,7 +5,7 @@ import { problemOf } from '../../../../protocol/problem.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/host.ts';
 import type { StuckRecord } from '../../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/operation.ts';
-import { humanBytes } from '../../../lib/core/format.ts';
+import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 
 /** A rebalance ends after this time. Containers that have not moved by then stay where they are. */
 const REBALANCE_MS = 30 * 60_000;
@@ -199,7 +199,7 @@ function lostDetail(record: MoveOperationRecord): Message[] {
 const blobsDetail = ({ host }: ObservedMoves): Message =>
   host?.blobsLeftBytes === undefined
     ? msg('apps.drain-images-unknown')
-    : msg('apps.drain-images-left', { size: humanBytes(host.blobsLeftBytes) });
+    : msg('apps.drain-images-left', { size: formatBytesRoundedDown(host.blobsLeftBytes) });
 
 function ended(
   record: MoveOperationRecord,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Host } from '../../../../protocol/schemas/host.ts';
 import { deploy, openApi } from '../../../framework/api-fixture.ts';
 import { hostA, hostB, hostC } from '../../../framework/model-world.ts';
@@ -109,7 +110,7 @@ describe('the resolved image', () => {
   it('is not looked up again when an earlier version is deployed', async () => {
     const { ask, platform } = await openApi();
     await deploy(ask);
-    platform.images.resolve = () => Promise.reject(new Error('nobody was to ask'));
+    platform.images.resolve = () => Promise.reject(new Error('the image must not be resolved'));
     const url = '/v1/groups/web/apps/shop/deployments';
     expect((await ask({ method: 'POST', url, payload: { replicas: 3, version: 1 } })).statusCode).toBe(202);
   });
@@ -120,7 +121,7 @@ describe('the resolved image', () => {
     ['upstream-unavailable', 503],
   ] as const)('a refusal %s is a problem of the image, and nothing is changed', async (code, status) => {
     const { ask, post, platform } = await openWithHosts();
-    platform.images.known.set('nginx:1', new ShoalError(code, 'because'));
+    platform.images.known.set('nginx:1', new ShoalError(code, verbatim('because')));
     const problem = { status, code, detail: 'because', errors: [{ pointer: '/spec/image' }] };
     expect((await deploy(ask)).json()).toMatchObject(problem);
     expect((await post('preheat', { image: 'nginx:1' })).json()).toMatchObject({

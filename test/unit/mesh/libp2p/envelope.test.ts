@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeReply, decodeRequest, encodeReply, encodeRequest } from '../../../../agent/mesh/libp2p/envelope.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { shoal } from '../../../../protocol/generated/wire.js';
-import { formatMessage } from '../../../../protocol/messages/message.ts';
+import { formatMessage, verbatim } from '../../../../protocol/messages/message.ts';
 
 const request = { method: 'bid', body: Uint8Array.of(1), timeoutMs: 100, id: 'x' };
 
@@ -34,15 +34,15 @@ describe('call envelopes', () => {
   });
 
   it('truncate an error that is too long', () => {
-    const fieldErrors = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: 'd'.repeat(9_999) }));
+    const fieldErrors = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: verbatim('d'.repeat(9_999)) }));
     const reply = decodeReply(
-      encodeReply({ ok: false, error: new ShoalError('conflict', 'x'.repeat(9_999), { fieldErrors }) }),
+      encodeReply({ ok: false, error: new ShoalError('conflict', verbatim('x'.repeat(9_999)), { fieldErrors }) }),
     );
     expect(
       reply?.ok === false && [
         reply.error.message.length,
         reply.error.fieldErrors.length,
-        formatMessage(reply.error.fieldErrors[0]?.detail ?? '').length,
+        formatMessage(reply.error.fieldErrors[0]?.detail ?? verbatim('')).length,
       ],
     ).toEqual([4_096, 64, 4_096]);
   });

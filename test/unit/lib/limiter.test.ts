@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Limiter } from '../../../agent/runtime/limiter.ts';
+import { Limiter } from '../../../agent/lib/limiter.ts';
 
 it('limits concurrency, queues in order, and rejects tasks when the queue is full', async () => {
   const limiter = new Limiter(1, 1);
