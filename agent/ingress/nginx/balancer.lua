@@ -1,0 +1,100 @@
+-- Chooses the endpoint for a request: by canary rule, sticky cookie and weight, among those that their breakers admit.
+local add_header = require("ngx.resp").add_header
+local breaker = require("breaker")
+
+local var = ngx.var
+local NONE = {}
+
+local balancer = {}
+
+local function digest(route, text)
+  return ngx.md5(ngx.hmac_sha1(route.id, text)):sub(1, 16)
+end
+
+local function prepare_backend(route, backend)
+  backend.weighted, backend.canaries = {}, {}
+  for _, endpoint in ipairs(backend.endpoints) do
+    endpoint.port = backend.port
+    endpoint.breaker = breaker.new(route, endpoint.address)
+    endpoint.cookie = route.isSticky and digest(route, endpoint.address)
+    if endpoint.weight > 0 then table.insert(backend.weighted, endpoint) end
+    if endpoint.isCanary then table.insert(backend.canaries, endpoint) end
+  end
+  local match = backend.canaryMatch or NONE
+  backend.canary_rules = {}
+  for prefix, rule in pairs({ http_ = match.header, cookie_ = match.cookie }) do
+    local name = prefix == "http_" and rule.name:gsub("-", "_") or rule.name
+    table.insert(backend.canary_rules, { variable = prefix .. name, value = rule.value })
+  end
+end
+
+--- Adds to a decoded route what `choose` would otherwise compute for every request.
+function balancer.prepare(route)
+  route.backends = { route.backend, route.fallback and route.fallback.backend }
+  route.cookie_name = route.isSticky and "shoal_" .. digest(route, "name"):sub(1, 8)
+  for _, backend in ipairs(route.backends) do
+    prepare_backend(route, backend)
+  end
+end
+
+local function wants_canary(rules)
+  for position = 1, #rules do
+    local rule = rules[position]
+    local value = var[rule.variable]
+    if value and (rule.value == nil or rule.value == value) then return true end
+  end
+  return false
+end
+
+--- Returns the endpoint that the cookie names, or else a random one by weight. Canaries with weight 0 count as 1.
+local function draw(endpoints, cookie)
+  local total = 0
+  for position = 1, #endpoints do
+    local endpoint = endpoints[position]
+    if cookie and endpoint.cookie == cookie then return endpoint end
+    total = total + (endpoint.weight > 0 and endpoint.weight or 1)
+  end
+  local point = math.random() * total
+  for position = 1, #endpoints - 1 do
+    local weight = endpoints[position].weight
+    point = point - (weight > 0 and weight or 1)
+    if point < 0 then return endpoints[position] end
+  end
+  return endpoints[#endpoints]
+end
+
+local function choose_among(endpoints, cookie, tried)
+  while #endpoints > 0 do
+    local endpoint = draw(endpoints, cookie)
+    if not tried[endpoint.address] then
+      local is_admitted, is_probe = breaker.admit(endpoint.breaker)
+      if is_admitted then return endpoint, is_probe end
+    end
+    local others = {}
+    for _, other in ipairs(endpoints) do
+      if other ~= endpoint and not tried[other.address] and breaker.is_available(other.breaker) then
+        table.insert(others, other)
+      end
+    end
+    endpoints = others
+  end
+end
+
+--- Returns an endpoint whose address is not a key of `tried`, and whether the request is the probe of its breaker.
+function balancer.choose(route, backend, tried)
+  local cookie = route.cookie_name and var["cookie_" .. route.cookie_name]
+  if wants_canary(backend.canary_rules) then
+    local endpoint, is_probe = choose_among(backend.canaries, cookie, tried or NONE)
+    if endpoint then return endpoint, is_probe end
+  end
+  return choose_among(backend.weighted, cookie, tried or NONE)
+end
+
+--- Sets the sticky cookie, unless the client already has the one for this endpoint.
+function balancer.stick(route, endpoint)
+  if not route.cookie_name or var["cookie_" .. route.cookie_name] == endpoint.cookie then return end
+  local secure = var.scheme == "https" and "; Secure" or ""
+  add_header("Set-Cookie", route.cookie_name .. "=" .. endpoint.cookie .. "; Path=/; HttpOnly; SameSite=Lax" .. secure)
+end
+
+return balancer

@@ -1,0 +1,125 @@
+-- A circuit breaker for each route and endpoint, shared by all workers. It has up to three keys:
+--   failures     the number of consecutive failures while it is closed
+--   open_until   exists unless it is closed; from this time on, one request may probe the endpoint
+--   probe        exists while that request is in flight (half-open)
+local cjson = require("cjson")
+
+local shared, transitions = ngx.shared.breakers, ngx.shared.transitions
+local KEPT_TRANSITIONS = 256
+
+local breaker = {}
+
+--- Returns nil if the route has no breakers. `admit` and `is_available` accept that.
+function breaker.new(route, address)
+  if route.breaker.failures == 0 then return nil end
+  local id = address .. " " .. route.id
+  return {
+    id = id,
+    route = route,
+    address = address,
+    failures = "failures " .. id,
+    open_until = "open_until " .. id,
+    probe = "probe " .. id,
+  }
+end
+
+local function record(self, state)
+  local sequence = transitions:incr("last", 1, 0)
+  local entry = { sequence = sequence, routeId = self.route.id, address = self.address, state = state }
+  transitions:set(sequence % KEPT_TRANSITIONS, cjson.encode(entry))
+end
+
+local function end_of_pause(self)
+  return ngx.now() + self.route.breaker.openMs / 1000
+end
+
+--- Returns whether `admit` is likely to succeed, without starting a probe.
+function breaker.is_available(self)
+  local open_until = self and shared:get(self.open_until)
+  return not open_until or (open_until <= ngx.now() and not shared:get(self.probe))
+end
+
+--- Returns whether a request may go to the endpoint, and whether it is the probe. A probe must end in one of the calls below.
+function breaker.admit(self)
+  local open_until = self and shared:get(self.open_until)
+  if not open_until then return true, false end
+  if open_until > ngx.now() then return false end
+  -- The key expires in case the worker dies during the probe.
+  if not shared:add(self.probe, true, (self.route.connectTimeoutMs + self.route.timeoutMs) / 1000 + 1) then return false end
+  if shared:get(self.open_until) ~= open_until then -- another worker has just finished a probe
+    shared:delete(self.probe)
+    return false
+  end
+  record(self, "half-open")
+  return true, true
+end
+
+function breaker.succeed(self, is_probe)
+  if shared:get(self.failures) then shared:delete(self.failures) end
+  if not is_probe then return end
+  shared:delete(self.open_until)
+  record(self, "closed")
+  shared:delete(self.probe)
+end
+
+function breaker.fail(self, is_probe)
+  if is_probe then
+    shared:set(self.open_until, end_of_pause(self))
+    record(self, "open")
+    shared:delete(self.probe)
+  elseif (shared:incr(self.failures, 1, 0) or 0) >= self.route.breaker.failures then
+    if shared:add(self.open_until, end_of_pause(self)) then record(self, "open") end
+  end
+end
+
+--- Ends a request that says nothing about the endpoint, because its client gave up. The next request may probe at once.
+function breaker.abandon(self, is_probe)
+  if not is_probe then return end
+  record(self, "open")
+  shared:delete(self.probe)
+end
+
+local function all_of(routes)
+  local all = {}
+  for _, route in pairs(routes) do
+    for _, backend in ipairs(route.backends) do
+      for _, endpoint in ipairs(backend.endpoints) do
+        if endpoint.breaker then all[endpoint.breaker.id] = endpoint.breaker end
+      end
+    end
+  end
+  return all
+end
+
+--- Forgets the breakers of endpoints that the routes no longer have.
+function breaker.prune(routes)
+  local all = all_of(routes)
+  for _, key in ipairs(shared:get_keys(0)) do
+    if not all[key:match(" (.*)")] then shared:delete(key) end
+  end
+end
+
+--- Lists the breakers that are not closed.
+function breaker.report(routes)
+  local report = {}
+  for _, self in pairs(all_of(routes)) do
+    if shared:get(self.open_until) then
+      local state = shared:get(self.probe) and "half-open" or "open"
+      table.insert(report, { routeId = self.route.id, address = self.address, state = state })
+    end
+  end
+  return report
+end
+
+--- Lists the latest state changes, oldest first.
+function breaker.transitions()
+  local report, last = {}, transitions:get("last") or 0
+  for sequence = math.max(1, last - KEPT_TRANSITIONS + 1), last do
+    local entry = cjson.decode(transitions:get(sequence % KEPT_TRANSITIONS) or '{"sequence":0}')
+    if entry.sequence < sequence then break end -- another worker is about to write it
+    if entry.sequence == sequence then table.insert(report, entry) end
+  end
+  return report
+end
+
+return breaker

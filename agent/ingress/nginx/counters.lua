@@ -1,0 +1,49 @@
+-- The request counters of each route. A key is the counter's name, or the number of a latency bucket, followed by the route's id.
+local shared = ngx.shared.counters
+
+local counters = {}
+
+local function add(name, route, amount)
+  shared:incr(name .. " " .. route.id, amount, 0)
+end
+
+function counters.record(route, buckets_ms, status, latency_ms, is_fallback)
+  local bucket = 1
+  while bucket <= #buckets_ms and latency_ms > buckets_ms[bucket] do
+    bucket = bucket + 1
+  end
+  add(bucket, route, 1)
+  if latency_ms > 0 then add("latency", route, latency_ms) end
+  if status >= 500 then add("errors", route, 1) end
+  if is_fallback then add("fallbacks", route, 1) end
+end
+
+--- Forgets the counters of routes that no longer exist.
+function counters.prune(routes)
+  for _, key in ipairs(shared:get_keys(0)) do
+    if not routes[key:match(" (.*)")] then shared:delete(key) end
+  end
+end
+
+function counters.report(routes, buckets_ms)
+  local report = {}
+  for id, route in pairs(routes) do
+    local function read(name) return shared:get(name .. " " .. id) or 0 end
+    local requests, buckets = 0, {}
+    for bucket = 1, #buckets_ms + 1 do
+      buckets[bucket] = read(bucket)
+      requests = requests + buckets[bucket]
+    end
+    report[route.position] = {
+      id = id,
+      requests = requests,
+      errors = read("errors"),
+      fallbacks = read("fallbacks"),
+      latencySumMs = read("latency"),
+      latencyBuckets = buckets,
+    }
+  end
+  return report
+end
+
+return counters

@@ -1,0 +1,49 @@
+-- Finds the route for a request. Pure.
+local SLASH = string.byte("/")
+
+local router = {}
+
+local function add(lists, key, route)
+  lists[key] = lists[key] or {}
+  table.insert(lists[key], route)
+end
+
+--- Groups routes by name and by port, each list with the longest prefix first.
+function router.index(routes)
+  local sorted = {}
+  for position, route in ipairs(routes) do
+    route.prefix = route.pathPrefix:gsub("/$", "")
+    route.position = position
+    sorted[position] = route
+  end
+  table.sort(sorted, function(a, b)
+    if #a.prefix ~= #b.prefix then return #a.prefix > #b.prefix end
+    return a.position < b.position
+  end)
+  local index = { names = {}, ports = {}, defaults = {} }
+  for _, route in ipairs(sorted) do
+    if route.host then add(index.names, route.host, route) end
+    if route.listen then add(index.ports, tostring(route.listen.port), route) end
+    if route.isDefault then table.insert(index.defaults, route) end
+  end
+  return index
+end
+
+--- Looks up a name, and then the wildcard that replaces its first label.
+function router.by_name(entries, name)
+  local exact = entries[name]
+  if exact then return exact end
+  local dot = name:find(".", 2, true)
+  return dot and entries["*" .. name:sub(dot)]
+end
+
+--- Returns the first of the routes whose prefix matches whole segments of the path.
+function router.by_path(routes, path)
+  for position = 1, routes and #routes or 0 do
+    local prefix = routes[position].prefix
+    local length = #prefix
+    if path:sub(1, length) == prefix and (#path == length or path:byte(length + 1) == SLASH) then return routes[position] end
+  end
+end
+
+return router
