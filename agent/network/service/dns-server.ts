@@ -1,0 +1,170 @@
+import { createSocket, type Socket as UdpSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer, type Server, type Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
+import { gatewayOf } from '../../../protocol/ipv4.ts';
+import type { Log } from '../../lib/log.ts';
+import { NameResolver } from '../core/name-resolver.ts';
+import type { NetworkState } from '../core/network-state.ts';
+import { DnsForwarder, sendQuery } from './dns-forwarder.ts';
+import {
+  DNS_PORT,
+  encodeAddresses,
+  encodeError,
+  encodeQuery,
+  frame,
+  parseQuery,
+  rcodes,
+  readFrames,
+  type Transport,
+} from './dns-message.ts';
+
+export const dnsLimits = {
+  /** Forwarded queries that wait for a response. */
+  forwards: { perClient: 128, total: 1_024 },
+  connections: { perClient: 32, total: 256 },
+} as const;
+const TCP_IDLE_MS = 10_000;
+const PROBE_TIMEOUT_MS = 1_000;
+const PROBE_ATTEMPTS = 2;
+
+export interface DnsServerDeps {
+  readonly log: Log;
+  /** Lists the servers that external names are forwarded to. Default: `/etc/resolv.conf`. */
+  readonly resolvConfPath?: string;
+}
+
+/** Serves DNS to this host's containers, on port 53 of the gateway. */
+export class DnsServer {
+  readonly #log: Log;
+  readonly #forwarder: DnsForwarder;
+  readonly #forwards = new Quota(dnsLimits.forwards);
+  readonly #connections = new Quota(dnsLimits.connections);
+  readonly #sockets = new Set<Socket>();
+  #resolver: NameResolver | undefined;
+  #listener: { readonly gateway: string; readonly udp: UdpSocket; readonly tcp: Server } | undefined;
+
+  constructor({ log, resolvConfPath = '/etc/resolv.conf' }: DnsServerDeps) {
+    this.#log = log;
+    this.#forwarder = new DnsForwarder(resolvConfPath);
+  }
+
+  /**
+   * Serves the names of this state from now on. The gateway address must exist on an interface. Calls must not overlap.
+   *
+   * @throws the system's error if the port cannot be bound. The next call tries again.
+   */
+  async update(state: NetworkState): Promise<void> {
+    this.#resolver = new NameResolver(state);
+    const gateway = gatewayOf(state.subnet);
+    if (gateway === this.#listener?.gateway) return;
+    await this.stop();
+    try {
+      await this.#listen(gateway);
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
+  }
+
+  async stop(): Promise<void> {
+    if (this.#listener === undefined) return;
+    const { udp, tcp } = this.#listener;
+    this.#listener = undefined;
+    for (const socket of this.#sockets) socket.destroy();
+    await Promise.all([new Promise<void>((done) => udp.close(done)), new Promise((done) => tcp.close(done))]);
+  }
+
+  async #listen(gateway: string): Promise<void> {
+    const logFailure = (error: unknown): void => this.#log.debug({ error }, 'DNS request failed');
+    const udp = createSocket('udp4', (bytes, { address, port }) => {
+      this.#respond(bytes, address, 'udp', gateway)
+        .then((response) => response && udp.send(response, port, address))
+        .catch(logFailure);
+    });
+    // A client may close its side as soon as it has sent its query.
+    const tcp = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket, gateway).catch(logFailure));
+    this.#listener = { gateway, udp, tcp };
+    await once(udp.on('error', logFailure).bind(DNS_PORT, gateway), 'listening');
+    await once(tcp.on('error', logFailure).listen(DNS_PORT, gateway), 'listening');
+    this.#log.info({ address: gateway }, 'serving DNS');
+  }
+
+  /** Responds to the queries of one connection in order. A client that does not read is not read from either. */
+  async #serve(socket: Socket, gateway: string): Promise<void> {
+    const client = socket.remoteAddress ?? '';
+    this.#sockets.add(socket.setTimeout(TCP_IDLE_MS, () => socket.destroy()));
+    try {
+      if (this.#resolver?.isClient(client) !== true) return;
+      await this.#connections.run(client, () => pipeline(this.#responses(socket, client, gateway), socket));
+    } finally {
+      this.#sockets.delete(socket.destroy());
+    }
+  }
+
+  async *#responses(socket: Socket, client: string, gateway: string): AsyncGenerator<Buffer> {
+    for await (const bytes of readFrames(socket.iterator({ destroyOnReturn: false }))) {
+      const response = await this.#respond(bytes, client, 'tcp', gateway);
+      if (response === undefined) return;
+      yield frame(response);
+    }
+  }
+
+  async #respond(bytes: Buffer, client: string, transport: Transport, gateway: string): Promise<Buffer | undefined> {
+    const query = parseQuery(bytes);
+    if (query === undefined || this.#resolver === undefined) return undefined;
+    const resolution = this.#resolver.resolve(client, query.question.name);
+    switch (resolution.kind) {
+      case 'found':
+        return encodeAddresses(query, resolution.addresses, resolution.ttlS, transport);
+      case 'not-found':
+        return encodeError(query, rcodes.nameError);
+      case 'refuse':
+        return encodeError(query, rcodes.refused);
+      case 'forward': {
+        const response = await this.#forwards.run(client, () => this.#forwarder.forward(bytes, transport, gateway));
+        return response ?? encodeError(query, rcodes.serverFailure);
+      }
+    }
+  }
+}
+
+/** Checks whether the DNS server at this gateway responds. Any response counts, so another host can ask although it is refused. */
+export async function probeDns(address: string, signal: AbortSignal): Promise<boolean> {
+  for (let attempt = 0; attempt < PROBE_ATTEMPTS && !signal.aborted; attempt++) {
+    const timeout = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+    const response = await sendQuery(address, encodeQuery('probe.invalid'), 'udp', AbortSignal.any([signal, timeout]));
+    if (response !== undefined) return true;
+  }
+  return false;
+}
+
+/** Limits concurrent tasks, so that one container cannot use up what all of them share. */
+class Quota {
+  readonly #limits: { readonly perClient: number; readonly total: number };
+  readonly #running = new Map<string, number>();
+  #total = 0;
+
+  constructor(limits: { readonly perClient: number; readonly total: number }) {
+    this.#limits = limits;
+  }
+
+  /** Runs a task, or resolves to undefined at once if a limit is reached. */
+  async run<T>(client: string, task: () => Promise<T>): Promise<T | undefined> {
+    if (this.#total >= this.#limits.total || (this.#running.get(client) ?? 0) >= this.#limits.perClient)
+      return undefined;
+    this.#count(client, 1);
+    try {
+      return await task();
+    } finally {
+      this.#count(client, -1);
+    }
+  }
+
+  #count(client: string, change: number): void {
+    const running = (this.#running.get(client) ?? 0) + change;
+    this.#total += change;
+    if (running === 0) this.#running.delete(client);
+    else this.#running.set(client, running);
+  }
+}

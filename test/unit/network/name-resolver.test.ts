@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import { NameResolver } from '../../../agent/network/core/name-resolver.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { containerAt, serviceOf, stateOf } from './dns-fixture.ts';
+
+const clients = {
+  host: '10.0.1.1',
+  shop: '10.0.1.2',
+  'blog, on the shared network': '10.0.1.3',
+  'an internal network': '10.0.1.4',
+  'shop, in another cluster': '10.0.1.5',
+  'an unknown address': '10.0.1.99',
+  'another host': '10.0.2.2',
+};
+const lostHost = 'h3' as HostId;
+const green = serviceOf('shop/green', ['10.0.2.9']);
+
+const resolver = new NameResolver(
+  stateOf('10.0.1.0/24', {
+    peers: [{ hostId: lostHost, publicKey: '', subnet: '10.0.3.0/24', isLost: true }],
+    containers: [
+      containerAt('10.0.1.1', 'shop/monitor', { isHostMode: true, networks: [] }),
+      containerAt('10.0.1.2', 'shop/web'),
+      containerAt('10.0.1.3', 'blog/web', { networks: ['blog/default', 'shared'] }),
+      containerAt('10.0.1.4', 'jobs/worker', { networks: ['shared'], isInternal: true }),
+      containerAt('10.0.1.5', 'shop/web', { cluster: 'edge' }),
+      containerAt('10.0.2.4', 'shop/db', { version: 2, isReady: false }),
+      containerAt('10.0.2.2', 'shop/db'),
+      containerAt('10.0.2.3', 'shop/db', { cluster: 'edge' }),
+      containerAt('10.0.3.2', 'shop/db', { replica: 1, hostId: lostHost }),
+      containerAt('10.0.2.5', 'shop/db', { replica: 1, isReady: false }),
+    ],
+    services: [
+      serviceOf('shop/db', ['10.0.2.2', '10.0.2.3'], {
+        address: '10.1.0.1',
+        networks: [{ name: 'shared', aliases: ['Orders', 'pool', 'cache'] }, { name: 'shop/default' }],
+      }),
+      serviceOf('blog/db', [], { address: '10.1.0.2' }),
+      serviceOf('shop/cache', [], { address: '10.1.0.3', networks: [{ name: 'shared', aliases: ['pool'] }] }),
+      serviceOf('com/example', [], { address: '10.1.0.4' }),
+      serviceOf('shop/new', ['10.0.2.8']),
+      { ...green, endpoints: green.endpoints.map((endpoint) => ({ ...endpoint, weight: 0 })) },
+    ],
+  }),
+);
+
+describe('NameResolver', () => {
+  it.each<[keyof typeof clients, string, string | string[]]>([
+    ['shop', 'db', ['10.1.0.1']],
+    ['shop', 'db.shop', ['10.1.0.1']],
+    ['shop', 'DB.Shop.Internal', ['10.1.0.1']],
+    ['shop', 'tasks.db', ['10.0.2.2', '10.0.2.3']],
+    ['shop', 'tasks.db.shop.internal', ['10.0.2.2', '10.0.2.3']],
+    ['shop', 'tasks.green', []],
+    ['shop', 'new', ['10.0.2.8']],
+    ['shop', '0.db', ['10.0.2.2']],
+    ['shop, in another cluster', '0.db', ['10.0.2.3']],
+    ['shop', '1.db.shop', ['10.0.2.5']],
+    ['shop', '2.db', 'not-found'],
+    ['shop', 'orders', 'forward'],
+    ['shop', 'db.blog', 'forward'],
+    ['shop', 'tasks.db.blog.internal', 'forward'],
+    ['shop', 'example.com', 'forward'],
+    ['shop', 'probe.invalid', 'not-found'],
+    ['blog, on the shared network', 'db', ['10.1.0.2']],
+    ['blog, on the shared network', 'db.shop', ['10.1.0.1']],
+    ['blog, on the shared network', 'orders', ['10.1.0.1']],
+    ['blog, on the shared network', '0.orders', ['10.0.2.2']],
+    ['blog, on the shared network', 'pool', ['10.1.0.1', '10.1.0.3']],
+    ['blog, on the shared network', 'cache', ['10.1.0.3']],
+    ['an internal network', 'db', ['10.1.0.1']],
+    ['an internal network', 'example.org', 'not-found'],
+    ['host', 'db.blog.internal', ['10.1.0.2']],
+    ['host', 'db', 'forward'],
+    ['host', 'example.com', 'forward'],
+    ['an unknown address', 'example.org', 'refuse'],
+    ['another host', 'db', 'refuse'],
+  ])('from %s, %s gives %j', (client, name, expected) => {
+    const resolution = resolver.resolve(clients[client], name);
+    expect(resolution.kind === 'found' ? resolution.addresses : resolution.kind).toEqual(expected);
+  });
+
+  it('lets clients cache a service address longer than the address of a replica', () => {
+    expect(resolver.resolve(clients.shop, 'db')).toMatchObject({ ttlS: 10 });
+    expect(resolver.resolve(clients.shop, 'tasks.db')).toMatchObject({ ttlS: 1 });
+  });
+});
