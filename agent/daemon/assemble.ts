@@ -2,6 +2,7 @@ import { authorize } from '../access/authorize.ts';
 import { createAccessModule } from '../access/index.ts';
 import { createAppsModule } from '../apps/index.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
+import { type CertificatesAdapters, createCertificatesModule } from '../certificates/index.ts';
 import { createEventsModule } from '../events/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
@@ -23,6 +24,7 @@ export type Adapters = MeshModuleDeps &
   RuntimeAdapters &
   ImagesAdapters &
   NetworkAdapters &
+  CertificatesAdapters &
   LogsAdapters &
   MetricsAdapters;
 
@@ -64,6 +66,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createAppsModule)
     .add(createImagesModule)
     .add(createNetworkModule)
+    .add(createCertificatesModule)
     .add(createLogsModule)
     .add(createTerminalModule)
     .add((deps, earlier) =>

@@ -3,6 +3,7 @@ import { appsModule } from '../apps/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { catalogModule } from '../catalog/index.ts';
+import { certificatesModule } from '../certificates/index.ts';
 import { eventsModule } from '../events/index.ts';
 import { hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
@@ -32,6 +33,7 @@ const modules: readonly ModuleDeclaration[] = [
   appsModule,
   imagesModule,
   networkModule,
+  certificatesModule,
   logsModule,
   terminalModule,
   metricsModule,

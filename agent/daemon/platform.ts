@@ -1,6 +1,7 @@
 import type { AccessApi } from '../access/api.ts';
 import type { AppsApi } from '../apps/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
+import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { ImagesApi } from '../images/api.ts';
@@ -18,6 +19,7 @@ export interface Platform
     OperationsApi,
     AppsApi,
     ImagesApi,
+    CertificatesApi,
     LogsApi,
     TerminalApi,
     MetricsApi {}

@@ -4,6 +4,8 @@ import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { httpAcme } from '../certificates/http-acme.ts';
+import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
 import { memberRecords } from '../hosts/records.ts';
 import type { Api } from '../http/typed.ts';
@@ -93,6 +95,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       dataplane: new FakeDataplane(identity.hostId),
       tunnelPort: undefined,
       collectors: new NetCollectors(),
+      signer: x509Signer,
+      acme: httpAcme,
     });
     await services.start();
     started.defer(() => services.stop());

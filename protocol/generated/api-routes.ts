@@ -2,10 +2,14 @@
 import type { Static } from 'typebox';
 
 interface Schemas {
+  AcmeChange: Static<typeof import('../schemas/certificate.ts').AcmeChange>;
+  AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
   AppChange: Static<typeof import('../schemas/app.ts').AppChange>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
+  Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
+  CertificateUpload: Static<typeof import('../schemas/certificate.ts').CertificateUpload>;
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
@@ -39,6 +43,7 @@ interface Schemas {
   Me: Static<typeof import('../schemas/credential.ts').Me>;
   Member: Static<typeof import('../schemas/host.ts').Member>;
   Mesh: Static<typeof import('../schemas/member.ts').Mesh>;
+  MeshAuthority: Static<typeof import('../schemas/certificate.ts').MeshAuthority>;
   Move: Static<typeof import('../schemas/operation.ts').Move>;
   Namespace: Static<typeof import('../schemas/image.ts').Namespace>;
   NamespaceChange: Static<typeof import('../schemas/image-requests.ts').NamespaceChange>;
@@ -130,6 +135,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  deleteCertificate: {
+    request: { params: { certificate: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };
     response: undefined;
@@ -174,13 +183,25 @@ export interface RouteTypes {
     request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
     response: undefined;
   };
+  getAcme: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['AcmeSettings'];
+  };
   getApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
   };
+  getCa: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['MeshAuthority'];
+  };
   getCapacity: {
     request: { params?: never; query?: { memoryBytes?: number; cpuMilli?: number; cluster?: string; app?: string }; body?: never };
     response: Schemas['CapacityResponse'];
+  };
+  getCertificate: {
+    request: { params: { certificate: string | number }; query?: never; body?: never };
+    response: Schemas['Certificate'];
   };
   getCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };
@@ -272,6 +293,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
     response: { items: Array<Schemas['App']>; nextCursor?: string };
     item: Schemas['App'];
+  };
+  listCertificates: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Certificate']>; nextCursor?: string };
+    item: Schemas['Certificate'];
   };
   listClusters: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -403,6 +429,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
     response: Schemas['App'];
   };
+  putCertificate: {
+    request: { params: { certificate: string | number }; query?: never; body: Schemas['CertificateUpload'] };
+    response: Schemas['Certificate'];
+  };
   putCluster: {
     request: { params: { cluster: string | number }; query?: never; body: Schemas['ClusterChange'] };
     response: Schemas['Cluster'];
@@ -468,6 +498,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
   };
+  setAcme: {
+    request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
+    response: Schemas['AcmeSettings'];
+  };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
@@ -518,6 +552,7 @@ export const routes = {
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
+  deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
@@ -529,8 +564,11 @@ export const routes = {
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
+  getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
+  getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
+  getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
   getCluster: { method: 'GET', path: '/v1/clusters/{cluster}' },
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
@@ -554,6 +592,7 @@ export const routes = {
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
   listApps: { method: 'GET', path: '/v1/apps' },
+  listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },
   listCredentials: { method: 'GET', path: '/v1/credentials' },
@@ -581,6 +620,7 @@ export const routes = {
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
+  putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
@@ -597,6 +637,7 @@ export const routes = {
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
+  setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },

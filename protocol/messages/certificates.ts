@@ -1,2 +1,41 @@
 /** English templates for the messages of `agent/certificates`. */
-export const certificates = {} as const;
+export const certificates = {
+  // Timeline events
+  'certificates.uploaded': 'Certificate {name} was uploaded',
+  'certificates.deleted': 'Certificate {name} was deleted',
+  'certificates.acme-enabled': 'ACME was enabled',
+  'certificates.acme-disabled': 'ACME was disabled',
+  'certificates.authority-created': "The mesh's certificate authority was created",
+  'certificates.authority-conflict':
+    'Both sides of a partition created a certificate authority. The older one, {winner}, replaces {losers}. If you exported the newer one, run `shoal ca export` again',
+  'certificates.issued': '{issuer} issued a certificate for {name}, valid until {notAfter}',
+  'certificates.order-failed':
+    'The certificate order for {name} failed and will be retried at {nextAttemptAt}. {reason}',
+  // Requests
+  'certificates.not-found': 'Certificate "{name}" does not exist.',
+  'certificates.upload-not-found':
+    'There is no uploaded certificate named "{name}". Automatic certificates are deleted after their routes are removed.',
+  'certificates.too-many-uploads':
+    'The mesh already has {max} uploaded certificates, which is the limit. Delete one first.',
+  'certificates.email-required': 'Enabling ACME requires an email address for the account.',
+  'certificates.field-required': 'is required',
+  'certificates.not-ready': 'This member has not synced its certificates yet. Try again in a few seconds.',
+  // Validation of a certificate and its key
+  'certificates.invalid': 'Cannot use the certificate: {reason}.',
+  'certificates.not-a-certificate': 'expected one or more certificates in PEM format',
+  'certificates.not-a-key': 'expected a private key in PEM format, without a passphrase',
+  'certificates.key-unsupported': 'the key must be RSA with {min} to {max} bits, or ECDSA with P-256, P-384 or P-521',
+  'certificates.key-mismatch': 'the private key does not match the first certificate in the chain',
+  'certificates.no-names': 'the certificate has no DNS names in its Subject Alternative Name extension',
+  'certificates.too-many-names': 'the certificate has more than {max} names',
+  'certificates.expired': 'the certificate is not valid after {notAfter}',
+  'certificates.not-yet-valid': 'the certificate is not valid before {notBefore}',
+  // The last error of an ACME order
+  'certificates.acme-unreachable': 'Cannot reach the ACME server at {directory}: {reason}',
+  'certificates.acme-timeout': 'The ACME server at {directory} did not complete the order in time.',
+  'certificates.acme-refused': 'The ACME server refused the order: {reason}',
+  'certificates.acme-wrong-name': 'The ACME server returned a certificate for other names: {names}.',
+  'certificates.no-http-challenge': 'The ACME server does not offer the HTTP-01 challenge, which Shoal requires.',
+  'certificates.challenge-failed':
+    'The ACME server could not validate {name}. Check that the name resolves to an ingress host and that port 80 is open. The server reported: {reason}',
+} as const;

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { appCommands } from './app.ts';
+import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
 import { groupCommands } from './group.ts';
@@ -22,6 +23,7 @@ export const Command = Type.Union([
   ...joinTokenCommands,
   ...credentialCommands,
   ...imageCommands,
+  ...certificateCommands,
   ...logForwardCommands,
   ...shellCommands,
 ]);

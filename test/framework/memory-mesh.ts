@@ -1,4 +1,6 @@
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
+import { FakeAcme } from '../../agent/certificates/acme-fake.ts';
+import { fakeSigner } from '../../agent/certificates/signer-fake.ts';
 import { assemble } from '../../agent/daemon/assemble.ts';
 import { retentionRules } from '../../agent/daemon/modules.ts';
 import { FakeEngine } from '../../agent/docker/engine-fake.ts';
@@ -70,6 +72,8 @@ export class MemoryMesh {
   readonly prober = new FakeProber();
   /** The upstream registries. */
   readonly upstream: FakeUpstream;
+  /** The ACME server. */
+  readonly acme: FakeAcme;
   readonly hosts: readonly MemoryHost[];
   readonly #options: Required<MemoryMeshOptions>;
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
@@ -88,6 +92,7 @@ export class MemoryMesh {
     this.network = new FakeNetwork(this.clock, messageBytes);
     this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
     this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
+    this.acme = new FakeAcme(this.clock);
     const contents = new Map<string, Uint8Array>();
     this.hosts = Array.from({ length: hosts }, (_, index) => {
       const files = new FakeMountFiles();
@@ -199,6 +204,8 @@ export class MemoryMesh {
       registryHost: '127.0.0.1:5000',
       meshKey: MESH_KEY,
       openFolder: (name) => host.folder(name),
+      signer: fakeSigner,
+      acme: process.wrap(this.acme),
       collectors: this.collectors,
       dataplane: process.wrap(host.dataplane),
       tunnelPort: 7423,

@@ -75,6 +75,7 @@ export class FakePlatform implements Platform {
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
   recordings = {} as Platform['recordings'];
+  certificates = {} as Platform['certificates'];
   forwards = {} as Platform['forwards'];
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
   previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);

@@ -2,6 +2,7 @@ import type { AnyCommand } from '../../../agent/catalog/core/command.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 
+const stored = { certPem: 'certificate', encryptedKey: 'key', issuer: 'CA', notBefore: '', notAfter: '' };
 const hostId = 'HOST' as HostId;
 const operationId = 'op_1' as OperationId;
 const digest = 'sha256:1' as Digest;
@@ -54,6 +55,10 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'upstream.put', host: 'ghcr.io' },
   { kind: 'upstream.delete', host: 'ghcr.io' },
   { kind: 'images.set' },
+  { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },
+  { kind: 'certificate.delete', certificate: 'shop' },
+  { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'key', thumbprint: 'thumbprint' } },
+  { kind: 'ca.create', id: '0123456789abcdef', stored },
   { kind: 'log-forward.put', forward: 'siem' },
   { kind: 'log-forward.delete', forward: 'siem' },
   { kind: 'shells.set', recordShells: 'on' },

@@ -1,3 +1,39 @@
 import type { certificates as english } from '../../../../protocol/messages/certificates.ts';
 
-export const certificates: Record<keyof typeof english, string> = {};
+export const certificates: Record<keyof typeof english, string> = {
+  // Timeline events
+  'certificates.uploaded': '已上传证书 {name}',
+  'certificates.deleted': '已删除证书 {name}',
+  'certificates.acme-enabled': '已启用 ACME',
+  'certificates.acme-disabled': '已停用 ACME',
+  'certificates.authority-created': '已创建网格的证书颁发机构',
+  'certificates.authority-conflict':
+    '网络分区的两侧各创建了一个证书颁发机构。较早的 {winner} 取代了 {losers}。如果导出过较新的那个，请重新运行 `shoal ca export`',
+  'certificates.issued': '{issuer} 已为 {name} 签发证书，有效期至 {notAfter}',
+  'certificates.order-failed': '为 {name} 申请证书失败，将于 {nextAttemptAt} 重试。{reason}',
+  // Requests
+  'certificates.not-found': '证书“{name}”不存在。',
+  'certificates.upload-not-found': '没有名为“{name}”的已上传证书。自动证书会在其路由移除后自动删除。',
+  'certificates.too-many-uploads': '网格中已上传的证书已达上限（{max} 个）。请先删除一个。',
+  'certificates.email-required': '启用 ACME 需要为账户提供电子邮件地址。',
+  'certificates.field-required': '为必填项',
+  'certificates.not-ready': '此成员尚未同步证书。请几秒后重试。',
+  // Validation of a certificate and its key
+  'certificates.invalid': '无法使用该证书：{reason}。',
+  'certificates.not-a-certificate': '应为一个或多个 PEM 格式的证书',
+  'certificates.not-a-key': '应为不带密码的 PEM 格式私钥',
+  'certificates.key-unsupported': '私钥必须是 {min} 至 {max} 位的 RSA，或使用 P-256、P-384、P-521 的 ECDSA',
+  'certificates.key-mismatch': '私钥与证书链中的第一个证书不匹配',
+  'certificates.no-names': '证书的主题备用名称（SAN）扩展中没有 DNS 名称',
+  'certificates.too-many-names': '证书包含的名称超过 {max} 个',
+  'certificates.expired': '证书在 {notAfter} 之后无效',
+  'certificates.not-yet-valid': '证书在 {notBefore} 之前无效',
+  // The last error of an ACME order
+  'certificates.acme-unreachable': '无法连接 ACME 服务器 {directory}：{reason}',
+  'certificates.acme-timeout': 'ACME 服务器 {directory} 未能按时完成订单。',
+  'certificates.acme-refused': 'ACME 服务器拒绝了订单：{reason}',
+  'certificates.acme-wrong-name': 'ACME 服务器返回了其他名称的证书：{names}。',
+  'certificates.no-http-challenge': 'ACME 服务器不提供 Shoal 所需的 HTTP-01 验证。',
+  'certificates.challenge-failed':
+    'ACME 服务器无法验证 {name}。请检查该名称是否解析到入口主机，以及 80 端口是否开放。服务器报告：{reason}',
+};

@@ -1,0 +1,35 @@
+import { msg } from '../../protocol/messages/message.ts';
+import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
+import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
+import { fakeCertificate } from './signer-fake.ts';
+
+const ORDER_MS = 2_000;
+
+/** An ACME server for the simulator. All hosts share it. */
+export class FakeAcme implements Acme {
+  /** Every order that was attempted. */
+  readonly orders: AcmeOrder[] = [];
+  isDown = false;
+  lifetimeMs = 90 * 86_400_000;
+  /** Decides whether the challenge for a name succeeds. */
+  passesChallenge: (name: string) => boolean = () => true;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  async order(order: AcmeOrder, signal: AbortSignal): Promise<AcmeOutcome> {
+    const { name, directory } = order;
+    this.orders.push(order);
+    const isValid = this.passesChallenge(name);
+    if (!(await pause(this.#clock, ORDER_MS, signal)) || this.isDown) {
+      return { ok: false, reason: msg('certificates.acme-unreachable', { directory, reason: 'ECONNREFUSED' }) };
+    }
+    if (!isValid) return { ok: false, reason: msg('certificates.challenge-failed', { name, reason: 'status 404' }) };
+    const nowMs = this.#clock.nowMs();
+    const validity = { notBeforeMs: nowMs, notAfterMs: nowMs + this.lifetimeMs };
+    return { ok: true, certificate: fakeCertificate(name, 'Fake ACME', validity) };
+  }
+}

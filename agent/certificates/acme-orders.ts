@@ -1,0 +1,101 @@
+import { msg, toDetail } from '../../protocol/messages/message.ts';
+import {
+  type AcmeRecord,
+  certificateLimits,
+  type IssuedRecord,
+  type OrderRecord,
+} from '../../protocol/schemas/certificate.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
+import type { Acme, AcmeOutcome } from './acme.ts';
+import { type Inventory, keyPurposes } from './core/inventory.ts';
+import { backOffMs, isOrderDue, nextAttempt } from './core/renewal.ts';
+import { encryptKey, type KeyedCertificate } from './pem.ts';
+import { issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
+
+/**
+ * The delay between finding that an order is due and placing it. The route and the account's thumbprint reach every proxy in this
+ * time, and so does an attempt by the previous steward.
+ */
+const PROPAGATION_MS = 10_000;
+
+export interface AcmeOrdersDeps extends Pick<CatalogServices, 'cipher' | 'steward'> {
+  readonly acme: Acme;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+  readonly inventory: () => Inventory;
+  readonly isSteward: (key: string) => boolean;
+}
+
+/** Orders and renews ACME certificates, one at a time, for the names that this member is the steward of. */
+export class AcmeOrders {
+  readonly #deps: AcmeOrdersDeps;
+
+  constructor(deps: AcmeOrdersDeps) {
+    this.#deps = deps;
+  }
+
+  async reconcile(signal: AbortSignal): Promise<void> {
+    const { inventory, clock } = this.#deps;
+    const first = inventory();
+    const due = [...first.names].filter((name) => this.#isDue(first, name));
+    if (due.length === 0 || !(await pause(clock, PROPAGATION_MS, signal))) return;
+    for (const name of due) {
+      const current = inventory();
+      const { acme } = current;
+      // New settings trigger another round, which waits for them to propagate.
+      if (signal.aborted || acme === undefined || acme.updatedAt !== first.acme?.updatedAt) return;
+      if (this.#isDue(current, name)) await this.#attempt(nextAttempt(current, name, acme), acme, signal);
+    }
+  }
+
+  #isDue(inventory: Inventory, name: string): boolean {
+    return isOrderDue(inventory, name) && this.#deps.isSteward(stewardKeyOf(name));
+  }
+
+  async #attempt(order: OrderRecord, settings: AcmeRecord, signal: AbortSignal): Promise<void> {
+    const { acme, cipher } = this.#deps;
+    const { directory, caPem, email, account } = settings;
+    const accountKeyPem = cipher.decrypt(account.encryptedKey, keyPurposes.account);
+    // Stored first, so that neither a restart nor the next steward repeats the attempt before its back-off ends.
+    await this.#storeOrder(order);
+    const outcome = await acme.order({ name: order.name, directory, caPem, email, accountKeyPem }, signal);
+    if (signal.aborted) return;
+    await (outcome.ok ? this.#succeed(order.name, directory, outcome.certificate) : this.#fail(order, outcome));
+  }
+
+  async #succeed(name: string, directory: string, certificate: KeyedCertificate): Promise<void> {
+    const { steward, cipher, events, clock } = this.#deps;
+    const value: IssuedRecord = {
+      name,
+      source: 'acme',
+      issuedBy: directory,
+      issuedAt: new Date(clock.nowMs()).toISOString(),
+      ...encryptKey(certificate, cipher, keyPurposes.certificate(name)),
+    };
+    const { issuer, notAfter } = value;
+    events.record({ kind: 'certificate.issued', message: msg('certificates.issued', { name, issuer, notAfter }) });
+    await steward.change(stewardKeyOf(name), () => [
+      { key: issuedRecords.key('acme', name), value },
+      { key: orderRecords.key(name), value: undefined },
+    ]);
+  }
+
+  async #fail(order: OrderRecord, { reason, retryAfterMs }: Extract<AcmeOutcome, { ok: false }>): Promise<void> {
+    const { events, clock } = this.#deps;
+    const { name, settingsAt, attempts } = order;
+    const nextAttemptAt = new Date(clock.nowMs() + backOffMs(attempts, retryAfterMs)).toISOString();
+    const message = msg('certificates.order-failed', { name, nextAttemptAt, reason });
+    events.record({ kind: 'certificate.order-failed', message });
+    const detail = toDetail(reason, certificateLimits.detailLength);
+    await this.#storeOrder({ name, settingsAt, attempts, nextAttemptAt, ...detail });
+  }
+
+  #storeOrder(order: OrderRecord): Promise<void> {
+    return this.#deps.steward.change(stewardKeyOf(order.name), () => [
+      { key: orderRecords.key(order.name), value: order },
+    ]);
+  }
+}

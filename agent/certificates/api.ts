@@ -1,0 +1,25 @@
+import type {
+  AcmeAccount,
+  AcmeSettings,
+  Certificate,
+  CertificateUpload,
+  MeshAuthority,
+  StoredCertificate,
+} from '../../protocol/schemas/certificate.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+
+/** What routes use of the certificates module. */
+export interface CertificatesApi {
+  readonly certificates: {
+    list(): readonly Certificate[];
+    /** Validates an upload and encrypts its key. @throws ShoalError invalid-request with field errors, not-ready */
+    prepareUpload(name: string, upload: CertificateUpload): { names: string[]; stored: StoredCertificate };
+    /** Returns the mesh's CA, and creates it if there is none. */
+    authority(signal: AbortSignal): Promise<MeshAuthority>;
+    acme(): AcmeSettings;
+    /** Generates and encrypts an ACME account key. @throws ShoalError not-ready */
+    newAcmeAccount(): AcmeAccount;
+  };
+}
+
+export type CertificatesPlatform = CertificatesApi & Pick<CatalogApi, 'run'>;

@@ -1,0 +1,55 @@
+import { copyDetail } from '../../../protocol/messages/message.ts';
+import type { Certificate, IssuedRecord, StoredCertificate } from '../../../protocol/schemas/certificate.ts';
+import { issuedRecords } from '../records.ts';
+import { type Inventory, isExpired, issuedFor, uploadFor } from './inventory.ts';
+import { wildcardOf } from './names.ts';
+import { needsAcmeCertificate, orderOf, renewAtMs, usesAcme } from './renewal.ts';
+
+/** Lists the certificates as users see them: every upload, and the preferred automatic certificate of each name. */
+export function listCertificates(inventory: Inventory): readonly Certificate[] {
+  const { view, names, uploads, nowMs } = inventory;
+  const active = new Set([...names].map((name) => uploadFor(inventory, name)));
+  const wanted = new Set([...names].flatMap((name) => [name, wildcardOf(name)]));
+  const uploaded = uploads.map(
+    (upload): Certificate => ({
+      name: upload.name,
+      names: upload.names,
+      source: 'uploaded',
+      ...validityOf(
+        upload,
+        nowMs,
+        active.has(upload),
+        upload.names.some((name) => wanted.has(name)),
+      ),
+    }),
+  );
+  const issuedNames = new Set(view.list(issuedRecords.prefix()).map(({ value }) => value.name));
+  const automatic = [...issuedNames].flatMap((name) => issuedFor(inventory, name) ?? []);
+  return [...uploaded, ...automatic.map((issued) => describeIssued(inventory, issued))];
+}
+
+function describeIssued(inventory: Inventory, issued: IssuedRecord): Certificate {
+  const { name, source } = issued;
+  const isWanted = inventory.names.has(name);
+  const isRenewed = source === 'acme' ? usesAcme(inventory, name) : isWanted;
+  return {
+    name,
+    names: [name],
+    source,
+    ...validityOf(issued, inventory.nowMs, isWanted && uploadFor(inventory, name) === undefined, isWanted),
+    ...(isRenewed ? { renewAt: new Date(renewAtMs(issued)).toISOString() } : {}),
+    ...(needsAcmeCertificate(inventory, name) ? { order: progressOf(inventory, name) } : {}),
+  };
+}
+
+function progressOf(inventory: Inventory, name: string): NonNullable<Certificate['order']> {
+  const order = orderOf(inventory, name);
+  if (order === undefined) return { attempts: 0, detail: '' };
+  return { attempts: order.attempts, nextAttemptAt: order.nextAttemptAt, ...copyDetail(order) };
+}
+
+function validityOf(certificate: StoredCertificate, nowMs: number, isActive: boolean, isWanted: boolean) {
+  const { issuer, notBefore, notAfter } = certificate;
+  const use = isActive ? 'active' : isWanted ? 'standby' : 'unused';
+  return { state: isExpired(certificate, nowMs) ? 'expired' : use, issuer, notBefore, notAfter } as const;
+}

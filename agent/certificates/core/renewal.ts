@@ -1,0 +1,86 @@
+import type { AcmeRecord, IssuedRecord, OrderRecord } from '../../../protocol/schemas/certificate.ts';
+import { issuedRecords, orderRecords } from '../records.ts';
+import { type Inventory, isExpired, uploadFor } from './inventory.ts';
+import { isPublicName } from './names.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** Doubling from 5 minutes gives 4 attempts in the first hour. Let's Encrypt allows 5 failures per name and hour. */
+const BACK_OFF_FIRST_MS = 5 * 60_000;
+const BACK_OFF_MAX_MS = 6 * HOUR_MS;
+const RETRY_AFTER_MAX_MS = 7 * DAY_MS;
+/** A name with an uploaded certificate is ordered only this long before the upload expires. */
+const UPLOAD_HANDOVER_MS = 7 * DAY_MS;
+
+/** Returns the time at two thirds of a certificate's lifetime. It is at least an hour after issuance, whatever dates the server set. */
+export function renewAtMs({ notBefore, notAfter, issuedAt }: IssuedRecord): number {
+  const [startMs, endMs] = [Date.parse(notBefore), Date.parse(notAfter)];
+  return Math.max(startMs + Math.round(((endMs - startMs) * 2) / 3), Date.parse(issuedAt) + HOUR_MS);
+}
+
+/** Returns the delay after the given number of attempts. A longer delay that the server asked for takes precedence. */
+export const backOffMs = (attempts: number, retryAfterMs = 0): number =>
+  Math.max(
+    Math.min(BACK_OFF_FIRST_MS * 2 ** (attempts - 1), BACK_OFF_MAX_MS),
+    Math.min(retryAfterMs, RETRY_AFTER_MAX_MS),
+  );
+
+const isCurrent = (issued: IssuedRecord | undefined, issuedBy: string | undefined, nowMs: number): boolean =>
+  issued !== undefined && issued.issuedBy === issuedBy && nowMs < renewAtMs(issued);
+
+/** Checks whether a name needs a new certificate from the mesh's CA. Every name has one, as a fallback for the other sources. */
+export const needsMeshCertificate = ({ view, names, authority, nowMs }: Inventory, name: string): boolean =>
+  names.has(name) && !isCurrent(view.get(issuedRecords.key('mesh-ca', name)), authority?.id, nowMs);
+
+/** Checks whether ACME is responsible for a name. */
+export function usesAcme(inventory: Inventory, name: string): boolean {
+  const { acme, names, nowMs } = inventory;
+  if (acme === undefined || !names.has(name) || !isPublicName(name)) return false;
+  const upload = uploadFor(inventory, name);
+  return upload === undefined || isExpired(upload, nowMs + UPLOAD_HANDOVER_MS);
+}
+
+/** Checks whether a name needs a new ACME certificate: it has none, it is due for renewal, or the directory has changed. */
+export const needsAcmeCertificate = (inventory: Inventory, name: string): boolean =>
+  usesAcme(inventory, name) &&
+  !isCurrent(inventory.view.get(issuedRecords.key('acme', name)), inventory.acme?.directory, inventory.nowMs);
+
+/** Returns the earlier attempts for a name. Attempts with older settings do not count. */
+export function orderOf({ view, acme }: Inventory, name: string): OrderRecord | undefined {
+  const order = view.get(orderRecords.key(name));
+  return order?.settingsAt === acme?.updatedAt ? order : undefined;
+}
+
+export function isOrderDue(inventory: Inventory, name: string): boolean {
+  if (!needsAcmeCertificate(inventory, name)) return false;
+  const order = orderOf(inventory, name);
+  return order === undefined || Date.parse(order.nextAttemptAt) <= inventory.nowMs;
+}
+
+/** Returns the record of the next attempt. It already contains the back-off, in case the agent dies during the attempt. */
+export function nextAttempt(inventory: Inventory, name: string, acme: AcmeRecord): OrderRecord {
+  const before = orderOf(inventory, name);
+  const attempts = (before?.attempts ?? 0) + 1;
+  const nextAttemptAt = new Date(inventory.nowMs + backOffMs(attempts)).toISOString();
+  return { detail: '', ...before, name, settingsAt: acme.updatedAt, attempts, nextAttemptAt };
+}
+
+/**
+ * Returns the records to delete. A certificate that is no longer renewed is kept until it expires, which is normally at least a third
+ * of its lifetime later. Nothing of value is deleted, so this is safe even if `names` is incomplete.
+ */
+export function obsoleteRecords(inventory: Inventory): readonly { readonly name: string; readonly key: string }[] {
+  const { view, names, nowMs } = inventory;
+  const isRenewed = ({ name, source }: IssuedRecord) =>
+    source === 'acme' ? usesAcme(inventory, name) : names.has(name);
+  const certificates = view
+    .list(issuedRecords.prefix())
+    .filter(({ value }) => isExpired(value, nowMs) && !isRenewed(value));
+  // Removing a route and adding it again must not reset the back-off.
+  const orders = view
+    .list(orderRecords.prefix())
+    .filter(
+      ({ value }) => Date.parse(value.nextAttemptAt) + DAY_MS <= nowMs && !needsAcmeCertificate(inventory, value.name),
+    );
+  return [...certificates, ...orders].map(({ key, value }) => ({ name: value.name, key }));
+}

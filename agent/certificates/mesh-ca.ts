@@ -1,0 +1,94 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { AuthorityRecord, IssuedRecord } from '../../protocol/schemas/certificate.ts';
+import type { Write } from '../catalog/core/verdict.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { Clock } from '../lib/clock.ts';
+import { authoritiesOf, type Inventory, keyPurposes } from './core/inventory.ts';
+import { needsMeshCertificate } from './core/renewal.ts';
+import { encryptKey } from './pem.ts';
+import { AUTHORITY_STEWARD_KEY, authorityRecords, issuedRecords, stewardKeyOf } from './records.ts';
+import type { Signer, Validity } from './signer.ts';
+
+const DAY_MS = 86_400_000;
+const AUTHORITY_LIFETIME_MS = 20 * 365 * DAY_MS;
+const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
+/** Certificates are backdated, so that a client whose clock is behind accepts them. */
+const BACKDATE_MS = DAY_MS;
+
+export interface MeshCaDeps extends Pick<CatalogServices, 'cipher' | 'commands' | 'steward'> {
+  readonly hostId: HostId;
+  readonly signer: Signer;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+  readonly inventory: () => Inventory;
+  readonly isSteward: (key: string) => boolean;
+}
+
+/** Creates the mesh's CA, and issues certificates for the names that this member is the steward of. */
+export class MeshCa {
+  readonly #deps: MeshCaDeps;
+
+  constructor(deps: MeshCaDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the CA. If this member knows none, it proposes one to the steward, which keeps the first. @throws ShoalError */
+  async authority(signal: AbortSignal): Promise<AuthorityRecord> {
+    const { inventory, signer, cipher, commands, events, clock, hostId } = this.#deps;
+    const known = inventory().authority;
+    if (known !== undefined) return known;
+    const id = Array.from({ length: 16 }, () => Math.floor(clock.random() * 16).toString(16)).join('');
+    const proposed = await signer.createAuthority(`Shoal CA ${id}`, this.#validity(AUTHORITY_LIFETIME_MS));
+    const stored = encryptKey(proposed, cipher, keyPurposes.authority);
+    const actor = { id: hostId, role: 'admin' } as const;
+    const { isNew } = await commands.run({ kind: 'ca.create', id, stored }, { actor, signal });
+    if (isNew) events.record({ kind: 'ca.created', message: msg('certificates.authority-created') });
+    const { authority } = inventory();
+    if (authority === undefined) throw new ShoalError('not-ready', msg('certificates.not-ready'));
+    return authority;
+  }
+
+  async reconcile(signal: AbortSignal): Promise<void> {
+    const { inventory, isSteward } = this.#deps;
+    if (isSteward(AUTHORITY_STEWARD_KEY)) await this.#removeNewerAuthorities();
+    const current = inventory();
+    for (const name of current.names) {
+      if (signal.aborted) return;
+      if (isSteward(stewardKeyOf(name)) && needsMeshCertificate(current, name)) await this.#issue(name, signal);
+    }
+  }
+
+  async #issue(name: string, signal: AbortSignal): Promise<void> {
+    const { signer, cipher, steward, clock } = this.#deps;
+    const authority = await this.authority(signal);
+    const keyPem = cipher.decrypt(authority.encryptedKey, keyPurposes.authority);
+    const certificate = await signer.issue({ ...authority, keyPem }, name, this.#validity(CERTIFICATE_LIFETIME_MS));
+    const value: IssuedRecord = {
+      name,
+      source: 'mesh-ca',
+      issuedBy: authority.id,
+      issuedAt: new Date(clock.nowMs()).toISOString(),
+      ...encryptKey(certificate, cipher, keyPurposes.certificate(name)),
+    };
+    await steward.change(stewardKeyOf(name), () => [{ key: issuedRecords.key('mesh-ca', name), value }]);
+  }
+
+  #removeNewerAuthorities(): Promise<void> {
+    const { steward, inventory, events } = this.#deps;
+    return steward.change(AUTHORITY_STEWARD_KEY, (): Write[] => {
+      const [winner, ...losers] = authoritiesOf(inventory().view);
+      if (winner === undefined || losers.length === 0) return [];
+      const params = { winner: winner.issuer, losers: losers.map(({ issuer }) => issuer) };
+      events.record({ kind: 'ca.conflict', message: msg('certificates.authority-conflict', params) });
+      return losers.map(({ id }) => ({ key: authorityRecords.key(id), value: undefined }));
+    });
+  }
+
+  #validity(lifetimeMs: number): Validity {
+    const notBeforeMs = this.#deps.clock.nowMs() - BACKDATE_MS;
+    return { notBeforeMs, notAfterMs: notBeforeMs + lifetimeMs };
+  }
+}

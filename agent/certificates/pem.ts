@@ -1,0 +1,114 @@
+import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
+import { ShoalError } from '../../protocol/errors.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
+import {
+  type CertificateUpload,
+  certificateLimits,
+  type StoredCertificate,
+} from '../../protocol/schemas/certificate.ts';
+import type { SecretCipher } from '../catalog/secret-cipher.ts';
+import { isExpired } from './core/inventory.ts';
+import { isServerName } from './core/names.ts';
+
+/** A certificate with its private key in clear text. */
+export type KeyedCertificate = Omit<StoredCertificate, 'encryptedKey'> & { readonly keyPem: string };
+
+/** An encrypted RSA key of more than 6,144 bits may not fit in an `EncryptedSecret`. */
+const RSA_BITS = { min: 2_048, max: 6_144 } as const;
+const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1']);
+/** A certificate that has just been issued may be slightly ahead of this host's clock. */
+const CLOCK_SKEW_MS = 5 * 60_000;
+
+export const encryptKey = (
+  { keyPem, certPem, issuer, notBefore, notAfter }: KeyedCertificate,
+  cipher: Pick<SecretCipher, 'encrypt'>,
+  purpose: string,
+): StoredCertificate => ({ certPem, encryptedKey: cipher.encrypt(keyPem, purpose), issuer, notBefore, notAfter });
+
+/**
+ * Parses a certificate chain and its private key, and checks that a proxy can serve them now. Both are encoded again, so a private
+ * key in the certificate's file is never stored in clear text.
+ *
+ * @throws ShoalError invalid-request, with a field error for `/certPem` or `/keyPem`
+ */
+export function parseCertificate(upload: CertificateUpload, nowMs: number): KeyedCertificate & { names: string[] } {
+  const { first: leaf, pem: certPem } = parseChain(upload.certPem, '/certPem');
+  const key = parseKey(upload.keyPem);
+  if (!leaf.checkPrivateKey(key)) throw invalid('/keyPem', msg('certificates.key-mismatch'));
+  const names = dnsNamesOf(leaf);
+  if (names.length === 0) throw invalid('/certPem', msg('certificates.no-names'));
+  if (names.length > certificateLimits.names) {
+    throw invalid('/certPem', msg('certificates.too-many-names', { max: certificateLimits.names }));
+  }
+  const [notBefore, notAfter] = [leaf.validFromDate.toISOString(), leaf.validToDate.toISOString()];
+  if (isExpired({ notAfter }, nowMs)) throw invalid('/certPem', msg('certificates.expired', { notAfter }));
+  if (Date.parse(notBefore) > nowMs + CLOCK_SKEW_MS) {
+    throw invalid('/certPem', msg('certificates.not-yet-valid', { notBefore }));
+  }
+  return { names, certPem, keyPem: pemOf(key), issuer: issuerOf(leaf), notBefore, notAfter };
+}
+
+/** Returns only the certificates in a PEM file. @throws ShoalError invalid-request, with a field error for `/caPem` */
+export const parseCaBundle = (caPem: string): string => parseChain(caPem, '/caPem').pem;
+
+/** Generates an ECDSA P-256 key, and returns it with the thumbprint of its public key (RFC 7638). */
+export function generateKey(): { keyPem: string; thumbprint: string } {
+  const keyPem = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  }).privateKey;
+  const { crv, kty, x, y } = createPrivateKey(keyPem).export({ format: 'jwk' });
+  return { keyPem, thumbprint: createHash('sha256').update(JSON.stringify({ crv, kty, x, y })).digest('base64url') };
+}
+
+export const pemOf = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString();
+
+function parseChain(text: string, pointer: string): { first: X509Certificate; pem: string } {
+  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  const chain = blocks.map((block) => {
+    try {
+      return new X509Certificate(block);
+    } catch {
+      throw invalid(pointer, msg('certificates.not-a-certificate'));
+    }
+  });
+  const [first] = chain;
+  const pem = chain.map((certificate) => certificate.toString()).join('');
+  if (first === undefined || pem.length > certificateLimits.pemLength) {
+    throw invalid(pointer, msg('certificates.not-a-certificate'));
+  }
+  return { first, pem };
+}
+
+function parseKey(keyPem: string): KeyObject {
+  let key: KeyObject;
+  try {
+    key = createPrivateKey(keyPem);
+  } catch {
+    throw invalid('/keyPem', msg('certificates.not-a-key'));
+  }
+  const { modulusLength: bits = 0, namedCurve } = key.asymmetricKeyDetails ?? {};
+  const isSupported =
+    key.asymmetricKeyType === 'rsa' ? bits >= RSA_BITS.min && bits <= RSA_BITS.max : CURVES.has(namedCurve);
+  if (!isSupported) throw invalid('/keyPem', msg('certificates.key-unsupported', RSA_BITS));
+  return key;
+}
+
+/** Node.js escapes commas inside values, so splitting is safe. Quoted values are not valid names and are dropped. */
+function dnsNamesOf({ subjectAltName = '' }: X509Certificate): string[] {
+  const names = subjectAltName.split(', ').flatMap((entry) => /^DNS:(.*)$/.exec(entry)?.[1]?.toLowerCase() ?? []);
+  return [...new Set(names.filter(isServerName))].sort();
+}
+
+/** Returns the organization and common name of the issuer, such as `Let's Encrypt E7`. */
+function issuerOf({ issuer = '' }: X509Certificate): string {
+  const [organization, commonName] = [/^O=(.*)$/m, /^CN=(.*)$/m].map((field) => field.exec(issuer)?.[1] ?? '');
+  const parts = commonName?.startsWith(organization ?? '') ? [commonName] : [organization, commonName];
+  return parts.join(' ').trim().slice(0, certificateLimits.issuerLength);
+}
+
+const invalid = (pointer: string, detail: Message): ShoalError =>
+  new ShoalError('invalid-request', msg('certificates.invalid', { reason: detail }), {
+    fieldErrors: [{ pointer, detail }],
+  });

@@ -1,0 +1,64 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { IssuedRecord, UploadRecord } from '../../protocol/schemas/certificate.ts';
+import type { SecretCipher } from '../catalog/secret-cipher.ts';
+import { Emitter } from '../lib/emitter.ts';
+import type { Log } from '../lib/log.ts';
+import type { CertificateSource, ServedCertificate } from './certificate-source.ts';
+import { type Inventory, keyPurposes, selectServed } from './core/inventory.ts';
+
+export interface ServedCertificatesDeps {
+  readonly inventory: () => Inventory;
+  readonly cipher: Pick<SecretCipher, 'decrypt'>;
+  readonly log: Log;
+}
+
+/** Keeps the decrypted certificates that this host's proxy should serve. */
+export class ServedCertificates {
+  readonly changed = new Emitter();
+  readonly #deps: ServedCertificatesDeps;
+  #current: ReturnType<CertificateSource['served']> = { certificates: [] };
+  /** By encrypted key, which is unique because of its nonce. Undefined if the key cannot be decrypted. */
+  #decrypted = new Map<string, ServedCertificate | undefined>();
+
+  constructor(deps: ServedCertificatesDeps) {
+    this.#deps = deps;
+  }
+
+  get current(): ReturnType<CertificateSource['served']> {
+    return this.#current;
+  }
+
+  /** Selects the certificates again, and emits `changed` if the result differs. */
+  refresh(): void {
+    const inventory = this.#deps.inventory();
+    const known = this.#decrypted;
+    this.#decrypted = new Map(
+      selectServed(inventory).map((record) => {
+        const id = record.encryptedKey;
+        return [id, known.has(id) ? known.get(id) : this.#decrypt(record)];
+      }),
+    );
+    const certificates = [...this.#decrypted.values()].filter((certificate) => certificate !== undefined);
+    const acmeThumbprint = inventory.acme?.account.thumbprint;
+    const before = this.#current;
+    const isSame =
+      acmeThumbprint === before.acmeThumbprint &&
+      certificates.length === before.certificates.length &&
+      certificates.every((certificate, index) => certificate === before.certificates[index]);
+    if (isSame) return;
+    this.#current = { certificates, ...(acmeThumbprint === undefined ? {} : { acmeThumbprint }) };
+    this.changed.emit();
+  }
+
+  #decrypt(record: UploadRecord | IssuedRecord): ServedCertificate | undefined {
+    const { name, certPem, encryptedKey } = record;
+    try {
+      const keyPem = this.#deps.cipher.decrypt(encryptedKey, keyPurposes.certificate(name));
+      return { names: 'names' in record ? record.names : [name], certPem, keyPem };
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      this.#deps.log.warn({ error, name }, 'cannot decrypt the key of a certificate');
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto';
+import { isIpAddress } from './core/names.ts';
+import { type KeyedCertificate, pemOf } from './pem.ts';
+import type { Signer, Validity } from './signer.ts';
+
+const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+/** RFC 5280, appendix A. Clients match the subject alternative name, so a longer name is simply left out of the subject. */
+const COMMON_NAME_LENGTH_MAX = 64;
+
+/** The library is loaded on first use, because most agents never sign a certificate. */
+const loadLibrary = () => import('@peculiar/x509');
+
+/** Signs ECDSA P-256 certificates. */
+export const x509Signer: Signer = {
+  async createAuthority(commonName, validity) {
+    const x509 = await loadLibrary();
+    const keys = await generateKeys();
+    const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+      ...commonFields(validity),
+      name: [{ O: ['Shoal'] }, { CN: [commonName] }],
+      keys,
+      extensions: [
+        new x509.BasicConstraintsExtension(true, 0, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+      ],
+    });
+    return keyed(certificate, keys.privateKey, commonName);
+  },
+
+  async issue(authority, name, validity) {
+    const x509 = await loadLibrary();
+    const keys = await generateKeys();
+    const issuer = new x509.X509Certificate(authority.certPem);
+    const issuerKey = createPrivateKey(authority.keyPem).export({ type: 'pkcs8', format: 'der' });
+    const certificate = await x509.X509CertificateGenerator.create({
+      ...commonFields(validity),
+      subject: [{ O: ['Shoal'] }, ...(name.length <= COMMON_NAME_LENGTH_MAX ? [{ CN: [name] }] : [])],
+      issuer: issuer.subjectName,
+      publicKey: keys.publicKey,
+      signingKey: await webcrypto.subtle.importKey('pkcs8', issuerKey, ALGORITHM, false, ['sign']),
+      extensions: [
+        new x509.BasicConstraintsExtension(false, undefined, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+        new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
+        new x509.SubjectAlternativeNameExtension([{ type: isIpAddress(name) ? 'ip' : 'dns', value: name }]),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+        await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ],
+    });
+    return keyed(certificate, keys.privateKey, authority.issuer);
+  },
+};
+
+const generateKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+
+const commonFields = ({ notBeforeMs, notAfterMs }: Validity) => ({
+  // The first byte keeps the number positive and its encoding minimal.
+  serialNumber: `01${randomBytes(16).toString('hex')}`,
+  notBefore: new Date(notBeforeMs),
+  notAfter: new Date(notAfterMs),
+  signingAlgorithm: ALGORITHM,
+});
+
+const keyed = (
+  certificate: { notBefore: Date; notAfter: Date; toString(format: 'pem'): string },
+  key: webcrypto.CryptoKey,
+  issuer: string,
+): KeyedCertificate => ({
+  certPem: `${certificate.toString('pem')}\n`,
+  keyPem: pemOf(KeyObject.from(key)),
+  issuer,
+  notBefore: certificate.notBefore.toISOString(),
+  notAfter: certificate.notAfter.toISOString(),
+});
