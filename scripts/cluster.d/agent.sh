@@ -31,6 +31,7 @@ ENV
 agent_environment() { # HOST
   host_environment "$1"
   cat "$DATA/$1/offer" # SHOAL_MEMORY and SHOAL_CPU; docker info would report the whole machine
+  host_has_network "$1" || echo SHOAL_NETWORK=off
   cat <<ENV
 SHOAL_RESERVE_MEMORY=0
 SHOAL_IMAGES_QUOTA=${SHOAL_IMAGES_QUOTA:-4g}

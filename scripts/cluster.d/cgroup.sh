@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The cgroups of a host: shoal-cluster/CLUSTER/HOST/{init,exec,engine,agent} for its processes and .../docker for its containers,
+# The cgroups of a host: shoal-cluster/CLUSTER/HOST/{init,exec,UNIT} for its processes and .../docker for its containers,
 # in every controller (v1) or in the unified tree (v2). v2 only allows processes in leaves, so both use that layout.
 
 CGROUP_V2=

@@ -18,7 +18,7 @@ cluster_write_hosts() {
   } >"$STATE/hosts"
 }
 
-host_configure() { # HOST MEMORY CPU [live-restore] [no-engine] [new-engine]
+host_configure() { # HOST MEMORY CPU [live-restore] [no-engine] [no-network] [new-engine]
   local new=$DATA/.new trait
   rm -rf "$new"
   mkdir "$new"

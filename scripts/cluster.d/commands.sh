@@ -31,7 +31,7 @@ command_exec() { # HOST -- COMMAND...
   host_enter "$host" exec env "${environment[@]}" "$@"
 }
 
-command_logs() { # HOST agent|engine|registry [-f]
+command_logs() { # HOST UNIT [-f]
   host_check "${1-}"
   unit_check "$1" "${2-}"
   [[ -f $DATA/$1/$2.log ]] || die "the $2 of $1 has not run yet" "$(self start "$1" "$2")"
@@ -52,7 +52,10 @@ command_on() { # HOST
   ! host_is_frozen "$1" || host_check_running "$1"
   host_boot "$1"
   for unit in $(host_units "$1"); do
-    if [[ $unit != agent ]] || agent_is_member "$1"; then unit_start "$1" "$unit"; fi
+    case $unit in
+      engine | registry) unit_start "$1" "$unit" ;;
+      agent) if agent_is_member "$1"; then services_start "$1" && unit_start "$1" agent; fi ;;
+    esac
   done
 }
 
@@ -69,32 +72,35 @@ command_thaw() { # HOST
   cgroup_set_frozen "$(cgroup_of "$1")" no
 }
 
-unit_check() { # HOST agent|engine|registry
+unit_check() { # HOST UNIT
   local units
   units=$(host_units "$1")
   [[ " $units " == *" ${2:-?} "* ]] || usage_error "$1 has no '$2'. Choose from: $units"
 }
 
-command_kill() { # HOST agent|engine|registry [SIGNAL]
+command_kill() { # HOST UNIT [SIGNAL]
   local signal=${3-KILL}
   host_check_running "${1-}"
   unit_check "$1" "${2-}"
-  kill -l "$signal" >/dev/null 2>&1 || usage_error "unknown signal $signal"
+  signal_check "$signal"
   lock_part "$1"
-  process_signal "$STATE/$1/$2" "$signal" || die "the $2 of $1 is not running" "$(self start "$1" "$2")"
-  if [[ ${signal#SIG} == KILL || $signal == 9 ]]; then
-    wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 did not exit" "$(self off "$1")"
-  fi
+  process_is_running "$STATE/$1/$2" || die "the $2 of $1 is not running" "$(self start "$1" "$2")"
+  case ${signal#SIG} in
+    KILL | 9) process_end "$STATE/$1/$2" KILL 5 || die "the $2 of $1 did not exit" "$(self off "$1")" ;;
+    *) process_signal "$STATE/$1/$2" "$signal" ;;
+  esac
 }
 
-command_start() { # HOST agent|engine|registry
+signal_check() { kill -l "$1" >/dev/null 2>&1 || usage_error "unknown signal $1"; } # SIGNAL
+
+command_start() { # HOST UNIT
   host_check_running "${1-}"
   unit_check "$1" "${2-}"
   lock_part "$1"
   unit_start "$1" "$2"
 }
 
-unit_start() { # HOST agent|engine|registry
+unit_start() { # HOST UNIT
   case $2 in
     agent)
       agent_is_member "$1" || die "$1 has no agent" "$(self up N) adds an agent to every host"
@@ -103,17 +109,26 @@ unit_start() { # HOST agent|engine|registry
       ;;
     engine) engine_start "$1" ;;
     registry) registry_start ;;
+    *) service_start "$1" "$2" ;;
   esac
 }
 
-# Sends SIGTERM, then SIGKILL after 15 seconds.
-unit_stop() { # HOST agent|engine|registry
-  process_signal "$STATE/$1/$2" TERM || true
-  wait_until 15 process_gone "$STATE/$1/$2" || process_signal "$STATE/$1/$2" KILL || true
-  wait_until 5 process_gone "$STATE/$1/$2" || die "the $2 of $1 did not exit" "$(self off "$1")"
+command_stop() { # HOST UNIT [SIGNAL]
+  host_check_running "${1-}"
+  unit_check "$1" "${2-}"
+  signal_check "${3-TERM}"
+  lock_part "$1"
+  unit_stop "$@"
 }
 
-command_restart() { # HOST agent|engine|registry
+# Sends SIGNAL (default: TERM), then SIGKILL after 15 seconds. A service loses its supervisor too, so it stays stopped.
+unit_stop() { # HOST UNIT [SIGNAL]
+  process_end "$STATE/$1/$2" "${3-TERM}" 15 || process_end "$STATE/$1/$2" KILL 5 ||
+    die "the $2 of $1 did not exit" "$(self off "$1")"
+  if is_service "$2"; then cgroup_kill_all "$(cgroup_of "$1")/$2"; fi
+}
+
+command_restart() { # HOST UNIT
   host_check_running "${1-}"
   unit_check "$1" "${2-}"
   lock_part "$1"

@@ -51,6 +51,16 @@ command_limit() { # HOST RATE|none
   if [[ $2 == none ]]; then network_remove_limit "$1"; else network_apply_limit "$1" "$2"; fi
 }
 
+command_mtu() { # HOST BYTES
+  mtu_check "${2-}"
+  faults_check "$1"
+  network_set_mtu "$1" "$2"
+}
+
+mtu_check() { # BYTES
+  [[ $1 =~ ^[1-9][0-9]{2,3}$ && $1 -ge 576 && $1 -le 9000 ]] || usage_error 'the MTU must be 576 to 9000 bytes'
+}
+
 # Checks that the hosts exist and the switch is running, and locks the switch.
 faults_check() { # HOST...
   local host

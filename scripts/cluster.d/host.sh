@@ -17,6 +17,8 @@ machine_names() {
 host_units() { # HOST
   if [[ $1 == registry ]]; then
     echo registry
+  elif host_has_network "$1"; then
+    echo "engine $SERVICES agent"
   elif host_has_engine "$1"; then
     echo engine agent
   else
@@ -25,6 +27,7 @@ host_units() { # HOST
 }
 
 host_has_engine() { [[ ! -f $DATA/$1/no-engine ]]; } # HOST
+host_has_network() { host_has_engine "$1" && [[ ! -f $DATA/$1/no-network ]]; } # HOST
 
 host_check() { # HOST
   [[ -d $DATA/${1:-.} && ${1-} =~ ^(h[1-9][0-9]*|registry)$ ]] ||
@@ -65,15 +68,16 @@ host_enter() { # HOST LEAF COMMAND...
 
 # Runs COMMAND inside HOST as a daemon: a child of its pid 1, with a record $STATE/HOST/UNIT and a log.
 host_spawn() { # HOST UNIT COMMAND...
-  local host=$1 unit=$2 init
+  local host=$1 unit=$2 init starter=("$PARTS/record")
   shift 2
+  if is_service "$unit"; then starter=(setsid "$PARTS/keep-running"); fi
   init=$(host_pid "$host")
   (
     cgroup_join "$host" "$unit"
     process_detach "$DATA/$host/$unit.log"
     # The inner shell exits at once, so the host's pid 1 adopts the daemon and reaps it as soon as it dies.
     exec nsenter --target "$init" --mount --pid --uts --ipc --net -- \
-      sh -c "$IN_BACKGROUND" sh "$PARTS/record" "$STATE/$host/$unit" "$@"
+      sh -c "$IN_BACKGROUND" sh "${starter[@]}" "$STATE/$host/$unit" "$@"
   )
 }
 
@@ -114,5 +118,5 @@ host_off() { # HOST
 host_clear() { # HOST
   cgroup_kill_all "$(cgroup_of "$1")"
   cgroup_remove "$(cgroup_of "$1")"
-  rm -f "$STATE/$1"/{booted,init,engine,agent,registry,docker.sock}
+  rm -f "$STATE/$1"/{booted,init,engine,wireguard,network,ingress,agent,registry,docker.sock}
 }

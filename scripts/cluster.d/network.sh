@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Network faults are stored in one file and applied to the switch. Hosts cannot see or undo them, and they survive a power cut.
 # Each line of $STATE/switch/conditions is one of:
-#   down HOST | drop FROM TO | loss HOST PERCENT | limit HOST RATE
+#   down HOST | drop FROM TO | loss HOST PERCENT | limit HOST RATE | mtu HOST BYTES
 
 network_conditions() { cat "$STATE/switch/conditions" 2>/dev/null || true; }
 
@@ -56,6 +56,16 @@ network_apply_limit() { # HOST RATE
   local shape=(root tbf rate "$2" burst "$burst" latency 50ms)
   switch_run tc qdisc replace dev "$1" "${shape[@]}"
   host_net "$1" tc qdisc replace dev eth0 "${shape[@]}"
+}
+
+network_mtu() { network_conditions | sed -n "s/^mtu $1 //p" | grep . || echo 1500; } # HOST
+
+# Sets the MTU on both ends of HOST's link. The switch drops larger packets for HOST without sending an ICMP error.
+network_set_mtu() { # HOST BYTES
+  network_set "mtu $1 .*" "mtu $1 $2"
+  host_is_on "$1" && switch_has_port "$1" || return 0
+  switch_run ip link set "$1" mtu "$2"
+  host_net "$1" ip link set eth0 mtu "$2"
 }
 
 network_remove_limit() { # HOST

@@ -25,6 +25,16 @@ process_signal() { # RECORD SIGNAL
   pid=$(process_pid "$1") && kill -s "$2" "$pid"
 }
 
+# Sends SIGNAL and waits until that process has exited, even if a supervisor has already recorded its replacement.
+process_end() { # RECORD SIGNAL SECONDS
+  local pid start
+  { read -r pid start <"$1"; } 2>/dev/null && process_is "$pid" "$start" || return 0
+  kill -s "$2" "$pid" 2>/dev/null || true
+  wait_until "$3" process_has_exited "$pid" "$start"
+}
+
+process_has_exited() { ! process_is "$@"; } # PID STARTTIME
+
 # Prepares this subshell to become a daemon. It ignores Ctrl-C until ./record starts a new session, releases our locks, redirects
 # its output to LOG, and opens the machine's /proc as file descriptor 8 for ./record.
 process_detach() { # LOG

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # Installs the Debian packages that a cluster needs.
 
-# apt is not allowed to start a Docker engine on this machine. A running engine is not affected.
+# apt is not allowed to start Docker or nginx on this machine. If they are already running, they are not affected.
 cluster_requirements() {
   local program package missing=()
   while read -r program package; do
-    type -P "$program" >/dev/null || missing+=("$package")
+    [[ -e $program && $program == /* ]] || type -P "$program" >/dev/null || missing+=("$package")
   done <<'PROGRAMS'
 dockerd docker.io
 /usr/bin/docker docker.io
@@ -18,6 +18,13 @@ jq jq
 socat socat
 docker-registry docker-registry
 skopeo skopeo
+nft nftables
+conntrack conntrack
+wg wireguard-tools
+wireguard-go wireguard-go
+nginx nginx
+/usr/lib/nginx/modules/ngx_http_lua_module.so libnginx-mod-http-lua
+/usr/share/lua/5.1/cjson/util.lua lua-cjson
 PROGRAMS
   ((${#missing[@]} == 0)) || packages_install "${missing[@]}"
   mkdir -p /etc/docker
@@ -33,4 +40,6 @@ packages_install() { # PACKAGE...
     die "apt-get cannot install $*" 'apt-get update, or install them yourself'
   fi
   if [[ $policy ]]; then rm "$policy"; fi
+  # Otherwise Debian's nginx would take port 80 of this machine at the next boot.
+  if [[ " $* " == *' nginx '* ]]; then systemctl disable --quiet nginx.service 2>/dev/null || true; fi
 }

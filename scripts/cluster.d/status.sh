@@ -6,9 +6,9 @@ command_status() { # [--json]
   [[ -d $DATA ]] || die 'the cluster does not exist' "$(self up 3)"
   case ${1-} in
     '')
-      rows='%-8s %-15s %-6s %-5s %-7s %-6s %-9s %-7s %-9s %-5s %s\n'
+      rows='%-8s %-15s %-6s %-5s %-7s %-6s %-9s %-7s %-7s %-9s %-7s %-5s %-9s %-5s %s\n'
       # shellcheck disable=SC2059 # the same format for the header and the rows
-      printf "$rows" HOST ADDRESS POWER LINK ENGINE AGENT REGISTRY FROZEN LIMIT LOSS 'BLOCKED FROM'
+      printf "$rows" HOST ADDRESS POWER LINK ENGINE AGENT WIREGUARD NETWORK INGRESS REGISTRY FROZEN MTU LIMIT LOSS 'BLOCKED FROM'
       # shellcheck disable=SC2059
       status_rows | while read -ra row; do printf "$rows" "${row[@]}"; done
       ;;
@@ -19,9 +19,10 @@ command_status() { # [--json]
 
 # shellcheck disable=SC2016 # jq's variables
 readonly STATUS_JSON='[inputs | split(" ") | map(if . == "-" then null else . end) | {
-  host: .[0], address: .[1], power: .[2], link: .[3], engine: .[4], agent: .[5], registry: .[6],
-  frozen: (.[7] == "yes"), limit: .[8], lossPercent: ((.[9] // "0%") | rtrimstr("%") | tonumber),
-  deafTo: ((.[10] // "") | split(","))
+  host: .[0], address: .[1], power: .[2], link: .[3], engine: .[4], agent: .[5],
+  wireguard: .[6], network: .[7], ingress: .[8], registry: .[9],
+  frozen: (.[10] == "yes"), mtu: (.[11] | tonumber), limit: .[12], lossPercent: ((.[13] // "0%") | rtrimstr("%") | tonumber),
+  deafTo: ((.[14] // "") | split(","))
 }]'
 
 # Prints one line per host, sorted. Hosts are queried in parallel, and "-" marks an empty value.
@@ -52,8 +53,22 @@ status_row() { # HOST
   limit=$(network_limit "$host")
   loss=$(network_conditions | sed -n "s/^loss $host \(.*\)/\1%/p")
   blocked=$(network_conditions | sed -n "s/^drop \(.*\) $host$/\1/p" | sort -V | paste -sd,)
-  echo "$host $(host_address "$host") $power $(network_link "$host") $engine $agent $registry" \
-    "$frozen ${limit:--} ${loss:--} ${blocked:--}"
+  echo "$host $(host_address "$host") $power $(network_link "$host") $engine $agent $(status_services "$host")" \
+    "$registry $frozen $(network_mtu "$host") ${limit:--} ${loss:--} ${blocked:--}"
+}
+
+status_services() { # HOST
+  local service states=()
+  for service in $SERVICES; do
+    if [[ $1 == registry ]] || ! host_has_network "$1"; then
+      states+=(-)
+    elif process_is_running "$STATE/$1/$service"; then
+      states+=(up)
+    else
+      states+=(down)
+    fi
+  done
+  echo "${states[*]}"
 }
 
 status_agent() { # HOST FROZEN

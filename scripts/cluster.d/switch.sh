@@ -32,12 +32,13 @@ switch_remove() {
   cgroup_remove "$(cgroup_of switch)"
 }
 
-# Connects HOST to the switch, and restores its bandwidth limit and link state.
+# Connects HOST to the switch, and restores its MTU, bandwidth limit and link state.
 switch_plug() { # HOST
-  local host=$1 limit
+  local host=$1 mtu limit
+  mtu=$(network_mtu "$host")
   switch_unplug "$host"
   # There is no default route, so that an accidental outside connection fails immediately.
-  switch_run ip link add "$host" type veth peer name eth0 netns "$(host_pid "$host")" \
+  switch_run ip link add "$host" mtu "$mtu" type veth peer name eth0 mtu "$mtu" netns "$(host_pid "$host")" \
     address "$(switch_mac "$(host_number "$host")")"
   host_net "$host" ip -batch - <<IP
 link set lo up
@@ -71,6 +72,7 @@ switch_mac() { # LAST-BYTE
 }
 
 # Chooses a free /24 subnet between 10.64.0 and 10.127.255. The same cluster name gets the same subnet if it is free.
+# These subnets do not overlap the default range of the container network, 10.208.0.0/12.
 switch_choose_subnet() {
   local hash subnet taken
   # Without /dev/null, cat would read standard input when no other cluster exists.

@@ -2,13 +2,14 @@
 # The up and down commands. Each step of up checks the current state first, so up can be interrupted and run again.
 
 command_up() { # N [OPTION...]
-  local count='' agent=yes memory=2g cpu=4 traits=() host hosts
+  local count='' agent=yes memory=2g cpu=4 mtu='' traits=() host hosts
   while (($# > 0)); do
     case $1 in
       --no-agent) agent= ;;
-      --live-restore | --no-engine) traits+=("${1#--}") ;;
+      --live-restore | --no-engine | --no-network) traits+=("${1#--}") ;;
       --memory) memory=${2-} && shift ;;
       --cpu) cpu=${2-} && shift ;;
+      --mtu) mtu=${2-} && mtu_check "$mtu" && shift ;;
       [1-9] | [1-9][0-9] | 1[0-9][0-9] | 2[0-4][0-9]) count=$1 ;;
       *) usage_error "unknown argument '$1' for up (N must be 1 to 249)" ;;
     esac
@@ -34,6 +35,7 @@ command_up() { # N [OPTION...]
   images_build
   switch_up
   network_apply_rules
+  if [[ $mtu ]]; then for host in "${hosts[@]}"; do network_set_mtu "$host" "$mtu"; done; fi
   parallel up_host "${hosts[@]}"
   if [[ $agent ]]; then up_agents "${hosts[@]}"; fi
 }
@@ -64,10 +66,11 @@ up_agents() { # HOST...
   local host members=() new=()
   for host in "$@"; do
     if host_is_frozen "$host"; then continue; fi
+    services_start "$host"
     if agent_is_member "$host"; then members+=("$host"); else new+=("$host"); fi
   done
   if [[ ${new[0]-} == h1 ]]; then
-    agent_enrol h1 init
+    agent_enrol h1 init ${SHOAL_NETWORK_RANGE:+--network-range "$SHOAL_NETWORK_RANGE"}
     members=(h1 "${members[@]}") new=("${new[@]:1}")
   fi
   install -m 600 "$DATA/h1/agent/admin.token" "$STATE/admin.token"

@@ -25,6 +25,10 @@ export interface ClusterOptions {
   readonly agents?: boolean;
   /** Set to false to run many hosts cheaply. Without Docker engines, agents become live but never ready. */
   readonly engines?: boolean;
+  /** Set to false to run without the container network and the ingress. */
+  readonly network?: boolean;
+  /** The MTU of the links between hosts. Default: 1500. */
+  readonly mtu?: number;
   /** How many hosts to start at a time. Default: all. On two cores, starting many agents at once makes them time out. */
   readonly atOnce?: number;
   /** The memory that each agent offers, such as `2g`. */
@@ -43,11 +47,13 @@ export class RealCluster {
   }
 
   static async up(options: ClusterOptions): Promise<RealCluster> {
-    const { purpose, hosts, agents = true, engines = true, atOnce = hosts, memory, cpu } = options;
+    const { purpose, hosts, agents = true, engines = true, network = true, atOnce = hosts, memory, cpu, mtu } = options;
     const name = `${purpose}${process.pid}`;
     const flags = [
       ...(agents ? [] : ['--no-agent']),
       ...(engines ? [] : ['--no-engine']),
+      ...(network ? [] : ['--no-network']),
+      ...(mtu === undefined ? [] : ['--mtu', String(mtu)]),
       ...(memory === undefined ? [] : ['--memory', memory]),
       ...(cpu === undefined ? [] : ['--cpu', cpu]),
     ];

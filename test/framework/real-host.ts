@@ -30,6 +30,10 @@ interface Tunnel {
   readonly path: string;
 }
 
+/** The services of the container network. A killed service is restarted after one second. */
+type Service = 'wireguard' | 'network' | 'ingress';
+type Unit = 'engine' | 'agent' | Service;
+
 type Script = (args: readonly string[]) => Promise<string>;
 
 const API_PORT = 7420;
@@ -63,6 +67,30 @@ export class RealHost {
   /** Runs a command in the host and returns its standard output. */
   exec(...command: string[]): Promise<string> {
     return this.#script(['exec', this.name, '--', ...command]);
+  }
+
+  /** Kills a unit with SIGKILL and waits until the process has exited. */
+  async kill(unit: Unit): Promise<void> {
+    await this.#script(['kill', this.name, unit]);
+  }
+
+  /** Stops a unit and keeps it stopped until `start`. */
+  async stop(unit: Unit, signal: 'TERM' | 'KILL' = 'TERM'): Promise<void> {
+    await this.#script(['stop', this.name, unit, signal]);
+  }
+
+  /** Starts a unit and waits until it responds. */
+  async start(unit: Unit): Promise<void> {
+    await this.#script(['start', this.name, unit]);
+  }
+
+  logs(unit: Unit): Promise<string> {
+    return this.#script(['logs', this.name, unit]);
+  }
+
+  /** Sets the MTU of the host's link to the switch. */
+  async setMtu(bytes: number): Promise<void> {
+    await this.#script(['mtu', this.name, String(bytes)]);
   }
 
   /** Sends one request to this host's API, as the admin by default. */
