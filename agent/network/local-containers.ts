@@ -1,7 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { contains, gatewayOf, numberToAddress } from '../../protocol/ipv4.ts';
-import { msg } from '../../protocol/messages/message.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { Engine, EngineAttachment } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { ContainerNetwork } from '../runtime/container-network.ts';
@@ -17,9 +17,12 @@ const DOCKER_NETWORK = 'shoal';
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
 
+const exhausted = (subnet: string): Message =>
+  msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
+
 export interface LocalContainersDeps {
   readonly engine: Pick<Engine, 'ensureNetwork'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'wake' | 'waitFor' | 'services'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
 }
@@ -50,6 +53,13 @@ export class LocalContainers implements ContainerNetwork {
   /** Returns the containers whose address is outside this host's subnet, because the host has lost its earlier subnet to another. */
   stranded(subnet: string): readonly ContainerId[] {
     return this.attached().flatMap(({ id, address }) => (address === undefined || contains(subnet, address) ? [] : id));
+  }
+
+  problem(): Message | undefined {
+    const { isFailing, problem, applied } = this.#deps.controller;
+    if (isFailing) return msg('network.not-ready', { reason: problem });
+    const subnet = applied?.state.subnet;
+    return subnet !== undefined && this.#leases.size >= capacityOf(subnet) ? exhausted(subnet) : undefined;
   }
 
   async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<EngineAttachment | undefined> {
@@ -107,12 +117,7 @@ export class LocalContainers implements ContainerNetwork {
   #assign(identity: ContainerIdentity, subnet: string): string {
     const taken = new Set(this.attached().flatMap(({ address }) => address ?? []));
     const address = nextContainerAddress(subnet, this.#lastAddress, taken);
-    if (address === undefined) {
-      throw new ShoalError(
-        'create-failed',
-        msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) }),
-      );
-    }
+    if (address === undefined) throw new ShoalError('create-failed', exhausted(subnet));
     this.#lastAddress = address;
     this.adopt(identity, { address });
     return address;

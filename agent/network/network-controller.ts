@@ -19,6 +19,7 @@ import { rangeOf, type SubnetClaims } from './subnet-claims.ts';
 const STATUS_EVERY_MS = 5_000;
 const PROBE_EVERY_MS = 2_000;
 const RETRY_MS = 500;
+const FAILING_AFTER_MS = 10_000;
 
 export interface NetworkControllerDeps {
   readonly hostId: HostId;
@@ -53,6 +54,7 @@ export class NetworkController implements NetworkHandle {
   #desired: { readonly state: NetworkState; readonly text: string } | undefined;
   #services: ReadonlyMap<string, NetworkService> = new Map();
   #applied: (Applied & { readonly text: string }) | undefined;
+  #failingSinceMs: number | undefined;
   #isStarted = false;
   #isStale = true;
   #problem: Message = msg('network.starting');
@@ -85,6 +87,13 @@ export class NetworkController implements NetworkHandle {
   /** Why the last failed round failed. */
   get problem(): Message {
     return this.#problem;
+  }
+
+  /** Whether the kernel could not be configured for longer than a restart of the network service takes. */
+  get isFailing(): boolean {
+    return (
+      this.#failingSinceMs !== undefined && this.#deps.clock.monotonicMs() - this.#failingSinceMs > FAILING_AFTER_MS
+    );
   }
 
   start(): void {
@@ -154,6 +163,7 @@ export class NetworkController implements NetworkHandle {
   }
 
   async #round(): Promise<void> {
+    this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
     try {
       await this.#reconcile();
     } catch (error) {
@@ -182,6 +192,7 @@ export class NetworkController implements NetworkHandle {
     // A proxy that is down sends no traffic, so it must not hold up starts and stops.
     if (kernel.status === 'fulfilled') {
       this.#applied = { state, status, text };
+      this.#failingSinceMs = undefined;
       for (const check of this.#waiters) check();
     }
     for (const result of [kernel, ...extensions]) if (result.status === 'rejected') throw result.reason;

@@ -1,4 +1,5 @@
 import type { ReservationId } from '../../protocol/ids.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
@@ -42,6 +43,7 @@ export interface BidderDeps {
   readonly isCordoned: () => boolean;
   /** True once the engine's containers have been listed, for as long as it is reachable. */
   readonly isEngineReady: () => boolean;
+  readonly networkProblem: () => Message | undefined;
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
   readonly changed: () => void;
 }
@@ -112,6 +114,7 @@ export class Bidder {
       labels,
       isCordoned: this.#deps.isCordoned(),
       isEngineReady: this.#deps.isEngineReady(),
+      networkProblem: this.#deps.networkProblem(),
       unmanagedContainers: this.#unmanagedCount,
       takenPorts: new Set([...listening, ...this.#unmanagedPorts]),
       hasImage: isPresent,

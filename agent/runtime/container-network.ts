@@ -1,9 +1,12 @@
 import type { ContainerId } from '../../protocol/ids.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { EngineAttachment } from '../docker/engine.ts';
 import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
 
 /** What the runtime needs from the network module. */
 export interface ContainerNetwork {
+  /** Returns why this host should not bid for containers at the moment, or undefined. */
+  problem(): Message | undefined;
   /**
    * Assigns the addresses of a container that is about to be created. Repeating it returns the same ones.
    *

@@ -70,6 +70,7 @@ export class HostAgent implements HostService {
       labels: () => ({ ...this.#labels(), ...options.intent?.().labels }),
       isCordoned: () => options.intent?.().isCordoned ?? false,
       isEngineReady: () => this.#engine === 'ready',
+      networkProblem: () => options.containerNetwork?.()?.problem(),
       hasImage: async (image) => {
         const name = images.engineName(image);
         const lookup = images.has(name);
@@ -279,7 +280,12 @@ export class HostAgent implements HostService {
     this.#supervisor.reconcile(new Map([...own].map(([id, { observed }]) => [id, observed])), mark, isAfterLoss);
     for (const { identity, observed, addresses } of toAdopt) {
       this.#options.containerNetwork?.()?.adopt(identity, addresses);
-      this.#supervisor.adopt(identity, observed, this.#wanted.get(identity.containerId));
+      this.#supervisor.adopt(
+        identity,
+        observed,
+        this.#wanted.get(identity.containerId),
+        this.#last.wasReady(identity.containerId),
+      );
     }
     if (this.#engine === 'unknown') this.#save(this.#wanted.retain(new Set(own.keys())));
     // After a full resync all containers are known, so this also deletes files left by an earlier agent process.

@@ -1,5 +1,6 @@
 import { Type } from 'typebox';
 import { Compile } from 'typebox/compile';
+import type { ContainerId } from '../../protocol/ids.ts';
 import { ContainerState, type HostRecord } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Store } from '../mesh/store.ts';
@@ -19,6 +20,7 @@ export class LastContainers {
   readonly #clock: Clock;
   readonly #save: (write: Promise<void>) => void;
   #written = '';
+  #readyAtLoad: ReadonlySet<ContainerId> = new Set();
   #containers: readonly ContainerState[] = [];
   #cancel: (() => void) | undefined;
 
@@ -34,7 +36,14 @@ export class LastContainers {
     if (bytes === undefined) return [];
     this.#written = new TextDecoder().decode(bytes);
     const read: unknown = JSON.parse(this.#written);
-    return states.Check(read) ? read.map((container) => ({ ...container, ready: false })) : [];
+    if (!states.Check(read)) return [];
+    this.#readyAtLoad = new Set(read.flatMap(({ id, ready }) => (ready ? id : [])));
+    return read.map((container) => ({ ...container, ready: false }));
+  }
+
+  /** Checks whether the previous agent process last saved this container as ready. */
+  wasReady(containerId: ContainerId): boolean {
+    return this.#readyAtLoad.has(containerId);
   }
 
   keep({ containers }: HostRecord): void {

@@ -80,8 +80,8 @@ export class Supervisor {
   }
 
   /** Adds a managed container that was found on the engine. */
-  adopt(identity: ContainerIdentity, observed: ObservedState, wanted: DesiredState): void {
-    const { container, effects } = adopt(identity, observed, wanted, this.#context());
+  adopt(identity: ContainerIdentity, observed: ObservedState, wanted: DesiredState, wasReady: boolean): void {
+    const { container, effects } = adopt(identity, observed, wanted, this.#context(), wasReady);
     this.#settle(this.#insert(container), effects, false);
   }
 

@@ -17,6 +17,7 @@ export const RefusalRule = Type.Union([
   Type.Literal('not-in-cluster'),
   Type.Literal('constraint'),
   Type.Literal('engine-unreachable'),
+  Type.Literal('network-unavailable'),
   Type.Literal('insufficient-memory'),
   Type.Literal('insufficient-cpu'),
   Type.Literal('port-taken'),

@@ -14,7 +14,7 @@ import { silentLog } from '../../agent/lib/log.ts';
 import { FakeCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
 import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
-import { draft } from '../../agent/mesh/core/records/draft.ts';
+import { type CatalogWrite, draft } from '../../agent/mesh/core/records/draft.ts';
 import { type DecodeHostRecord, HostRecordStore } from '../../agent/mesh/core/records/host-records.ts';
 import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
@@ -23,6 +23,7 @@ import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
+import { networkSettingsRecord } from '../../agent/network/records.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
@@ -55,6 +56,10 @@ export interface MemoryMeshOptions {
   readonly registry?: readonly string[];
   /** Bandwidth for layer transfers, for each host and each upstream registry. */
   readonly linkBytesPerS?: number;
+  /** The address range of the container network. */
+  readonly networkRange?: string;
+  /** Two sets of hosts, by number, that cannot reach each other from the start. */
+  readonly startsPartitioned?: readonly [readonly number[], readonly number[]];
 }
 
 /**
@@ -117,6 +122,7 @@ export class MemoryMesh {
   static async start(options: MemoryMeshOptions): Promise<MemoryMesh> {
     const mesh = new MemoryMesh(options);
     const admission = mesh.#admission();
+    if (options.startsPartitioned !== undefined) mesh.partition(...options.startsPartitioned);
     for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
     for (const host of mesh.hosts) await mesh.restart(host.number);
     await mesh.advance(SETTLED_MS);
@@ -295,10 +301,12 @@ export class MemoryMesh {
   #admission(): readonly CatalogRecord[] {
     const joinedAt = new Date(this.clock.nowMs()).toISOString();
     const author: HostId = this.host(1).id;
-    const writes = this.hosts.map(({ id, name }) => ({
+    const writes: CatalogWrite[] = this.hosts.map(({ id, name }) => ({
       key: memberRecords.key(id),
       value: JSON.stringify({ hostId: id, name, addresses: [`/memory/${name}`], joinedAt, joinedWith: 'init' }),
     }));
+    const { networkRange: range } = this.#options;
+    if (range !== undefined) writes.push({ key: networkSettingsRecord.key(), value: JSON.stringify({ range }) });
     const drafted = draft(newCatalog(), writes, author, this.clock.nowMs());
     if (!drafted.ok) throw new Error(`the first records are not valid: ${drafted.reason}`);
     return drafted.records;

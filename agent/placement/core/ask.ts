@@ -19,6 +19,8 @@ export interface HostFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly isCordoned: boolean;
   readonly isEngineReady: boolean;
+  /** Why the host cannot connect another container to the container network. */
+  readonly networkProblem?: Message | undefined;
   readonly unmanagedContainers: number;
   /** Ports used by unmanaged containers and other processes. */
   readonly takenPorts: ReadonlySet<PortKey>;
@@ -153,6 +155,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
     numbers: {},
   });
   if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
+  if (facts.networkProblem !== undefined) return never('network-unavailable', facts.networkProblem);
   if (facts.isCordoned) return never('cordoned', msg('placement.cordoned'));
   const matched = match(facts.labels, requirement.constraints);
   return matched.ok ? undefined : never('constraint', matched.detail);

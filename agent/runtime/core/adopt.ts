@@ -20,18 +20,21 @@ const ASSUME_READY_MS = 60_000;
 /**
  * Takes over a managed container that the agent finds on the engine, typically at startup. A created container is started, a
  * running one is left running, and an exited one follows its restart policy. The earlier restart count is lost.
+ *
+ * @param wasReady whether the previous agent process last saw it ready. It then keeps its traffic until a check fails.
  */
 export function adopt(
   identity: ContainerIdentity,
   found: ObservedState,
   wanted: DesiredState,
   ctx: Context,
+  wasReady = false,
 ): { readonly container: ManagedContainer; readonly effects: readonly Effect[] } {
   const c = newContainer(identity, wanted);
   // With a health check, a long run does not prove readiness: the container may never have been healthy.
   const isChecked = c.checkedBy !== 'none' || found.hasHealthcheck;
   const lastMs = isChecked ? found.startedAtMs : Math.max(found.startedAtMs, found.finishedAtMs);
-  c.hasBeenReady = lastMs - found.createdAtMs >= ASSUME_READY_MS;
+  c.hasBeenReady = wasReady || lastMs - found.createdAtMs >= ASSUME_READY_MS;
   // The start time is in the future if the clock has been set back.
   const seen = { ...found, startedAtMs: Math.min(found.startedAtMs, ctx.nowMs) };
   if (seen.hasHealthcheck && identity.spec.health === undefined) c.checkedBy = 'engine';
