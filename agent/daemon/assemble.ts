@@ -7,6 +7,7 @@ import { createEventsModule } from '../events/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
+import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
@@ -25,6 +26,7 @@ export type Adapters = MeshModuleDeps &
   ImagesAdapters &
   NetworkAdapters &
   CertificatesAdapters &
+  IngressAdapters &
   LogsAdapters &
   MetricsAdapters;
 
@@ -67,6 +69,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createImagesModule)
     .add(createNetworkModule)
     .add(createCertificatesModule)
+    .add(createIngressModule)
     .add(createLogsModule)
     .add(createTerminalModule)
     .add((deps, earlier) =>

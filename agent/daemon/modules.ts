@@ -8,6 +8,7 @@ import { eventsModule } from '../events/index.ts';
 import { hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
 import { imagesModule } from '../images/index.ts';
+import { ingressModule } from '../ingress/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
@@ -34,6 +35,7 @@ const modules: readonly ModuleDeclaration[] = [
   imagesModule,
   networkModule,
   certificatesModule,
+  ingressModule,
   logsModule,
   terminalModule,
   metricsModule,

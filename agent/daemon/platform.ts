@@ -5,6 +5,7 @@ import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { ImagesApi } from '../images/api.ts';
+import type { IngressApi } from '../ingress/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
@@ -20,6 +21,7 @@ export interface Platform
     AppsApi,
     ImagesApi,
     CertificatesApi,
+    IngressApi,
     LogsApi,
     TerminalApi,
     MetricsApi {}

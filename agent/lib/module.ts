@@ -1,5 +1,5 @@
 /** One value of a metric, with its labels. */
-type MetricSample = readonly [labels: Readonly<Record<string, string>>, value: number];
+export type MetricSample = readonly [labels: Readonly<Record<string, string>>, value: number];
 
 /** A Prometheus metric. It is read when `/metrics` is scraped. */
 export interface MetricDefinition {

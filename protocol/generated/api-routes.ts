@@ -34,6 +34,8 @@ interface Schemas {
   ImageDetail: Static<typeof import('../schemas/image.ts').ImageDetail>;
   ImageSettings: Static<typeof import('../schemas/image.ts').ImageSettings>;
   ImageSettingsChange: Static<typeof import('../schemas/image-requests.ts').ImageSettingsChange>;
+  Ingress: Static<typeof import('../schemas/route.ts').Ingress>;
+  IngressChange: Static<typeof import('../schemas/route.ts').IngressChange>;
   KillRequest: Static<typeof import('../schemas/app.ts').KillRequest>;
   LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
   LogForward: Static<typeof import('../schemas/log-forward.ts').LogForward>;
@@ -56,6 +58,10 @@ interface Schemas {
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RollbackRequest: Static<typeof import('../schemas/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/app.ts').RolloutRequest>;
+  Route: Static<typeof import('../schemas/route.ts').Route>;
+  RoutePlan: Static<typeof import('../schemas/route.ts').RoutePlan>;
+  RoutePlanRequest: Static<typeof import('../schemas/route.ts').RoutePlanRequest>;
+  RouteRequest: Static<typeof import('../schemas/route.ts').RouteRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
   ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/shell.ts').ShellSession>;
@@ -79,6 +85,10 @@ export interface RouteTypes {
   actOnRollout: {
     request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
     response: Schemas['Operation'];
+  };
+  addRoute: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
+    response: Schemas['Route'];
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
@@ -163,6 +173,10 @@ export interface RouteTypes {
     request: { params: { repository: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
   };
+  deleteRoute: {
+    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: undefined;
@@ -238,6 +252,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ImageSettings'];
   };
+  getIngress: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['Ingress'];
+  };
   getLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: never };
     response: Schemas['LogForward'];
@@ -264,6 +282,10 @@ export interface RouteTypes {
   getRepository: {
     request: { params: { repository: string | number }; query?: never; body?: never };
     response: Schemas['Repository'];
+  };
+  getRoute: {
+    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
+    response: Schemas['Route'];
   };
   getShellSettings: {
     request: { params?: never; query?: never; body?: never };
@@ -384,6 +406,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Repository']>; nextCursor?: string };
     item: Schemas['Repository'];
   };
+  listRoutes: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; stats?: boolean }; body?: never };
+    response: { items: Array<Schemas['Route']>; nextCursor?: string };
+    item: Schemas['Route'];
+  };
   listShells: {
     request: { params: { container: string | number }; query?: never; body?: never };
     response: { items: Array<Schemas['ShellSession']>; nextCursor?: string };
@@ -420,6 +447,10 @@ export interface RouteTypes {
   planRebalance: {
     request: { params?: never; query?: { maxMoves?: number }; body?: never };
     response: { moves: Array<Schemas['Move']> };
+  };
+  planRoutes: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RoutePlanRequest'] };
+    response: Schemas['RoutePlan'];
   };
   preheatImage: {
     request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
@@ -502,6 +533,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
   };
+  setIngress: {
+    request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
+    response: Schemas['Ingress'];
+  };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
@@ -538,6 +573,7 @@ export interface RouteTypes {
 
 export const routes = {
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
+  addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
@@ -559,6 +595,7 @@ export const routes = {
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
+  deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
@@ -578,6 +615,7 @@ export const routes = {
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
   getImageSettings: { method: 'GET', path: '/v1/image-settings' },
+  getIngress: { method: 'GET', path: '/v1/ingress' },
   getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
@@ -585,6 +623,7 @@ export const routes = {
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
+  getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
@@ -610,6 +649,7 @@ export const routes = {
   listOperations: { method: 'GET', path: '/v1/operations' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
+  listRoutes: { method: 'GET', path: '/v1/routes' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
@@ -618,6 +658,7 @@ export const routes = {
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
+  planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
@@ -638,6 +679,7 @@ export const routes = {
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
+  setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },

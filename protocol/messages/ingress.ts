@@ -1,2 +1,55 @@
 /** English templates for the messages of `agent/ingress`. */
-export const ingress = {} as const;
+export const ingress = {
+  'ingress.syntax-invalid':
+    '"{text}" is not a route. Write PORT, NAME:PORT, NAME/PATH:PORT, tcp/HOST_PORT:PORT or udp/HOST_PORT:PORT, where PORT is the port of the container.',
+  'ingress.syntax-port': 'The route "{text}" has an invalid port. Use a number from 1 to 65535.',
+  'ingress.http-only': 'TCP and UDP routes do not support "{field}". Remove it, or use an HTTP route.',
+  'ingress.not-on-internal':
+    'An internal route is reached by the name of its app, so it does not support "{field}". Give only a port, such as 8080.',
+  'ingress.http-port':
+    'An HTTP route cannot choose its host port. Use {targetPort} for an assigned port, or tcp/{port}:{targetPort} for a fixed one.',
+  'ingress.name-invalid':
+    '"{name}" is not a valid host name. Use letters, digits, dashes and dots, as in shop.example.com or *.example.com.',
+  'ingress.domain-invalid':
+    '"{domain}" is not a valid domain. Use a name without a wildcard, such as apps.example.com.',
+  'ingress.domain-conflict':
+    'With this domain, the routes {ids* and } would both serve {name}. Remove one of them first: shoal route rm ID',
+  'ingress.path-needs-name': 'A route with a path needs a host name, as in shop.example.com/api:8080.',
+  'ingress.path-invalid':
+    '"{path}" is not a valid path prefix. Use segments of letters, digits and . _ ~ @ -, as in /api/v1.',
+  'ingress.port-ssh': 'Port 22 is reserved for SSH to the hosts. Choose another host port, as in tcp/2222:22.',
+  'ingress.port-http':
+    'Port {port} is reserved for HTTP routes. Add a route with a name, such as shop.example.com:8080, or choose another host port.',
+  'ingress.port-shoal': 'Shoal itself uses port {port}. Choose another host port.',
+  'ingress.port-used':
+    'Port {port} is in use on {host}, and the route needs it on every host. Choose another host port, or stop the program or container that uses it.',
+  'ingress.port-published':
+    'Port {port} cannot be both published and routed. Remove the published port: the route does not need it.',
+  'ingress.no-free-port':
+    'All ports from {first} to {last} are in use. Give the route a name, or remove a route that you no longer need.',
+  'ingress.too-many-routes':
+    'A mesh can have {max} routes, and an app {perApp}. Remove a route that you no longer need.',
+  'ingress.route-repeated': 'The address of the route {route} is given twice. Remove one of the two.',
+  'ingress.app-without-network':
+    '{app} has the network mode none, so no route can reach it. Deploy it with a network first.',
+  'ingress.fallback-not-found':
+    'The fallback app {group}/{app} does not exist. Deploy it first. It must be in the same group as the route.',
+  'ingress.address-taken':
+    '{what} already belongs to the route {route} of {app}. Choose another address, or remove that route: shoal route rm {id}',
+  'ingress.default-taken':
+    'The route {route} of {app} is already the default. To change that: shoal route add {app} {route} --no-default',
+  'ingress.route-not-found': '{app} has no route {route}. To list its routes: shoal route ls {app}',
+  'ingress.route-set': 'Set the route {route} of {app}',
+  'ingress.route-deleted': 'Removed the route {route} of {app}',
+  'ingress.settings-changed': 'Changed the ingress settings',
+  'ingress.conflict-lost': 'The route {route} of {app} conflicts with an older route, which wins. {reason}',
+  'ingress.conflict-moved':
+    '{app} and {winner} were both assigned {what}. {winner} had it first, so the route {route} of {app} gets a new URL',
+  'ingress.ports-taken':
+    '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal ingress set --selector LABEL=VALUE',
+  'ingress.proxy-failed': '{host} cannot update its HTTP routes. {reason}',
+  'ingress.recovered': '{host} serves all its routes again',
+  'ingress.breaker-opened': 'The circuit breaker for {address} opened on {host} (route {route} of {app})',
+  'ingress.breaker-half-open': 'The circuit breaker for {address} is half-open on {host} (route {route} of {app})',
+  'ingress.breaker-closed': 'The circuit breaker for {address} closed on {host} (route {route} of {app})',
+} as const;

@@ -11,6 +11,7 @@ import { logForwardCommands } from './log-forward.ts';
 import { memberCommands } from './member.ts';
 import { moveCommands } from './move.ts';
 import { shellCommands } from './recording.ts';
+import { routeCommands } from './route.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -24,6 +25,7 @@ export const Command = Type.Union([
   ...credentialCommands,
   ...imageCommands,
   ...certificateCommands,
+  ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,
 ]);

@@ -3,11 +3,13 @@ import type { Platform } from '../../agent/daemon/platform.ts';
 import type { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
+import { FakeProxy } from '../../agent/ingress/proxy-fake.ts';
 import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
+import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
@@ -26,6 +28,9 @@ export class MemoryHost {
   readonly #folders = new Map<string, FakeFolder>();
   /** Its network service, which outlives the agent. */
   readonly dataplane: FakeDataplane;
+  /** Its HTTP proxy, which also outlives the agent. */
+  readonly proxy = new FakeProxy();
+  readonly machine = new FakeMachine();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */

@@ -24,7 +24,6 @@ import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { networkSettingsRecord } from '../../agent/network/records.ts';
-import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -194,7 +193,7 @@ export class MemoryMesh {
       store,
       transport: process.transport(transport, latencyMs, host.traffic),
       engine: process.wrap(host.engine),
-      machine: new FakeMachine(),
+      machine: host.machine,
       prober: this.prober,
       mountFiles: process.wrap(host.files),
       meter: new FakeUsageMeter(),
@@ -214,6 +213,7 @@ export class MemoryMesh {
       acme: process.wrap(this.acme),
       collectors: this.collectors,
       dataplane: process.wrap(host.dataplane),
+      proxy: process.wrap(host.proxy),
       tunnelPort: 7423,
     });
     host.agent = { process, services, transport, blobs };

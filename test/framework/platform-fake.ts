@@ -76,6 +76,7 @@ export class FakePlatform implements Platform {
   shells = {} as ShellPlatform;
   recordings = {} as Platform['recordings'];
   certificates = {} as Platform['certificates'];
+  ingress = {} as Platform['ingress'];
   forwards = {} as Platform['forwards'];
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
   previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);

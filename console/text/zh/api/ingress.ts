@@ -1,3 +1,45 @@
 import type { ingress as english } from '../../../../protocol/messages/ingress.ts';
 
-export const ingress: Record<keyof typeof english, string> = {};
+export const ingress: Record<keyof typeof english, string> = {
+  'ingress.syntax-invalid':
+    '“{text}”不是有效的路由。请写成 PORT、NAME:PORT、NAME/PATH:PORT、tcp/HOST_PORT:PORT 或 udp/HOST_PORT:PORT，其中 PORT 是容器端口。',
+  'ingress.syntax-port': '路由“{text}”的端口无效。请使用 1 到 65535 之间的数字。',
+  'ingress.http-only': 'TCP 和 UDP 路由不支持“{field}”。请删除该项，或改用 HTTP 路由。',
+  'ingress.not-on-internal': '内部路由通过应用名称访问，因此不支持“{field}”。请只指定端口，例如 8080。',
+  'ingress.http-port':
+    'HTTP 路由不能指定主机端口。请使用 {targetPort} 自动分配端口，或使用 tcp/{port}:{targetPort} 指定固定端口。',
+  'ingress.name-invalid':
+    '“{name}”不是有效的域名。请使用字母、数字、连字符和点，例如 shop.example.com 或 *.example.com。',
+  'ingress.domain-invalid': '“{domain}”不是有效的域名。请使用不含通配符的名称，例如 apps.example.com。',
+  'ingress.domain-conflict': '使用此域名后，路由 {ids* 和 } 都会提供 {name}。请先删除其中一个：shoal route rm ID',
+  'ingress.path-needs-name': '带路径的路由需要域名，例如 shop.example.com/api:8080。',
+  'ingress.path-invalid': '“{path}”不是有效的路径前缀。各段只能包含字母、数字和 . _ ~ @ -，例如 /api/v1。',
+  'ingress.port-ssh': '端口 22 保留给主机的 SSH。请选择其他主机端口，例如 tcp/2222:22。',
+  'ingress.port-http':
+    '端口 {port} 保留给 HTTP 路由。请添加带域名的路由（例如 shop.example.com:8080），或选择其他主机端口。',
+  'ingress.port-shoal': 'Shoal 自身使用端口 {port}。请选择其他主机端口。',
+  'ingress.port-used':
+    '端口 {port} 已在 {host} 上被占用，而路由需要在每台主机上使用它。请选择其他主机端口，或停止占用它的程序或容器。',
+  'ingress.port-published': '端口 {port} 不能同时用于发布和路由。请删除发布的端口：路由不需要它。',
+  'ingress.no-free-port': '{first} 到 {last} 的端口已全部占用。请为路由指定域名，或删除不再需要的路由。',
+  'ingress.too-many-routes': '一个网格最多可有 {max} 条路由，每个应用最多 {perApp} 条。请删除不再需要的路由。',
+  'ingress.route-repeated': '路由 {route} 的地址出现了两次。请删除其中一个。',
+  'ingress.app-without-network': '{app} 的网络模式为 none，路由无法访问它。请先为其配置网络并部署。',
+  'ingress.fallback-not-found': '后备应用 {group}/{app} 不存在。请先部署它。它必须与路由属于同一个组。',
+  'ingress.address-taken': '{what} 已属于 {app} 的路由 {route}。请选择其他地址，或删除该路由：shoal route rm {id}',
+  'ingress.default-taken': '{app} 的路由 {route} 已是默认路由。如需更改：shoal route add {app} {route} --no-default',
+  'ingress.route-not-found': '{app} 没有路由 {route}。查看其路由：shoal route ls {app}',
+  'ingress.route-set': '设置 {app} 的路由 {route}',
+  'ingress.route-deleted': '删除 {app} 的路由 {route}',
+  'ingress.settings-changed': '更改入口设置',
+  'ingress.conflict-lost': '{app} 的路由 {route} 与更早的路由冲突，以更早的为准。{reason}',
+  'ingress.conflict-moved':
+    '{app} 和 {winner} 都被分配了 {what}。{winner} 在先，因此 {app} 的路由 {route} 获得了新的 URL',
+  'ingress.ports-taken':
+    '{host} 上的端口 {ports} 已被其他程序占用。请停止该程序，或排除此主机：shoal ingress set --selector LABEL=VALUE',
+  'ingress.proxy-failed': '{host} 无法更新其 HTTP 路由。{reason}',
+  'ingress.recovered': '{host} 已恢复提供所有路由',
+  'ingress.breaker-opened': '{host} 上 {address} 的熔断器已打开（{app} 的路由 {route}）',
+  'ingress.breaker-half-open': '{host} 上 {address} 的熔断器已半开（{app} 的路由 {route}）',
+  'ingress.breaker-closed': '{host} 上 {address} 的熔断器已关闭（{app} 的路由 {route}）',
+};

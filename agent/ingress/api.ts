@@ -1,0 +1,23 @@
+import type { Ingress, Route, RoutePlanRequest, RouteRecord } from '../../protocol/schemas/route.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+
+/** Reads routes and the state of the ingress. */
+export interface IngressReader {
+  routes(filter: { readonly group?: string; readonly app?: string }): readonly Route[];
+  /** Returns a stored route in the form that the API serves. */
+  describe(record: RouteRecord): Route;
+  /** Adds the recent traffic and the breaker states, from the hosts that respond. */
+  withStats(routes: readonly Route[]): Promise<readonly Route[]>;
+  /** Returns the routes as they would be added, and changes nothing. @throws ShoalError as the command would */
+  plan(group: string, app: string, request: RoutePlanRequest): Promise<readonly Route[]>;
+  /** Returns the settings, and the state of every host. */
+  status(): Promise<Ingress>;
+}
+
+/** What the HTTP API uses of the ingress module. */
+export interface IngressApi {
+  readonly ingress: IngressReader;
+}
+
+/** What the HTTP routes of this module need. */
+export type IngressPlatform = IngressApi & CatalogApi;

@@ -1,0 +1,176 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../protocol/route-syntax.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import {
+  defaultRouteOptions,
+  type RouteOptions,
+  type RoutePlanRequest,
+  type RouteRecord,
+  type RouteRequest,
+  routeLimits,
+} from '../../../protocol/schemas/route.ts';
+import { activeApp, readApp } from '../../apps/core/apps.ts';
+import { versionRecords } from '../../apps/records.ts';
+import { type CatalogView, type Refused, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import type { Context } from '../../lib/core/context.ts';
+import { hashHex } from '../../lib/core/hash.ts';
+import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import {
+  assignAddress,
+  conflictOf,
+  describeConflict,
+  hostPortOf,
+  type RouteTable,
+  readRouteTable,
+  serviceOf,
+  settle,
+} from './route-table.ts';
+import { isDnsName, normalizeAddress, normalizeName, refuseField, validateRoute } from './route-validation.ts';
+
+/** Maps a port such as `tcp/5432` to the name of a host on which it is in use. */
+export type UsedPorts = Readonly<Record<string, string>>;
+
+/** The app that gets a route, and what else the decision needs to know. */
+interface Target extends Pick<RouteRecord, 'group' | 'app' | 'appUid'> {
+  readonly hasNetwork: boolean;
+  readonly usedPorts: UsedPorts;
+}
+
+/** Derives the id from the app and the address, so that adding a route again finds the existing one. */
+function routeIdOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
+  const { protocol, host, path, port, targetPort } = normalizeAddress(request);
+  const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
+  return hashHex(JSON.stringify([serviceOf(target), protocol, address])).slice(0, 12);
+}
+
+function mergeOptions(before: RouteOptions | undefined, change: RouteRequest['options']): RouteOptions {
+  const { fallback, ...options } = { ...defaultRouteOptions, ...before, ...change };
+  return fallback ? { ...options, fallback } : options;
+}
+
+function decideRoute(
+  request: RouteRequest,
+  { group, app, appUid, hasNetwork, usedPorts }: Target,
+  { view, table }: { readonly view: CatalogView; readonly table: RouteTable },
+  context: Context,
+): { readonly ok: true; readonly route: RouteRecord } | Refused {
+  const invalid = validateRoute(request);
+  if (invalid !== undefined) return invalid;
+  const service = serviceOf({ group, app });
+  if (!hasNetwork) return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: service }));
+  const fallback = request.options?.fallback;
+  if (fallback && 'app' in fallback && fallback.app !== app && readApp(view, group, fallback.app) === undefined)
+    return refuseField(
+      'not-found',
+      '/options/fallback',
+      msg('ingress.fallback-not-found', { group, app: fallback.app }),
+    );
+
+  const id = routeIdOf({ group, app }, request);
+  const siblings = table.all.filter((route) => serviceOf(route) === service);
+  const before = siblings.find((route) => route.id === id);
+  if (before === undefined && (table.all.length >= routeLimits.routes || siblings.length >= routeLimits.routesPerApp))
+    return refuse(
+      'quota-exceeded',
+      msg('ingress.too-many-routes', { max: routeLimits.routes, perApp: routeLimits.routesPerApp }),
+    );
+  const address = normalizeAddress(request);
+  const wanted: RouteRecord = {
+    ...{ id, group, app, appUid, createdAt: timestamp(context) },
+    ...before,
+    ...address,
+    ...(request.default === undefined ? {} : { default: request.default }),
+    ...(address.protocol === 'http' ? { options: mergeOptions(before?.options, request.options) } : {}),
+  };
+  const route = assignAddress(wanted, table, (port) => port in usedPorts);
+  if (route === undefined)
+    return refuse(
+      'quota-exceeded',
+      msg('ingress.no-free-port', { first: routeLimits.firstPort, last: routeLimits.lastPort }),
+    );
+  const conflict = conflictOf(route, table);
+  if (conflict !== undefined) return refuseField('conflict', `/${conflict.field}`, describeConflict(conflict));
+  const port = before === undefined ? hostPortOf(route) : undefined;
+  const host = port && usedPorts[port];
+  if (port !== undefined && host !== undefined)
+    return refuseField('conflict', '/port', msg('ingress.port-used', { port, host }));
+  return { ok: true, route };
+}
+
+/** Checks the deployed versions, or else the latest one. A version that has not reached this member counts as having a network. */
+function hasNetwork(view: CatalogView, { group, name, deployments, latestVersion }: App): boolean {
+  const numbers = deployments.length === 0 ? [latestVersion] : deployments.map(({ version }) => version);
+  return numbers.some((number) => view.get(versionRecords.key(group, name, number))?.spec.networkMode !== 'none');
+}
+
+/** Adds a route, or updates the app's route with the same address. Omitted options keep their value. */
+export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, context: Context): Verdict {
+  const { group, app, usedPorts = {} } = command;
+  const found = activeApp(view, group, app);
+  if (!found.ok) return found;
+  const target = { group, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), usedPorts };
+  const decided = decideRoute(command, target, { view, table: readRouteTable(view) }, context);
+  if (!decided.ok) return decided;
+  const key = routeRecords.key(group, app, decided.route.id);
+  return { ok: true, writes: [{ key, value: decided.route }], body: decided.route, primaryKey: key };
+}
+
+/** Decides several routes as `putRoute` would after a deploy, without writing them. The app need not exist yet. */
+export function planRoutes(
+  { group, app, routes, spec, usedPorts }: RoutePlanRequest & Pick<Target, 'group' | 'app' | 'usedPorts'>,
+  view: CatalogView,
+  context: Context,
+): { readonly ok: true; readonly routes: readonly RouteRecord[] } | Refused {
+  const existing = readApp(view, group, app);
+  const target = {
+    ...{ group, app, appUid: existing?.uid ?? '', usedPorts },
+    hasNetwork: spec === undefined ? existing === undefined || hasNetwork(view, existing) : spec.networkMode !== 'none',
+  };
+  const published = new Set(spec?.ports?.map(({ protocol = 'tcp', host }) => `${protocol}/${host}`));
+  const planned: RouteRecord[] = [];
+  let table = readRouteTable(view);
+  for (const [index, request] of routes.entries()) {
+    const at = `/routes/${index}`;
+    const decided = decideRoute(request, target, { view, table }, context);
+    if (!decided.ok) {
+      const fieldErrors = decided.fieldErrors.map((error) => ({ ...error, pointer: `${at}${error.pointer}` }));
+      return { ...decided, fieldErrors };
+    }
+    const { route } = decided;
+    const port = hostPortOf(route);
+    if (port !== undefined && published.has(port))
+      return refuseField('invalid-request', `${at}/port`, msg('ingress.port-published', { port }));
+    if (planned.some(({ id }) => id === route.id))
+      return refuseField('invalid-request', at, msg('ingress.route-repeated', { route: formatRoute(route) }));
+    planned.push(route);
+    table = settle([...table.all.filter(({ id }) => id !== route.id), route], table.settings);
+  }
+  return { ok: true, routes: planned };
+}
+
+export function deleteRoute({ group, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
+  const key = routeRecords.key(group, app, route);
+  if (view.get(key) === undefined)
+    return refuse('not-found', msg('ingress.route-not-found', { route, app: serviceOf({ group, app }) }));
+  return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
+}
+
+/** Changes the domain or the selector. A domain is refused if it would give two routes the same name. */
+export function setIngress(command: CommandOf<'ingress.set'>, view: CatalogView): Verdict {
+  const table = readRouteTable(view);
+  const { domain: given, selector } = { ...table.settings, ...command };
+  const domain = typeof given === 'string' ? normalizeName(given) : undefined;
+  if (domain !== undefined && !isDnsName(domain))
+    return refuseField('invalid-request', '/domain', msg('ingress.domain-invalid', { domain }));
+  const settings = { ...(domain === undefined ? {} : { domain }), selector };
+  const conflict = [...settle(table.all, settings).conflicts.values()].find(
+    ({ route }) => !table.conflicts.has(route.id),
+  );
+  if (conflict !== undefined) {
+    const params = { name: conflict.what, ids: [conflict.holder.id, conflict.route.id] };
+    return refuseField('conflict', '/domain', msg('ingress.domain-conflict', params));
+  }
+  const key = ingressSettingsRecord.key();
+  return { ok: true, writes: [{ key, value: settings }], body: settings, primaryKey: key };
+}

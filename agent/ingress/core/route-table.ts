@@ -1,0 +1,147 @@
+import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { type IngressSettings, type RouteRecord, routeLimits } from '../../../protocol/schemas/route.ts';
+import { appRecords } from '../../apps/records.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { hash64 } from '../../lib/core/hash.ts';
+import { compareText } from '../../lib/core/order.ts';
+import type { PortKey } from '../../placement/core/ports.ts';
+import { ingressSettingsRecord, routeRecords } from '../records.ts';
+
+/** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
+export interface Claim {
+  /** For example `shop.example.com/api` or `tcp/5432`. */
+  readonly what: string;
+  /** The field of the request that asks for it. */
+  readonly field: 'host' | 'port' | 'default';
+}
+
+/** A claim of `route` that the older route `holder` also makes. */
+export interface Conflict extends Claim {
+  readonly route: RouteRecord;
+  readonly holder: RouteRecord;
+}
+
+/** The routes of all existing apps, with conflicting claims settled. Members with the same catalog have the same table. */
+export interface RouteTable {
+  readonly settings: IngressSettings;
+  /** Sorted by key. */
+  readonly all: readonly RouteRecord[];
+  /** The routes that hold their address, oldest first. At most one has `default` set. */
+  readonly served: readonly RouteRecord[];
+  /** The route that holds each claim, by `what`. */
+  readonly holders: ReadonlyMap<string, RouteRecord>;
+  /** By the id of the route that lost. */
+  readonly conflicts: ReadonlyMap<string, Conflict>;
+}
+
+const DEFAULT_CLAIM: Claim = { what: '(default)', field: 'default' };
+const LABEL_LENGTH_MAX = 63;
+
+/** Returns `group/app`. */
+export const serviceOf = ({ group, app }: Pick<RouteRecord, 'group' | 'app'>): string => `${group}/${app}`;
+
+/** Returns the name that a route serves on ports 80 and 443. */
+export const nameOf = ({ host, subdomain }: RouteRecord, domain: string | undefined): string | undefined =>
+  host ?? (subdomain === undefined || domain === undefined ? undefined : `${subdomain}.${domain}`);
+
+/** Returns the port that a route occupies on the hosts, besides 80 and 443. */
+export function hostPortOf({ protocol, port, targetPort, assignedPort }: RouteRecord): PortKey | undefined {
+  if (protocol !== 'http') return `${protocol}/${port ?? targetPort}`;
+  return assignedPort === undefined ? undefined : `tcp/${assignedPort}`;
+}
+
+/** Checks whether a host with these labels serves the HTTP routes. */
+export const isIngressHost = ({ selector }: IngressSettings, labels: Readonly<Record<string, string>>): boolean =>
+  selector.every((constraint) => fitsConstraint(labels, constraint));
+
+const subdomainClaim = (subdomain: string, domain = 'DOMAIN'): string => `${subdomain}.${domain}`;
+
+function claimsOf(route: RouteRecord, domain: string | undefined): Claim[] {
+  const { host, path = '', subdomain } = route;
+  const port = hostPortOf(route);
+  const claims: Claim[] = [];
+  if (host !== undefined) claims.push({ what: `${host}${path}`, field: 'host' });
+  if (subdomain !== undefined) claims.push({ what: subdomainClaim(subdomain, domain), field: 'host' });
+  if (port !== undefined) claims.push({ what: port, field: 'port' });
+  if (route.default === true) claims.push(DEFAULT_CLAIM);
+  return claims;
+}
+
+/** Returns the first claim of a route that another route holds. */
+export function conflictOf(
+  route: RouteRecord,
+  { holders, settings }: Pick<RouteTable, 'holders' | 'settings'>,
+): Conflict | undefined {
+  for (const claim of claimsOf(route, settings.domain)) {
+    const holder = holders.get(claim.what);
+    if (holder !== undefined && holder.id !== route.id) return { ...claim, route, holder };
+  }
+  return undefined;
+}
+
+/** Says which route holds the claim, and how to free it. */
+export function describeConflict({ what, field, holder }: Conflict): Message {
+  const params = { route: formatRoute(holder), app: serviceOf(holder), id: holder.id };
+  return field === 'default' ? msg('ingress.default-taken', params) : msg('ingress.address-taken', { ...params, what });
+}
+
+/** Settles conflicting claims, which arise in a partition: the oldest route wins, then the lowest id. */
+export function settle(all: readonly RouteRecord[], settings: IngressSettings): RouteTable {
+  const holders = new Map<string, RouteRecord>();
+  const conflicts = new Map<string, Conflict>();
+  const served: RouteRecord[] = [];
+  for (const route of all.toSorted((a, b) => compareText(a.createdAt, b.createdAt) || compareText(a.id, b.id))) {
+    const conflict = conflictOf(route, { holders, settings });
+    if (conflict !== undefined) conflicts.set(route.id, conflict);
+    // A route that lost only the default role still serves its own address.
+    if (conflict !== undefined && conflict.field !== 'default') continue;
+    const winner = conflict === undefined ? route : { ...route, default: false };
+    served.push(winner);
+    for (const { what } of claimsOf(winner, settings.domain)) holders.set(what, winner);
+  }
+  return { settings, all, served, holders, conflicts };
+}
+
+/** Reads the table from the catalog. A route counts only while its own app exists, not a later one with the same name. */
+export function readRouteTable(view: CatalogView): RouteTable {
+  const routes = view
+    .list(routeRecords.prefix())
+    .flatMap(({ value }) => (view.get(appRecords.key(value.group, value.app))?.uid === value.appUid ? value : []));
+  return settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] });
+}
+
+/**
+ * Gives an HTTP route without a name the subdomain and port that it needs. It keeps those it has, unless another route holds them.
+ *
+ * @returns undefined if no port is free
+ */
+export function assignAddress(
+  route: RouteRecord,
+  { holders, settings: { domain } }: RouteTable,
+  isUsedOnHost: (port: PortKey) => boolean = () => false,
+): RouteRecord | undefined {
+  const { id, group, app, targetPort } = route;
+  if (route.protocol !== 'http' || route.host !== undefined) return route;
+  const isFree = (what: string): boolean => (holders.get(what)?.id ?? id) === id;
+  const assigned = { ...route };
+  if (route.internal !== true) {
+    const unique = `${`${app}-${group}`.slice(0, LABEL_LENGTH_MAX - id.length - 1)}-${id}`;
+    assigned.subdomain =
+      [route.subdomain ?? [], `${app}-${group}`, `${app}-${group}-${targetPort}`]
+        .flat()
+        .find((label) => label.length <= LABEL_LENGTH_MAX && isFree(subdomainClaim(label, domain))) ?? unique;
+  }
+  const { assignedPort } = route;
+  if (assignedPort === undefined ? domain !== undefined && route.internal !== true : isFree(`tcp/${assignedPort}`))
+    return assigned;
+  // The lowest free port would collide whenever both sides of a partition assign one.
+  const count = routeLimits.lastPort - routeLimits.firstPort + 1;
+  const start = hash64(id).low;
+  for (let step = 0; step < count; step++) {
+    const port = routeLimits.firstPort + ((start + step) % count);
+    if (isFree(`tcp/${port}`) && !isUsedOnHost(`tcp/${port}`)) return { ...assigned, assignedPort: port };
+  }
+  return undefined;
+}

@@ -1,0 +1,27 @@
+import type { RouteRecord } from '../../../protocol/schemas/route.ts';
+import { nameOf } from './route-table.ts';
+
+/** A port is open on many hosts, and a few examples are enough. */
+const HOSTS_MAX = 3;
+
+/** Returns the URLs of a route. `hosts` are the live hosts, in the order in which they should be listed. */
+export function urlsOf(
+  route: RouteRecord,
+  domain: string | undefined,
+  hosts: readonly { readonly address: string; readonly isSelected: boolean }[],
+): string[] {
+  const { protocol, group, app, path = '', assignedPort, port = route.targetPort } = route;
+  if (route.internal === true) return [`http://${app}.${group}.internal:${port}`];
+  const onHosts = (number: number): string[] =>
+    hosts
+      .filter(({ isSelected }) => isSelected || protocol !== 'http')
+      .slice(0, HOSTS_MAX)
+      .map(({ address }) => `${protocol}://${address.includes(':') ? `[${address}]` : address}:${number}`);
+  if (protocol !== 'http') return onHosts(port);
+  const name = nameOf(route, domain);
+  const schemes = route.options?.redirectHttps === true ? ['https'] : ['http', 'https'];
+  return [
+    ...(name === undefined ? [] : schemes.map((scheme) => `${scheme}://${name}${path}`)),
+    ...(assignedPort === undefined ? [] : onHosts(assignedPort)),
+  ];
+}

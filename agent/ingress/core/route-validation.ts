@@ -1,0 +1,69 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { RouteRequest } from '../../../protocol/schemas/route.ts';
+import { type Refused, refuse } from '../../catalog/core/verdict.ts';
+
+const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+/** Segments of unreserved characters (RFC 3986). They are equal before and after the proxy has normalized a request's path. */
+const PATH = /^(\/(?!\.\.?(\/|$))[A-Za-z0-9._~@-]+)*$/;
+/** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
+const SHOAL_PORTS = [5000, 5001, 7420, 7421, 7422, 7423];
+
+/** Refuses a request because of one field. */
+export const refuseField = (code: Refused['code'], pointer: string, message: Message): Refused =>
+  refuse(code, message, [{ pointer, detail: message }]);
+
+/** Returns a DNS name in lowercase and without a trailing dot. */
+export const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+
+/** Checks a normalized DNS name. An IP address is not a name. */
+export const isDnsName = (name: string): boolean =>
+  name.split('.').every((label) => LABEL.test(label)) && !/(^|\.)\d+$/.test(name);
+
+/** Returns the fields that say where a route is served, with defaults filled in and only one spelling for each address. */
+export function normalizeAddress({ protocol = 'http', host, path = '', port, targetPort, internal }: RouteRequest) {
+  const prefix = path.replace(/\/$/, '');
+  return {
+    protocol,
+    ...(host === undefined ? {} : { host: normalizeName(host) }),
+    ...(prefix === '' ? {} : { path: prefix }),
+    ...(protocol !== 'http' || internal === true ? { port: port ?? targetPort } : {}),
+    targetPort,
+    ...(internal === true ? { internal } : {}),
+  };
+}
+
+/** Checks everything about a route that does not depend on other routes or on the hosts. */
+export function validateRoute(request: RouteRequest): Refused | undefined {
+  const invalid = (field: string, message: Message) => refuseField('invalid-request', `/${field}`, message);
+  const { protocol, host, path, port, internal } = normalizeAddress(request);
+  const given = {
+    host: host !== undefined,
+    path: path !== undefined,
+    default: request.default === true,
+    internal: internal === true,
+    options: Object.keys(request.options ?? {}).length > 0,
+  };
+  if (protocol !== 'http') {
+    const field = Object.entries(given).find(([, isGiven]) => isGiven)?.[0];
+    if (field !== undefined) return invalid(field, msg('ingress.http-only', { field }));
+    const reason = whyReserved(port ?? request.targetPort);
+    return reason && invalid('port', reason);
+  }
+  if (given.internal) {
+    const field = (['host', 'path', 'default'] as const).find((name) => given[name]);
+    return field && invalid(field, msg('ingress.not-on-internal', { field }));
+  }
+  if (request.port !== undefined)
+    return invalid('port', msg('ingress.http-port', { port: request.port, targetPort: request.targetPort }));
+  if (host !== undefined && !isDnsName(host.replace(/^\*\./, '')))
+    return invalid('host', msg('ingress.name-invalid', { name: host }));
+  if (path === undefined) return undefined;
+  if (host === undefined) return invalid('path', msg('ingress.path-needs-name'));
+  return PATH.test(path) ? undefined : invalid('path', msg('ingress.path-invalid', { path }));
+}
+
+function whyReserved(port: number): Message | undefined {
+  if (port === 22) return msg('ingress.port-ssh');
+  if (port === 80 || port === 443) return msg('ingress.port-http', { port });
+  return port === 53 || SHOAL_PORTS.includes(port) ? msg('ingress.port-shoal', { port }) : undefined;
+}

@@ -1,0 +1,100 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { appRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { CertificateSource } from '../certificates/certificate-source.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { NetworkServices } from '../network/index.ts';
+import type { PortKey } from '../placement/core/ports.ts';
+import type { RuntimeAdapters } from '../runtime/index.ts';
+import type { IngressApi } from './api.ts';
+import { ingressCommands } from './commands.ts';
+import { servedNames } from './core/desired-proxy.ts';
+import { hostPortOf, type RouteTable, readRouteTable } from './core/route-table.ts';
+import { createHostQueries } from './host-queries.ts';
+import { createIngressReader } from './ingress-reader.ts';
+import { routeMetrics } from './metrics.ts';
+import type { HttpProxy } from './proxy.ts';
+import { ProxyController } from './proxy-controller.ts';
+import { ingressSettingsRecord, routeRecords } from './records.ts';
+import { RouteMaintenance } from './route-maintenance.ts';
+import { ingressRoutes } from './routes.ts';
+import { TrafficMonitor } from './traffic-monitor.ts';
+
+export const ingressModule = {
+  records: [routeRecords, ingressSettingsRecord],
+  commands: ingressCommands,
+  routes: [ingressRoutes],
+};
+
+/** What the ingress module needs from the machine. */
+export interface IngressAdapters {
+  readonly proxy: HttpProxy;
+}
+
+export type IngressModuleDeps = IngressAdapters &
+  RuntimeAdapters &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  NetworkServices & { readonly hostId: HostId; readonly certificates: CertificateSource };
+
+const MAINTENANCE_EVERY_MS = 10_000;
+
+/** Creates the services that keep the routes, and make this host's proxy and kernel serve them. */
+export function createIngressModule(base: IngressModuleDeps) {
+  const { catalog, network, certificates, runner } = base;
+  const isOn = base.containerNetwork !== undefined;
+  let cachedTable: RouteTable | undefined;
+  const table = (): RouteTable => {
+    cachedTable ??= readRouteTable(catalogViewOf(catalog));
+    return cachedTable;
+  };
+  const deps = { ...base, table };
+  const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
+  const monitor = new TrafficMonitor({ ...deps, hasRoutes: () => controller.hasRoutes });
+  const queries = createHostQueries({ ...deps, monitor, status: () => (isOn ? controller.status : { state: 'off' }) });
+  const maintenance = new RouteMaintenance(deps);
+  const loop = new ReconcileLoop({
+    ...deps,
+    what: 'route maintenance',
+    soonMs: 20,
+    everyMs: MAINTENANCE_EVERY_MS,
+    retryMs: 1_000,
+    round: () => {
+      certificates.setNames(servedNames(table()));
+      return maintenance.reconcile();
+    },
+  });
+
+  network.extend(controller);
+  certificates.onChange(() => network.wake());
+  catalog.onChange((keys) => {
+    if (!keys.some((key) => [appRecords, ...ingressModule.records].some((kind) => kind.owns(key)))) return;
+    cachedTable = undefined;
+    network.wake();
+    loop.wake();
+  });
+  runner.handle('route.put', async (command, context) =>
+    runner.submit({ ...command, usedPorts: await queries.usedPorts([command]) }, context),
+  );
+
+  const api: IngressApi = { ingress: createIngressReader({ ...deps, catalog: catalogViewOf(catalog), queries }) };
+  return {
+    services: {
+      /** Returns the host ports that routes occupy. No container may publish them. */
+      routePorts: (): readonly PortKey[] => table().served.flatMap((route) => hostPortOf(route) ?? []),
+    },
+    api,
+    metrics: routeMetrics(monitor, table),
+    // Before any module starts, so that the certificates module never acts on an empty list of names.
+    init: () => certificates.setNames(servedNames(table())),
+    start: () => loop.start(),
+    stop() {
+      loop.stop();
+      monitor.stop();
+    },
+  };
+}

@@ -1,0 +1,118 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { toDetail } from '../../protocol/messages/message.ts';
+import type { Route, RouteRecord } from '../../protocol/schemas/route.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { NetworkHandle } from '../network/network-extension.ts';
+import type { IngressReader } from './api.ts';
+import { planRoutes } from './core/route-decisions.ts';
+import { describeConflict, isIngressHost, type RouteTable, serviceOf } from './core/route-table.ts';
+import { urlsOf } from './core/route-urls.ts';
+import { sumRates, worstBreaker } from './core/traffic.ts';
+import type { HostQueries } from './host-queries.ts';
+
+export interface IngressReaderDeps {
+  readonly catalog: CatalogView;
+  readonly table: () => RouteTable;
+  readonly view: Pick<MeshView, 'hosts' | 'addressesOf' | 'nameOf'>;
+  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly queries: HostQueries;
+  readonly clock: Clock;
+}
+
+/** Creates the API's view of the routes from the catalog, the services and the reports of the hosts. */
+export function createIngressReader({
+  catalog,
+  table,
+  view,
+  network,
+  queries,
+  clock,
+}: IngressReaderDeps): IngressReader {
+  const addressOf = (hostId: HostId) => view.addressesOf(hostId)[0]?.split('/')[2];
+
+  function describer(): (record: RouteRecord) => Route {
+    const { settings, conflicts } = table();
+    const hosts = view.hosts().flatMap(({ hostId, status, labels }) => {
+      const address = status === 'alive' ? addressOf(hostId) : undefined;
+      return address === undefined ? [] : { address, isSelected: isIngressHost(settings, labels) };
+    });
+    return (record) => {
+      const { appUid: _, ...fields } = record;
+      const conflict = conflicts.get(record.id);
+      const isServed = conflict === undefined || conflict.field === 'default';
+      const endpoints = network.services().get(serviceOf(record))?.endpoints ?? [];
+      return {
+        ...fields,
+        state: isServed ? 'active' : 'conflict',
+        ...(conflict && toDetail(describeConflict(conflict), 1_024)),
+        urls: isServed ? urlsOf(record, settings.domain, hosts) : [],
+        endpoints: endpoints.map((endpoint) => ({ ...endpoint, hostName: view.nameOf(endpoint.hostId) })),
+      };
+    };
+  }
+
+  return {
+    routes: ({ group, app }) =>
+      table()
+        .all.filter((route) => (group ?? route.group) === route.group && (app ?? route.app) === route.app)
+        .map(describer()),
+
+    describe: (record) => describer()(record),
+
+    async withStats(routes) {
+      if (!routes.some(({ protocol }) => protocol === 'http')) return routes;
+      const { responses, missing } = await queries.traffic();
+      const reports = responses.map(({ response }) => response.value);
+      const rates = Map.groupBy(
+        reports.flatMap((report) => report.rates),
+        ({ id }) => id,
+      );
+      const breakers = Map.groupBy(
+        reports.flatMap((report) => report.breakers),
+        ({ routeId, address }) => `${routeId} ${address}`,
+      );
+      const missingNames = missing.map(({ hostName }) => hostName).sort();
+      return routes.map((route) => {
+        if (route.protocol !== 'http') return route;
+        const endpoints = route.endpoints.map((endpoint) => {
+          const states = breakers.get(`${route.id} ${endpoint.address}`)?.map(({ state }) => state);
+          return { ...endpoint, breaker: worstBreaker(states ?? []) };
+        });
+        return { ...route, endpoints, stats: { ...sumRates(rates.get(route.id) ?? []), missing: missingNames } };
+      });
+    },
+
+    async plan(group, app, request) {
+      const usedPorts = await queries.usedPorts(request.routes);
+      const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
+      const plan = planRoutes({ ...request, group, app, usedPorts }, catalog, context);
+      if (!plan.ok) throw new ShoalError(plan.code, plan.codedDetail, { fieldErrors: plan.fieldErrors });
+      return plan.routes.map(describer());
+    },
+
+    async status() {
+      const statuses = new Map(
+        (await queries.statuses()).responses.map(({ hostId, response }) => [hostId, response.value]),
+      );
+      const { settings } = table();
+      const hosts = view
+        .hosts()
+        .filter(({ status }) => status !== 'left')
+        .map(({ hostId, name: hostName, labels }) => {
+          const address = addressOf(hostId);
+          const status = statuses.get(hostId) ?? { state: 'unreachable' as const };
+          return {
+            ...status,
+            hostId,
+            hostName,
+            ...(address && { address }),
+            selected: isIngressHost(settings, labels),
+          };
+        });
+      return { ...settings, hosts };
+    },
+  };
+}

@@ -1,0 +1,75 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
+import { type BreakerState, LATENCY_BUCKETS_MS, type ProxyState, type ProxyStats } from './core/proxy-state.ts';
+import type { HttpProxy } from './proxy.ts';
+
+/** A proxy in memory. Like the real one, it outlives the agent. */
+export class FakeProxy implements HttpProxy {
+  state: ProxyState | undefined;
+  /** How many times the state has changed. */
+  reconfigurations = 0;
+  /** How many times the counters were read. */
+  polls = 0;
+  isDown = false;
+  /** The ports that other programs use. */
+  readonly takenPorts = new Set<number>();
+  /** Requests in flight, by container address. */
+  readonly inFlight = new Map<string, number>();
+  readonly #counters = new Map<string, ProxyStats['routes'][number]>();
+  readonly #transitions: ProxyStats['transitions'][number][] = [];
+
+  async apply(state: ProxyState): Promise<{ readonly takenPorts: readonly number[] }> {
+    this.#checkUp();
+    if (JSON.stringify(state) !== JSON.stringify(this.state)) this.reconfigurations += 1;
+    this.state = state;
+    const ports = [
+      ...(state.servesNames ? [80, 443] : []),
+      ...state.routes.flatMap(({ listen }) => listen?.port ?? []),
+    ];
+    return { takenPorts: ports.filter((port) => this.takenPorts.has(port)) };
+  }
+
+  async stats(): Promise<ProxyStats> {
+    this.#checkUp();
+    this.polls += 1;
+    const latest = new Map(
+      this.#transitions.map(({ sequence: _, ...change }) => [`${change.routeId} ${change.address}`, change]),
+    );
+    return {
+      bootId: 'fake',
+      routes: [...this.#counters.values()],
+      breakers: [...latest.values()].filter(({ state }) => state !== 'closed'),
+      transitions: [...this.#transitions],
+    };
+  }
+
+  async countRequests(addresses: readonly string[]): Promise<number> {
+    this.#checkUp();
+    return addresses.reduce((sum, address) => sum + (this.inFlight.get(address) ?? 0), 0);
+  }
+
+  /** Counts requests as if they had been served. */
+  serve(id: string, { requests, errors, latencyMs }: { requests: number; errors: number; latencyMs: number }): void {
+    const before = this.#counters.get(id);
+    const limits = [...LATENCY_BUCKETS_MS, Number.POSITIVE_INFINITY];
+    const bucket = limits.findIndex((limitMs) => latencyMs <= limitMs);
+    this.#counters.set(id, {
+      id,
+      requests: (before?.requests ?? 0) + requests,
+      errors: (before?.errors ?? 0) + errors,
+      fallbacks: 0,
+      latencySumMs: (before?.latencySumMs ?? 0) + requests * latencyMs,
+      latencyBuckets: limits.map(
+        (_, index) => (before?.latencyBuckets[index] ?? 0) + (index === bucket ? requests : 0),
+      ),
+    });
+  }
+
+  setBreaker(routeId: string, address: string, state: BreakerState): void {
+    this.#transitions.push({ sequence: this.#transitions.length + 1, routeId, address, state });
+  }
+
+  #checkUp(): void {
+    if (this.isDown) throw new ShoalError('not-ready', verbatim('the fake proxy is down'));
+  }
+}

@@ -1,0 +1,18 @@
+import { IngressSettings, RouteRecord } from '../../protocol/schemas/route.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** The routes of apps. Two apps that claim one address in a partition write different keys, so both claims are kept. */
+export const routeRecords = defineRecordKind({
+  name: 'routes',
+  schema: RouteRecord,
+  path: (group: string, app: string, id: string) => `${group}/${app}/${id}`,
+  idOf: (route) => [route.group, route.app, route.id] as const,
+  topics: ['apps'],
+});
+
+/** The domain, and the hosts that serve HTTP routes. The steward of this record also decides all routes. */
+export const ingressSettingsRecord = defineRecordKind({
+  name: 'settings/ingress',
+  schema: IngressSettings,
+  topics: ['apps', 'hosts'],
+});

@@ -1,0 +1,159 @@
+import Type from 'typebox';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { Name } from '../../protocol/schemas/common.ts';
+import {
+  Ingress,
+  IngressChange,
+  Route,
+  RouteId,
+  RoutePlan,
+  RoutePlanRequest,
+  type RouteRecord,
+  RouteRequest,
+} from '../../protocol/schemas/route.ts';
+import { run } from '../http/command.ts';
+import { pageOfItems } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
+import type { Routes } from '../http/route-context.ts';
+import { flag, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import type { IngressPlatform } from './api.ts';
+
+const path = '/v1/groups/:group/apps/:app/routes';
+const appParams = Type.Object({ group: Name, app: Name });
+const routeParams = Type.Object({ ...appParams.properties, route: RouteId });
+const tags = ['ingress'];
+
+/** Registers the API of the apps' routes and of the ingress settings. */
+export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
+  app.get(
+    '/v1/routes',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'listRoutes',
+        description: 'Lists routes with their URLs and endpoints.',
+        tags,
+        querystring: query({
+          ...pageQuery,
+          group: Type.Optional(Name),
+          app: Type.Optional(Name),
+          stats: flag('Also ask every host for the recent traffic and the breaker states. This takes up to 1.5 s.'),
+        }),
+        response: responses({ 200: pageOf(Route) }),
+      },
+    },
+    async (request) => {
+      const routes = platform.ingress.routes(request.query);
+      const page = pageOfItems(routes, (route) => `${route.group}/${route.app}/${route.id}`, request.query);
+      return request.query.stats === 'true' ? { ...page, items: await platform.ingress.withStats(page.items) } : page;
+    },
+  );
+
+  app.get(
+    `${path}/:route`,
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'getRoute',
+        description: 'Returns a route with its recent traffic and breaker states.',
+        tags,
+        params: routeParams,
+        response: responses({ 200: ref(Route) }),
+      },
+    },
+    async ({ params }) => {
+      const found = platform.ingress.routes(params).filter(({ id }) => id === params.route);
+      const [route] = await platform.ingress.withStats(found);
+      if (route !== undefined) return route;
+      throw new ShoalError(
+        'not-found',
+        msg('ingress.route-not-found', { route: params.route, app: `${params.group}/${params.app}` }),
+      );
+    },
+  );
+
+  app.post(
+    path,
+    {
+      config: requires('route.put', 'app'),
+      schema: {
+        operationId: 'addRoute',
+        description: "Adds a route, or updates the app's route with the same address. No container is restarted.",
+        tags,
+        params: appParams,
+        body: ref(RouteRequest),
+        response: responses({ 200: ref(Route), 201: ref(Route) }),
+      },
+    },
+    async (request, reply) => {
+      const { body, isNew } = await run(platform, request, reply, {
+        kind: 'route.put',
+        ...request.params,
+        ...request.body,
+      });
+      return reply.code(isNew ? 201 : 200).send(platform.ingress.describe(body as RouteRecord));
+    },
+  );
+
+  app.post(
+    `${path}/plan`,
+    {
+      config: requires('route.put', 'app'),
+      schema: {
+        operationId: 'planRoutes',
+        description:
+          'Validates routes and returns them as they would be added. Nothing is changed, and the app need not exist.',
+        tags,
+        params: appParams,
+        body: ref(RoutePlanRequest),
+        response: responses({ 200: ref(RoutePlan) }),
+      },
+    },
+    async ({ params, body }) => ({ routes: await platform.ingress.plan(params.group, params.app, body) }),
+  );
+
+  app.delete(
+    `${path}/:route`,
+    {
+      config: requires('route.delete', 'app'),
+      schema: { operationId: 'deleteRoute', tags, params: routeParams, response: responses({ 204: Type.Null() }) },
+    },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'route.delete', ...request.params });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+
+  app.get(
+    '/v1/ingress',
+    {
+      config: requires('read', 'mesh'),
+      schema: {
+        operationId: 'getIngress',
+        description: 'Returns the ingress settings and the state of the proxy on each host. This takes up to 1.5 s.',
+        tags,
+        response: responses({ 200: ref(Ingress) }),
+      },
+    },
+    () => platform.ingress.status(),
+  );
+
+  app.put(
+    '/v1/ingress',
+    {
+      config: requires('ingress.set', 'mesh'),
+      schema: {
+        operationId: 'setIngress',
+        description: 'Sets the domain of routes without a name, or the hosts that serve HTTP routes.',
+        tags,
+        body: ref(IngressChange),
+        response: responses({ 200: ref(Ingress) }),
+      },
+    },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'ingress.set', ...request.body });
+      return platform.ingress.status();
+    },
+  );
+};

@@ -1,0 +1,115 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
+import { formatRoute } from '../../protocol/route-syntax.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Log } from '../lib/log.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { NetworkHandle } from '../network/network-extension.ts';
+import type { BreakerState, ProxyStats } from './core/proxy-state.ts';
+import { type RouteTable, serviceOf } from './core/route-table.ts';
+import { addSample, newTransitions, type Sample } from './core/traffic.ts';
+import type { HttpProxy } from './proxy.ts';
+
+const POLL_MS = 2_000;
+/** Limit on the breaker events of one poll, so that a large outage does not flood the timeline. */
+const EVENTS_MAX = 16;
+
+type BreakerParams = Readonly<Record<'host' | 'route' | 'app' | 'address', string>>;
+const breakerEvents: Record<BreakerState, (params: BreakerParams) => { kind: string; message: Message }> = {
+  open: (params) => ({ kind: 'route.breaker-opened', message: msg('ingress.breaker-opened', params) }),
+  'half-open': (params) => ({ kind: 'route.breaker-half-open', message: msg('ingress.breaker-half-open', params) }),
+  closed: (params) => ({ kind: 'route.breaker-closed', message: msg('ingress.breaker-closed', params) }),
+};
+
+export interface TrafficMonitorDeps {
+  readonly hostId: HostId;
+  /** The name of this host. */
+  readonly name: string;
+  readonly proxy: Pick<HttpProxy, 'stats'>;
+  /** Whether this host has HTTP routes. The proxy is polled only then. */
+  readonly hasRoutes: () => boolean;
+  readonly table: () => RouteTable;
+  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Polls the counters of this host's proxy, keeps the last minute of them, and records breaker transitions as events. */
+export class TrafficMonitor {
+  readonly #deps: TrafficMonitorDeps;
+  readonly #loop: ReconcileLoop;
+  readonly #stopped = new AbortController();
+  #window: readonly Sample[] = [];
+  #last: ProxyStats | undefined;
+  #polling: Promise<readonly Sample[]> | undefined;
+
+  constructor(deps: TrafficMonitorDeps) {
+    this.#deps = deps;
+    this.#loop = new ReconcileLoop({
+      ...deps,
+      what: 'reading the proxy statistics',
+      soonMs: 0,
+      everyMs: POLL_MS,
+      retryMs: POLL_MS,
+      round: async () => void (await this.read()),
+    });
+  }
+
+  /** Takes the first sample at once, so that the first requests of a route are counted. */
+  routesChanged(): void {
+    if (this.#window.length === 0 && this.#deps.hasRoutes()) this.#loop.wake();
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#loop.stop();
+  }
+
+  /** Takes a sample, and returns the window that ends with it. It is empty while there are no routes or the proxy is down. */
+  read(): Promise<readonly Sample[]> {
+    this.#polling ??= this.#poll().finally(() => {
+      this.#polling = undefined;
+    });
+    return this.#polling;
+  }
+
+  async #poll(): Promise<readonly Sample[]> {
+    const { proxy, hasRoutes, clock } = this.#deps;
+    if (!hasRoutes()) {
+      this.#window = [];
+      return [];
+    }
+    try {
+      const stats = await proxy.stats(this.#stopped.signal);
+      for (const transition of newTransitions(this.#last, stats).slice(-EVENTS_MAX)) this.#record(transition);
+      this.#last = stats;
+      this.#window = addSample(this.#window, { atMs: clock.monotonicMs(), stats });
+      return this.#window;
+    } catch (error) {
+      // The controller reports a proxy that is down.
+      if (error instanceof ShoalError || this.#stopped.signal.aborted) return [];
+      throw error;
+    }
+  }
+
+  #record({ routeId, address, state }: ProxyStats['transitions'][number]): void {
+    const { hostId, name, table, network, events } = this.#deps;
+    const route = table().served.find(({ id }) => id === routeId);
+    if (route === undefined) return;
+    const service = serviceOf(route);
+    const endpoint = network
+      .services()
+      .get(service)
+      ?.endpoints.find((each) => each.address === address);
+    events.record({
+      ...breakerEvents[state]({ host: name, route: formatRoute(route), app: service, address }),
+      host: hostId,
+      group: route.group,
+      app: route.app,
+      ...(endpoint && { container: endpoint.containerId }),
+    });
+  }
+}

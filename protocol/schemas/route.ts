@@ -1,0 +1,243 @@
+import Type from 'typebox';
+import { Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
+import { codedDetail } from './message.ts';
+import { Port, ServiceEndpoint } from './network.ts';
+import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { VersionSpec } from './version.ts';
+
+const closed = { additionalProperties: false } as const;
+
+export const routeLimits = {
+  /** Routes in one mesh. */
+  routes: 2_000,
+  routesPerApp: 64,
+  /** Ports that Shoal assigns to routes. They lie between the automatic container ports and Linux's ephemeral ports. */
+  firstPort: 30_000,
+  lastPort: 32_767,
+} as const;
+
+export const RouteId = Type.String({ pattern: '^[0-9a-f]{12}$', description: 'Route id.' });
+
+/** Serves a route's requests when its app has no ready replica, or all their circuit breakers are open. */
+export const RouteFallback = Type.Union([
+  Type.Object({ app: Name, port: Port }, { ...closed, description: 'Another app of the same group.' }),
+  Type.Object(
+    {
+      status: Type.Integer({ minimum: 200, maximum: 599 }),
+      body: Type.Optional(Type.String({ maxLength: 8_192 })),
+      contentType: Type.Optional(
+        Type.String({ pattern: '^[\\x20-\\x7e]{1,128}$', description: 'Default: text/plain.' }),
+      ),
+    },
+    { ...closed, description: 'A fixed response.' },
+  ),
+]);
+export type RouteFallback = Type.Static<typeof RouteFallback>;
+
+const duration = (maximum: number, description: string) => Type.Integer({ minimum: 100, maximum, description });
+
+const optionFields = {
+  maxBodyBytes: Type.Integer({
+    minimum: 0,
+    maximum: 2 ** 40,
+    description: 'The largest request body. 0 means no limit.',
+  }),
+  connectTimeoutMs: duration(60_000, 'How long to wait for a connection to a replica before trying another.'),
+  timeoutMs: duration(86_400_000, 'How long a replica may be silent, in either direction.'),
+  sticky: Type.Boolean({ description: 'Keep each client on one replica, using a cookie.' }),
+  stripPrefix: Type.Boolean({ description: 'Remove `path` from the path that the app sees.' }),
+  redirectHttps: Type.Boolean({ description: 'Redirect HTTP requests for the name to HTTPS.' }),
+  breakerFailures: Type.Integer({
+    minimum: 0,
+    maximum: 1_000,
+    description:
+      "Consecutive connection errors, timeouts or 5xx responses that open a replica's breaker. 0 disables it.",
+  }),
+  breakerOpenMs: duration(3_600_000, 'How long a breaker stays open before one request probes the replica.'),
+};
+
+/** The options of an HTTP route. */
+export const RouteOptions = Type.Object({ ...optionFields, fallback: Type.Optional(RouteFallback) });
+export type RouteOptions = Type.Static<typeof RouteOptions>;
+
+export const defaultRouteOptions: RouteOptions = {
+  maxBodyBytes: 100 * 1024 ** 2,
+  connectTimeoutMs: 2_000,
+  timeoutMs: 300_000,
+  sticky: false,
+  stripPrefix: false,
+  redirectHttps: false,
+  breakerFailures: 5,
+  breakerOpenMs: 10_000,
+};
+
+const RouteProtocol = Type.Union([Type.Literal('http'), Type.Literal('tcp'), Type.Literal('udp')]);
+
+const addressFields = {
+  host: Type.Optional(
+    Type.String({
+      maxLength: 253,
+      description: 'The name to serve on ports 80 and 443. `*.example.com` matches one label.',
+    }),
+  ),
+  path: Type.Optional(Type.String({ maxLength: 256, description: 'A path prefix, such as `/api`. Requires `host`.' })),
+  port: Type.Optional(
+    Type.Integer({
+      ...Port,
+      description: 'The port that clients connect to. Only for TCP, UDP and internal routes. Default: `targetPort`.',
+    }),
+  ),
+  targetPort: Type.Integer({ ...Port, description: "The port of the app's containers." }),
+  internal: Type.Optional(
+    Type.Boolean({ description: "Serve `http://APP:PORT` to containers on the app's networks, and to nothing else." }),
+  ),
+  default: Type.Optional(Type.Boolean({ description: 'Also serve the requests that match the name of no route.' })),
+};
+
+export const RouteRequest = requestBody(
+  'RouteRequest',
+  {
+    protocol: Type.Optional(RouteProtocol),
+    ...addressFields,
+    options: Type.Optional(
+      Type.Partial(Type.Object({ ...optionFields, fallback: orNull(RouteFallback) }), {
+        ...closed,
+        description: NULLABLE_UPDATE,
+      }),
+    ),
+  },
+  '`protocol` defaults to `http`. An HTTP route without `host` is served as APP-GROUP.DOMAIN or, while the ingress has no domain, ' +
+    'on a port that Shoal assigns. If the app already has a route with this address, that route is updated.',
+);
+export type RouteRequest = Type.Static<typeof RouteRequest>;
+
+const routeFields = {
+  id: RouteId,
+  group: Name,
+  app: Name,
+  protocol: RouteProtocol,
+  ...addressFields,
+  /** Present on HTTP routes. */
+  options: Type.Optional(RouteOptions),
+  /** The label under the ingress domain that Shoal assigned to a route without a name. */
+  subdomain: Type.Optional(Name),
+  /** The port that Shoal assigned to a route without a name, or to the local listener of an internal route. */
+  assignedPort: Type.Optional(Port),
+  /** If two routes claim the same address, the older one is served. */
+  createdAt: Timestamp,
+};
+
+/** A route as stored in the catalog. */
+export const RouteRecord = Type.Object({ ...routeFields, appUid: Type.String({ maxLength: 64 }) });
+export type RouteRecord = Type.Static<typeof RouteRecord>;
+
+export const BreakerState = Type.Union([Type.Literal('closed'), Type.Literal('open'), Type.Literal('half-open')]);
+
+export const RouteEndpoint = Type.Object(
+  {
+    ...ServiceEndpoint.properties,
+    hostName: Type.String(),
+    /** Each host has its own breaker for the endpoint. This is the worst of their states. Present together with `stats`. */
+    breaker: Type.Optional(BreakerState),
+  },
+  { $id: 'RouteEndpoint' },
+);
+export type RouteEndpoint = Type.Static<typeof RouteEndpoint>;
+
+/** The traffic of an HTTP route in about the last minute, summed over the hosts that responded. */
+export const RouteStats = Type.Object(
+  {
+    requestsPerSecond: Type.Number(),
+    errorsPerSecond: Type.Number({ description: 'Responses with a 5xx status.' }),
+    /** The percentiles are estimated from a histogram. Absent if there were no requests. */
+    latencyMs: Type.Optional(Type.Object({ mean: Type.Number(), p50: Type.Number(), p99: Type.Number() })),
+    missing: Type.Array(Type.String(), { description: 'The names of the hosts that did not respond.' }),
+  },
+  { $id: 'RouteStats' },
+);
+export type RouteStats = Type.Static<typeof RouteStats>;
+
+const detailFields = { detail: Type.Optional(Type.String({ maxLength: 1_024 })), codedDetail };
+
+/** A route as returned by the API. */
+export const Route = Type.Object(
+  {
+    ...routeFields,
+    /** `conflict`: an older route has its address, so it is not served. `detail` names that route. */
+    state: Type.Union([Type.Literal('active'), Type.Literal('conflict')]),
+    ...detailFields,
+    urls: Type.Array(Type.String(), { description: 'Where it is served. A port is listed for at most three hosts.' }),
+    endpoints: Type.Array(RouteEndpoint),
+    stats: Type.Optional(RouteStats),
+  },
+  { $id: 'Route' },
+);
+export type Route = Type.Static<typeof Route>;
+
+export const RoutePlanRequest = requestBody(
+  'RoutePlanRequest',
+  { routes: Type.Array(RouteRequest, { maxItems: routeLimits.routesPerApp }), spec: Type.Optional(VersionSpec) },
+  '`spec` is the spec that will be deployed along with the routes. Default: the deployed one.',
+);
+export type RoutePlanRequest = Type.Static<typeof RoutePlanRequest>;
+
+export const RoutePlan = Type.Object({ routes: Type.Array(Route) }, { $id: 'RoutePlan' });
+
+const Domain = Type.String({ maxLength: 189, description: 'Routes without a name are served as APP-GROUP.DOMAIN.' });
+const Selector = Type.Array(Constraint, {
+  maxItems: 16,
+  description: 'The hosts that serve HTTP routes. An empty list selects all hosts.',
+});
+
+export const IngressSettings = Type.Object({ domain: Type.Optional(Domain), selector: Selector });
+export type IngressSettings = Type.Static<typeof IngressSettings>;
+
+export const IngressChange = requestBody(
+  'IngressChange',
+  { domain: Type.Optional(orNull(Domain)), selector: Type.Optional(Selector) },
+  NULLABLE_UPDATE,
+);
+
+/** The state of the proxy on one host. */
+export const IngressHost = Type.Object(
+  {
+    hostId: HostIdSchema,
+    hostName: Name,
+    address: Type.Optional(Type.String()),
+    /** Whether the selector matches it. Other hosts serve only internal, TCP and UDP routes. */
+    selected: Type.Boolean(),
+    /** `idle`: it has nothing to serve. `off`: its container network is turned off. `failed`: see `detail`. */
+    state: Type.Union([
+      Type.Literal('serving'),
+      Type.Literal('idle'),
+      Type.Literal('starting'),
+      Type.Literal('off'),
+      Type.Literal('failed'),
+      Type.Literal('unreachable'),
+    ]),
+    ...detailFields,
+  },
+  { $id: 'IngressHost' },
+);
+export type IngressHost = Type.Static<typeof IngressHost>;
+
+export const Ingress = Type.Object(
+  { ...IngressSettings.properties, hosts: Type.Array(IngressHost) },
+  { $id: 'Ingress' },
+);
+export type Ingress = Type.Static<typeof Ingress>;
+
+/** A host port such as `tcp/5432`. */
+export const HostPortKey = Type.String({ pattern: '^(tcp|udp)/[0-9]{1,5}$' });
+
+export const routeCommands = [
+  command('route.put', {
+    group: Name,
+    app: Name,
+    ...RouteRequest.properties,
+    /** The ports that the route might need and that are in use, each with a host that uses it. The receiving member looks them up. */
+    usedPorts: Type.Optional(Type.Record(HostPortKey, Name, { maxProperties: 4_096 })),
+  }),
+  command('route.delete', { group: Name, app: Name, route: RouteId }),
+  command('ingress.set', IngressChange.properties),
+] as const;
