@@ -122,7 +122,7 @@ check_machine() {
     x86_64) ;;
     *) die "Shoal only supports x86-64, but this machine is $(uname -m)" 'use an x86-64 machine' ;;
   esac
-  [ -d "$SOURCE/agent" ] || die "$SOURCE is not a checkout of Shoal" 'git clone the repository and run its install.sh'
+  [ -d "$SOURCE/agent/cli" ] || die "$SOURCE is not a checkout of Shoal" 'git clone the repository and run its install.sh'
 }
 
 has() { command -v "$1" >/dev/null 2>&1; }

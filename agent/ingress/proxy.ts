@@ -9,7 +9,7 @@ export interface HttpProxy {
   /**
    * Resolves once every worker uses the state. Applying an unchanged state is cheap and reconfigures nothing.
    *
-   * @returns the ports that another program is using. Everything else is served, and each call tries these ports again.
+   * @returns the ports that another program is using, or whose address the host does not have. Everything else is served, and each call tries these ports again.
    */
   apply(state: ProxyState, signal: AbortSignal): Promise<{ readonly takenPorts: readonly number[] }>;
   stats(signal: AbortSignal): Promise<ProxyStats>;

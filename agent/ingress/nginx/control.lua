@@ -4,11 +4,7 @@ local breaker = require("breaker")
 local counters = require("counters")
 local in_flight = require("in-flight")
 local state = require("state")
-
--- The master reads this file whenever it loads the configuration, so a worker knows the listeners that it was started with.
-local file = assert(io.open(ngx.config.prefix() .. "listeners.conf"))
-local listeners = file:read("*a")
-file:close()
+local worker = require("worker")
 
 --- cjson would encode an empty list as an object.
 local function encode_list(list)
@@ -18,7 +14,7 @@ end
 local handlers = {}
 
 handlers["GET /status"] = function()
-  return cjson.encode({ digest = state.current().digest, listeners = listeners })
+  return cjson.encode({ digest = state.current().digest, listeners = worker.listeners() })
 end
 
 handlers["PUT /state"] = function()

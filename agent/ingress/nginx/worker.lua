@@ -1,4 +1,4 @@
--- The life cycle of worker processes.
+-- The life cycle of worker processes. The master runs the top level of this file whenever it loads the configuration.
 local ffi = require("ffi")
 
 ffi.cdef([[
@@ -11,6 +11,10 @@ ffi.cdef([[
 local PR_SET_PDEATHSIG, SIGKILL = 1, 9
 local master_pid = ffi.C.getpid()
 
+local file = assert(io.open(ngx.config.prefix() .. "listeners.conf"))
+local listeners = file:read("*a")
+file:close()
+
 local worker = {}
 
 function worker.start()
@@ -18,6 +22,13 @@ function worker.start()
   ffi.C.prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0)
   if ffi.C.getppid() ~= master_pid then os.exit(1) end
   math.randomseed(ngx.now() * 1000 + ngx.worker.pid())
+  -- Workers start only after the master has bound every listener of their configuration.
+  ngx.shared.state:safe_set("listeners", listeners)
+end
+
+--- Returns the text of listeners.conf as of the last successful start or reload.
+function worker.listeners()
+  return ngx.shared.state:get("listeners")
 end
 
 function worker.is_alive(pid)

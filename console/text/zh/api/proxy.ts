@@ -1,3 +1,6 @@
 import type { proxy as english } from '../../../../protocol/messages/proxy.ts';
 
-export const proxy: Record<keyof typeof english, string> = {};
+export const proxy: Record<keyof typeof english, string> = {
+  'proxy.unavailable': '此主机上的入口代理不可用：{reason}。请运行 `systemctl status shoal-ingress` 检查。',
+  'proxy.state-too-large': '路由和证书超出了入口代理可接受的 {limitMib} MiB。请删除不再需要的路由和证书。',
+};

@@ -1,0 +1,112 @@
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { waitFor } from '../../framework/wait.ts';
+import { backendOf, NEVER, route, useWorld, type World } from './world.ts';
+
+let world: World;
+useWorld((started) => {
+  world = started;
+});
+
+/** Waits until the workers from before a reload have exited. */
+const settledWorkers = () => waitFor('two workers', () => world.workerPids().length === 2 && world.workerPids());
+
+it('runs unprivileged workers in a directory that only root can enter', async () => {
+  expect(statSync(world.directory)).toMatchObject({ uid: 0, mode: 0o40700 });
+  for (const pid of await settledWorkers())
+    await waitFor('another user', () => /^Uid:\t[1-9]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8')));
+});
+
+it('loses no POST and never reloads while endpoints are replaced under load', async () => {
+  let [old, kept] = await Promise.all([world.backend(), world.backend()]);
+  await world.apply([route('shop', backendOf(old, kept))]);
+  const workers = await settledWorkers();
+  let isRunning = true;
+  const statuses = new Set<number>();
+  const clients = Array.from({ length: 8 }, async () => {
+    while (isRunning) statuses.add((await world.fetch('shop.test', { method: 'POST', body: 'order' })).status);
+  });
+
+  for (let round = 0; round < 15; round++) {
+    const added = await world.backend();
+    await world.apply([route('shop', backendOf(kept, added)), route(`other${round}`, backendOf())]);
+    await waitFor('the drain', async () => (await world.proxy.countRequests([old.address], NEVER)) === 0);
+    old.kill();
+    await waitFor('traffic on the new endpoint', () => added.requests > 5);
+    [old, kept] = [kept, added];
+  }
+  isRunning = false;
+  await Promise.all(clients);
+  expect([...statuses]).toEqual([200]);
+  expect(world.workerPids()).toEqual(workers);
+});
+
+it('opens and closes the ports of routes, and keeps its counters meanwhile', async () => {
+  const backend = await world.backend();
+  const routes = [
+    route('open', backendOf(backend), { listen: { port: 20_001 } }),
+    route('inner', backendOf(backend), { listen: { address: '127.0.0.1', port: 20_002 } }),
+  ];
+  expect(await world.apply(routes)).toEqual({ takenPorts: [] });
+  expect(await world.tally(1, 'any', { address: '127.0.0.2', port: 20_001 })).toEqual({ [backend.address]: 1 });
+  expect(await world.tally(1, 'any', { port: 20_002 })).toEqual({ [backend.address]: 1 });
+  await expect(world.fetch('any', { address: '127.0.0.2', port: 20_002 })).rejects.toThrow('ECONNREFUSED');
+  const stats = await world.proxy.stats(NEVER);
+
+  await world.apply(routes, { servesNames: false });
+  await expect(world.fetch('open.test')).rejects.toThrow('ECONNREFUSED');
+  expect(await world.apply(routes)).toEqual({ takenPorts: [] });
+  expect(await world.proxy.stats(NEVER)).toEqual(stats);
+});
+
+it('skips the ports that it cannot bind, without reloading, and takes them once they are free', async () => {
+  const backend = await world.backend();
+  await world.apply([], { servesNames: false });
+  const squatter = await world.namespace.listen('127.0.0.1', 80);
+  const routes = [route('shop', backendOf(backend), { listen: { address: '192.0.2.1', port: 20_003 } })];
+  expect(await world.apply(routes)).toEqual({ takenPorts: [80, 20_003] });
+  expect((await world.fetch('shop.test', { port: 443 })).status).toBe(200);
+
+  const workers = await settledWorkers();
+  expect(await world.apply(routes)).toEqual({ takenPorts: [80, 20_003] });
+  expect(world.workerPids()).toEqual(workers);
+
+  squatter.close();
+  expect(await world.apply(routes)).toEqual({ takenPorts: [20_003] });
+  expect((await world.fetch('shop.test')).status).toBe(200);
+});
+
+it('serves the last state after its master was killed, even if a port was taken meanwhile', async () => {
+  const routes = [route('shop', backendOf(await world.backend()), { listen: { port: 20_004 } })];
+  await world.apply(routes);
+  const { bootId } = await world.proxy.stats(NEVER);
+  await world.killMaster();
+  const squatter = await waitFor('the workers to exit', () => world.namespace.listen('0.0.0.0', 20_004));
+  await expect(world.apply([])).rejects.toMatchObject({ code: 'not-ready' });
+
+  await world.start();
+  expect((await world.fetch('shop.test')).status).toBe(200);
+  expect((await world.proxy.stats(NEVER)).bootId).not.toBe(bootId);
+  expect(await world.apply(routes)).toEqual({ takenPorts: [20_004] });
+  squatter.close();
+});
+
+it('starts without routes if the saved state is corrupt', async () => {
+  const routes = [route('shop', backendOf(await world.backend()))];
+  await world.apply(routes);
+  await world.killMaster();
+  writeFileSync(join(world.directory, 'state.json'), '{"routes":');
+  await world.start();
+  expect((await world.fetch('shop.test')).status).toBe(404);
+  await world.apply(routes);
+  expect((await world.fetch('shop.test')).status).toBe(200);
+});
+
+it('accepts thousands of routes, and refuses a state that is too large', async () => {
+  const backend = backendOf(await world.backend());
+  await world.apply(Array.from({ length: 2_000 }, (_, index) => route(`app${index}`, backend)));
+  await expect(world.apply([], { acmeThumbprint: 'x'.repeat(2 ** 24) })).rejects.toMatchObject({ code: 'too-large' });
+  expect((await world.fetch('app1999.test')).status).toBe(200);
+  expect((await world.proxy.stats(NEVER)).routes).toHaveLength(2_000);
+});

@@ -1,0 +1,124 @@
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import http, { type ServerResponse } from 'node:http';
+import http2 from 'node:http2';
+import type { ConnectionOptions } from 'node:tls';
+import { expect, it, onTestFinished } from 'vitest';
+import type { ProxyCertificate } from '../../../agent/ingress/core/proxy-state.ts';
+import { backendOf, NEVER, route, useWorld, type World } from './world.ts';
+
+let world: World;
+useWorld((started) => {
+  world = started;
+});
+
+function certificate(subject: string, ...names: string[]): ProxyCertificate {
+  const options = '-x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj'.split(' ');
+  const pem = execFileSync('openssl', ['req', ...options, `/CN=${subject}`], { encoding: 'utf8', stdio: 'pipe' });
+  const split = pem.indexOf('-----BEGIN CERTIFICATE');
+  return { names, keyPem: pem.slice(0, split), certPem: pem.slice(split) };
+}
+
+async function subjectFor(name: string, options?: ConnectionOptions) {
+  const socket = await world.connectTls(name, options);
+  const subject = socket.getPeerCertificate().subject.CN;
+  socket.destroy();
+  return subject;
+}
+
+async function connectHttp2(name: string) {
+  const socket = await world.connectTls(name, { ALPNProtocols: ['h2'] });
+  const session = http2.connect(`https://${name}`, { createConnection: () => socket });
+  onTestFinished(() => session.destroy());
+  return session;
+}
+
+it('selects the certificate by name, and replaces it without a reload', async () => {
+  const broken = { names: ['broken.test'], certPem: 'x', keyPem: 'y' };
+  await world.apply([], { certificates: [certificate('wild', '*.a.test'), certificate('old', 'x.a.test'), broken] });
+  expect(await subjectFor('X.a.test')).toBe('old');
+  expect(await subjectFor('y.a.test')).toBe('wild');
+  for (const name of ['a.test', 'broken.test', '']) expect(await subjectFor(name)).toMatch(/placeholder/);
+
+  await expect.poll(() => world.workerPids(), { timeout: 30_000 }).toHaveLength(2);
+  const workers = world.workerPids();
+  await world.apply([], { certificates: [certificate('new', 'x.a.test'), certificate('second', 'x.a.test')] });
+  expect(await subjectFor('x.a.test')).toBe('new');
+  expect(world.workerPids()).toEqual(workers);
+});
+
+it('accepts TLS 1.2 and refuses older versions', async () => {
+  await world.apply([]);
+  await subjectFor('a.test', { maxVersion: 'TLSv1.2' });
+  await expect(
+    subjectFor('a.test', { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' }),
+  ).rejects.toThrow(/protocol version/);
+});
+
+it('serves HTTP/2, and limits its bodies of unknown length', async () => {
+  await world.apply([route('shop', backendOf(await world.backend()), { maxBodyBytes: 1_024 })]);
+  const session = await connectHttp2('shop.test');
+  const statusOf = async (size: number) => {
+    const stream = session.request({ ':method': 'POST', 'content-type': 'application/grpc-web' });
+    const [headers] = await once(stream.end('x'.repeat(size)).resume(), 'response');
+    return headers[':status'];
+  };
+  expect([await statusOf(1_024), await statusOf(1_025)]).toEqual([200, 413]);
+});
+
+it('passes a two-way gRPC stream with its trailers', async () => {
+  const server = http2.createServer().on('stream', (stream, headers) => {
+    const response = { 'content-type': 'application/grpc', 'x-client': headers['x-forwarded-for'] };
+    stream.respond(response, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' })).pipe(stream);
+  });
+  const backend = await world.backend(undefined, server);
+  await world.apply([route('rpc', backendOf(backend))]);
+  const stream = (await connectHttp2('rpc.test')).request({
+    ':method': 'POST',
+    ':path': '/Echo/Chat',
+    'content-type': 'application/grpc+proto',
+    'x-forwarded-for': 'forged',
+    te: 'trailers',
+  });
+  const response = once(stream, 'response');
+  for (const message of ['one', 'two']) {
+    stream.write(message);
+    expect(String(await once(stream, 'data'))).toBe(message);
+  }
+  expect(await world.proxy.countRequests([backend.address], NEVER)).toBe(1);
+  expect(await response).toContainEqual(expect.objectContaining({ 'x-client': '127.0.0.1' }));
+  expect(await once(stream.end(), 'trailers')).toContainEqual(expect.objectContaining({ 'grpc-status': '0' }));
+});
+
+it('keeps a WebSocket open when its route goes away, and does not count it as in flight', async () => {
+  const server = http.createServer().on('upgrade', (_request, socket) => {
+    socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n');
+    socket.pipe(socket);
+  });
+  const backend = await world.backend(undefined, server);
+  await world.apply([route('chat', backendOf(backend))]);
+  const request = await world.open('chat.test', { headers: { connection: 'Upgrade', upgrade: 'WebSocket' } });
+  const [, socket] = await once(request.end(), 'upgrade');
+  expect(await world.proxy.countRequests([backend.address], NEVER)).toBe(0);
+
+  await world.apply([]);
+  socket.write('ping');
+  expect(String(await once(socket, 'data'))).toBe('ping');
+  socket.destroy();
+});
+
+it('delivers server-sent events one by one', async () => {
+  const opened = Promise.withResolvers<ServerResponse>();
+  const backend = await world.backend((_request, response) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders();
+    opened.resolve(response);
+  });
+  await world.apply([route('feed', backendOf(backend))]);
+  const [response] = await once((await world.open('feed.test')).end(), 'response');
+  for (const event of ['data: 1\n\n', 'data: 2\n\n']) {
+    (await opened.promise).write(event);
+    expect(String(await once(response, 'data'))).toBe(event);
+  }
+  response.destroy();
+});
