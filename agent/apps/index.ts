@@ -72,10 +72,7 @@ export function createAppsModule(deps: AppsModuleDeps) {
   const moves = new MoveController(controllerDeps);
   wakeControllersOnChange({ ...deps, controller, moves });
   deps.presentOperations(appOperationPresenter(deps));
-  runner.handle('app.deploy', (command, context) => {
-    checkCanaries(hostsApi, command);
-    return runner.submit(command, context);
-  });
+  runner.check('app.deploy', (command) => checkCanaries(hostsApi, command));
 
   return {
     services: { files },
@@ -94,7 +91,7 @@ export function createAppsModule(deps: AppsModuleDeps) {
 }
 
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
-  const { catalog, runner, hostsApi } = deps;
+  const { catalog, runner } = deps;
   return {
     groups: () => catalog.list(groupRecords.prefix()).map(revisioned),
     group(name) {
@@ -114,7 +111,7 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
     file: (group, app, sha256) => files.readLocal({ group, app, sha256 }),
     async plan(command, context) {
       runner.authorize(command, context.actor);
-      checkCanaries(hostsApi, command);
+      runner.validate(command);
       return planner.plan(command, context);
     },
     capacity: (request) => capacityOf(deps, request),

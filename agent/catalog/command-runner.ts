@@ -17,6 +17,7 @@ const recordedRefusals: ReadonlySet<ErrorCode> = new Set([
 const EVENT_KIND_LENGTH_MAX = 64;
 
 type Handler<C> = (command: C, context: CommandContext) => Promise<CommandResult>;
+type Check<C> = (command: C) => void;
 
 export interface CommandRunnerDeps {
   /** The name of this host. */
@@ -34,6 +35,7 @@ export interface CommandRunnerDeps {
 export class CommandRunner {
   readonly #deps: CommandRunnerDeps;
   readonly #handlers = new Map<CommandKind, Handler<Command>>();
+  readonly #checks = new Map<CommandKind, readonly Check<Command>[]>();
 
   constructor(deps: CommandRunnerDeps) {
     this.#deps = deps;
@@ -41,11 +43,24 @@ export class CommandRunner {
 
   /**
    * Replaces the default handling of one kind of command, which is `submit`. Use it for work that a pure `decide` cannot do, such as
-   * generating a secret or checking live host records.
+   * generating a secret.
    */
   handle<K extends CommandKind>(kind: K, handler: Handler<CommandOf<K>>): void {
     if (this.#handlers.has(kind)) throw new Error(`the command ${kind} already has a handler`);
     this.#handlers.set(kind, handler as Handler<Command>);
+  }
+
+  /**
+   * Adds a check that runs before a command and before its dry run, and refuses it by throwing a ShoalError. Use it for rules that
+   * `decide` cannot apply, because they belong to a later module or need live host records.
+   */
+  check<K extends CommandKind>(kind: K, check: Check<CommandOf<K>>): void {
+    this.#checks.set(kind, [...(this.#checks.get(kind) ?? []), check as Check<Command>]);
+  }
+
+  /** Runs the checks that were added for a command. @throws ShoalError with the reason for a refusal */
+  validate(command: Command): void {
+    for (const check of this.#checks.get(command.kind) ?? []) check(command);
   }
 
   /** Checks that this member takes commands and that the actor may send this one. @throws ShoalError evicted, forbidden */
@@ -63,6 +78,7 @@ export class CommandRunner {
     // Built first, because a host's name is no longer known once the command has removed it.
     const event = { ...commandTable.eventOf(command, hostName), actor: context.actor.id };
     try {
+      this.validate(command);
       const handler = this.#handlers.get(command.kind);
       const result = await (handler === undefined ? this.submit(command, context) : handler(command, context));
       const { replayed, operationId } = result;

@@ -8,6 +8,7 @@ import type { ImagesApi } from '../images/api.ts';
 import type { IngressApi } from '../ingress/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
+import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
 
@@ -20,6 +21,7 @@ export interface Platform
     OperationsApi,
     AppsApi,
     ImagesApi,
+    NetworkApi,
     CertificatesApi,
     IngressApi,
     LogsApi,

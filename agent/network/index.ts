@@ -2,22 +2,32 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerNetwork } from '../runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
+import { networkCommands } from './commands.ts';
+import { attachingCommands, checkAttachments } from './core/check-attachments.ts';
+import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
 import { LocalContainers } from './local-containers.ts';
 import { NetworkController } from './network-controller.ts';
+import { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { networkRecords, networkSettingsRecord, serviceAddressRecords, subnetRecords } from './records.ts';
+import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
 import { SubnetClaims } from './subnet-claims.ts';
 import { Withdrawals } from './withdrawals.ts';
 
-export const networkModule = { records: [networkSettingsRecord, networkRecords, subnetRecords, serviceAddressRecords] };
+export const networkModule = {
+  records: [networkSettingsRecord, networkRecords, subnetRecords, serviceAddressRecords],
+  commands: networkCommands,
+  routes: [networkRoutes, serviceRoutes],
+};
 
 /** What the network module needs from the machine and from the agent's configuration. */
 export interface NetworkAdapters {
@@ -66,10 +76,14 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     controller.livenessChanged();
   });
 
+  const catalogView = catalogViewOf(catalog);
+  for (const kind of attachingCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
+
   const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
   const network: NetworkHandle = controller;
   return {
     services: { network, containerNetwork },
+    api: createNetworkApi(catalogView, network, new NetworkDiagnostics({ ...deps, controller, isOn })),
     start() {
       addressLoop.start();
       if (isOn) controller.start();

@@ -49,6 +49,9 @@ interface Schemas {
   Move: Static<typeof import('../schemas/operation.ts').Move>;
   Namespace: Static<typeof import('../schemas/image.ts').Namespace>;
   NamespaceChange: Static<typeof import('../schemas/image-requests.ts').NamespaceChange>;
+  Network: Static<typeof import('../schemas/network.ts').Network>;
+  NetworkCheck: Static<typeof import('../schemas/network.ts').NetworkCheck>;
+  NetworkRequest: Static<typeof import('../schemas/network.ts').NetworkRequest>;
   NoRequest: Static<typeof import('../schemas/request.ts').NoRequest>;
   Operation: Static<typeof import('../schemas/operation.ts').Operation>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
@@ -63,6 +66,7 @@ interface Schemas {
   RoutePlanRequest: Static<typeof import('../schemas/route.ts').RoutePlanRequest>;
   RouteRequest: Static<typeof import('../schemas/route.ts').RouteRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
+  Service: Static<typeof import('../schemas/network.ts').Service>;
   ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/shell.ts').ShellSession>;
   ShellSettings: Static<typeof import('../schemas/recording.ts').ShellSettings>;
@@ -117,6 +121,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
     response: Schemas['ShellSettings'];
   };
+  checkNetwork: {
+    request: { params?: never; query?: never; body?: never };
+    response: { checks: Array<Schemas['NetworkCheck']> };
+  };
   closeShell: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: never };
     response: Schemas['ShellSession'];
@@ -128,6 +136,10 @@ export interface RouteTypes {
   createCredential: {
     request: { params?: never; query?: never; body: Schemas['CredentialRequest'] };
     response: Schemas['CreatedCredential'];
+  };
+  createNetwork: {
+    request: { params?: never; query?: never; body: Schemas['NetworkRequest'] };
+    response: Schemas['Network'];
   };
   createShellTicket: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -163,6 +175,10 @@ export interface RouteTypes {
   };
   deleteLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteNetwork: {
+    request: { params: { network: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteRecording: {
@@ -271,6 +287,10 @@ export interface RouteTypes {
   getMetrics: {
     request: { params?: never; query?: never; body?: never };
   };
+  getNetwork: {
+    request: { params: { network: string | number }; query?: { group?: string }; body?: never };
+    response: Schemas['Network'];
+  };
   getOpenApi: {
     request: { params?: never; query?: never; body?: never };
     response: unknown;
@@ -286,6 +306,10 @@ export interface RouteTypes {
   getRoute: {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['Route'];
+  };
+  getService: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    response: Schemas['Service'];
   };
   getShellSettings: {
     request: { params?: never; query?: never; body?: never };
@@ -391,6 +415,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Namespace']>; nextCursor?: string };
     item: Schemas['Namespace'];
   };
+  listNetworks: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Network']>; nextCursor?: string };
+    item: Schemas['Network'];
+  };
   listOperations: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
@@ -410,6 +439,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; stats?: boolean }; body?: never };
     response: { items: Array<Schemas['Route']>; nextCursor?: string };
     item: Schemas['Route'];
+  };
+  listServices: {
+    request: { params?: never; query?: { group?: string; limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Service']>; nextCursor?: string };
+    item: Schemas['Service'];
   };
   listShells: {
     request: { params: { container: string | number }; query?: never; body?: never };
@@ -581,9 +615,11 @@ export const routes = {
   changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
+  checkNetwork: { method: 'GET', path: '/v1/network-checks' },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
+  createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
@@ -593,6 +629,7 @@ export const routes = {
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
+  deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
@@ -620,10 +657,12 @@ export const routes = {
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
   getMetrics: { method: 'GET', path: '/metrics' },
+  getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
+  getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
@@ -646,10 +685,12 @@ export const routes = {
   listLogForwards: { method: 'GET', path: '/v1/log-forwards' },
   listMembers: { method: 'GET', path: '/v1/members' },
   listNamespaces: { method: 'GET', path: '/v1/namespaces' },
+  listNetworks: { method: 'GET', path: '/v1/networks' },
   listOperations: { method: 'GET', path: '/v1/operations' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
+  listServices: { method: 'GET', path: '/v1/services' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },

@@ -12,4 +12,45 @@ export const network = {
     '{host} and {winner} both claimed the subnet {lost}. {winner} claimed it first, so {host} moves to {subnet} and recreates its containers',
   'network.service-address-conflict':
     '{app} and {winner} both claimed the service address {lost}. {winner} claimed it first, so {app} now has {address}',
+  'network.not-found': 'Network "{name}" does not exist.',
+  'network.default-needs-group': 'Each group has its own default network. Name the group, as in GROUP/default.',
+  'network.default-undeletable': "A group's default network cannot be deleted. It is removed with the group.",
+  'network.already-exists': 'Network "{name}" already exists. To change it, delete it and create it again.',
+  'network.too-many': 'A mesh can have at most {max} networks. Delete one that you no longer need.',
+  'network.in-use':
+    'Network "{name}" is used by {count} {count|app|apps}, such as {apps}. Undeploy {count|it|them}, or deploy {count|it|them} without this network.',
+  'network.invalid': 'The network is invalid. {errors*; }.',
+  'network.field-reserved': '"{name}" is reserved. Choose another name',
+  'network.field-internal-macvlan': 'a macvlan network cannot be internal',
+  'network.field-host-bits': 'must be the first address of its range, as in {expected}',
+  'network.field-outside-subnet': 'must be inside the subnet {subnet}',
+  'network.field-in-mesh-range': "must not overlap the container network's range {range}",
+  'network.field-parent-taken': 'the network "{name}" already uses this interface',
+  'network.field-subnet-taken': 'overlaps the subnet of the network "{name}"',
+  'network.field-unknown': 'network "{name}" does not exist. Create it first: shoal network create {name}',
+  'network.field-second-macvlan': '"{first}" and "{name}" are both macvlan networks, and a container can join only one',
+  'network.event-created': 'network {name} was created',
+  'network.event-deleted': 'network {name} was deleted',
+  'network.check-off':
+    'The container network is turned off on {host} (SHOAL_NETWORK=off), so the tunnels were not checked.',
+  'network.check-no-subnet':
+    '{host} is not on the container network. It has SHOAL_NETWORK=off, or its network service has never started.',
+  'network.check-service-ok': 'The network service of {host} is running, with the subnet {subnet} of {range}.',
+  'network.check-service-failed': 'The network service of {host} is not working. {reason}',
+  'network.check-not-run': 'The tunnel to {host} could not be checked. {reason}',
+  'network.check-tunnel-ok': 'The tunnel to {host} is up.',
+  'network.check-host-down':
+    'Neither the agent nor the tunnel of {host} responds. Check that the host is running and reachable.',
+  'network.check-no-endpoint':
+    'The tunnel to {host} is down, because its address is unknown. Set SHOAL_ADVERTISE on {host}.',
+  'network.check-no-handshake':
+    'The tunnel to {host} is down: no WireGuard handshake with {endpoint}. Allow UDP port {peerPort} to {host} and UDP port {port} to this host, and check that shoal-wireguard runs on {host}.',
+  'network.check-no-traffic':
+    'The tunnel to {host} is down, although the last WireGuard handshake with {endpoint} was {ageS} s ago. Check that UDP port {peerPort} is still open, and that the firewalls of both hosts accept input on the interface {tunnel}.',
+  'network.check-mtu-ok': 'Packets of {mtu} bytes reach {host}.',
+  'network.check-mtu-too-large':
+    "Small packets reach {host}, but packets of {mtu} bytes are lost. A link between the hosts has a smaller MTU than their interfaces. Lower the MTU of the hosts' interfaces to match it.",
+  'network.check-dns-ok': 'The DNS server of {host} responds at {address}.',
+  'network.check-dns-silent':
+    'The DNS server of {host} does not respond at {address}, UDP port 53. On {host}, check that shoal-network runs, that no other program uses that port, and that the firewall accepts it on the interface {tunnel}.',
 } as const;

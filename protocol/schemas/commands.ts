@@ -10,6 +10,7 @@ import { joinTokenCommands } from './join-token.ts';
 import { logForwardCommands } from './log-forward.ts';
 import { memberCommands } from './member.ts';
 import { moveCommands } from './move.ts';
+import { networkCommands } from './network.ts';
 import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
 
@@ -24,6 +25,7 @@ export const Command = Type.Union([
   ...joinTokenCommands,
   ...credentialCommands,
   ...imageCommands,
+  ...networkCommands,
   ...certificateCommands,
   ...routeCommands,
   ...logForwardCommands,

@@ -14,6 +14,8 @@ import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.
 import type { ReadinessStatus } from '../../agent/hosts/api.ts';
 import { tokenView } from '../../agent/hosts/core/tokens.ts';
 import { composeImageOperation, type ObservedHost } from '../../agent/images/core/image-operation-view.ts';
+import type { NetworkService } from '../../agent/network/core/network-state.ts';
+import { createNetworkApi } from '../../agent/network/create-api.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -30,6 +32,7 @@ import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import type { LogEntry } from '../../protocol/schemas/logs.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
+import type { NetworkCheck } from '../../protocol/schemas/network.ts';
 import {
   type AppOperationRecord,
   isAppOperation,
@@ -175,6 +178,19 @@ export class FakePlatform implements Platform {
                 nameOf: (hostId) => hostId,
               }),
       );
+  /** The services with their endpoints, by `group/app`. */
+  readonly liveServices = new Map<string, NetworkService>();
+  readonly networkChecks: NetworkCheck[] = [];
+  readonly #network = createNetworkApi(
+    this.world,
+    { services: () => this.liveServices },
+    { run: async () => this.networkChecks },
+  );
+  networks = this.#network.networks;
+  services = this.#network.services;
+  service = this.#network.service;
+  checkNetwork = this.#network.checkNetwork;
+
   /** Every plan request. */
   readonly plans: { readonly command: CommandOf<'app.deploy'>; readonly withGroup: boolean }[] = [];
 

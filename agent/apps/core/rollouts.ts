@@ -83,7 +83,7 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
  * Returns the default target of a rollback: the origin of the rollout in progress, or else the last other version that was
  * reached.
  */
-function earlierVersion({ rollout, version, reached = [] }: Deployment): number | undefined {
+export function earlierVersion({ rollout, version, reached = [] }: Deployment): number | undefined {
   if (rollout !== undefined && rollout.reverting === undefined) return rollout.from.version;
   return reached.findLast((number) => number !== version);
 }

@@ -55,6 +55,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'upstream.put', host: 'ghcr.io' },
   { kind: 'upstream.delete', host: 'ghcr.io' },
   { kind: 'images.set' },
+  { kind: 'network.create', network: 'backend' },
+  { kind: 'network.delete', network: 'backend' },
   { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },
   { kind: 'certificate.delete', certificate: 'shop' },
   { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'key', thumbprint: 'thumbprint' } },

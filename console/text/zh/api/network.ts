@@ -12,4 +12,41 @@ export const network: Record<keyof typeof english, string> = {
     '{host} 和 {winner} 都申领了子网 {lost}。{winner} 申领在先，因此 {host} 改用 {subnet} 并重建其容器',
   'network.service-address-conflict':
     '{app} 和 {winner} 都申领了服务地址 {lost}。{winner} 申领在先，因此 {app} 改用 {address}',
+  'network.not-found': '网络“{name}”不存在。',
+  'network.default-needs-group': '每个组都有自己的默认网络。请指明组，例如 GROUP/default。',
+  'network.default-undeletable': '组的默认网络不能删除，它随组一起删除。',
+  'network.already-exists': '网络“{name}”已存在。如需修改，请删除后重新创建。',
+  'network.too-many': '一个网格最多可有 {max} 个网络。请删除不再需要的网络。',
+  'network.in-use':
+    '网络“{name}”正被 {count} 个应用使用，例如 {apps}。请先取消部署，或在不使用该网络的情况下重新部署。',
+  'network.invalid': '网络无效：{errors*；}',
+  'network.field-reserved': '“{name}”是保留名称，请换一个名称',
+  'network.field-internal-macvlan': 'macvlan 网络不能是内部网络',
+  'network.field-host-bits': '必须是该范围的第一个地址，例如 {expected}',
+  'network.field-outside-subnet': '必须位于子网 {subnet} 之内',
+  'network.field-in-mesh-range': '不能与容器网络的地址范围 {range} 重叠',
+  'network.field-parent-taken': '网络“{name}”已使用该接口',
+  'network.field-subnet-taken': '与网络“{name}”的子网重叠',
+  'network.field-unknown': '网络“{name}”不存在。请先创建：shoal network create {name}',
+  'network.field-second-macvlan': '“{first}”和“{name}”都是 macvlan 网络，一个容器只能加入其中一个',
+  'network.event-created': '已创建网络 {name}',
+  'network.event-deleted': '已删除网络 {name}',
+  'network.check-off': '{host} 已关闭容器网络（SHOAL_NETWORK=off），因此未检查隧道。',
+  'network.check-no-subnet': '{host} 不在容器网络中。它设置了 SHOAL_NETWORK=off，或其网络服务从未启动。',
+  'network.check-service-ok': '{host} 的网络服务正在运行，使用 {range} 中的子网 {subnet}。',
+  'network.check-service-failed': '{host} 的网络服务未正常工作。{reason}',
+  'network.check-not-run': '无法检查到 {host} 的隧道。{reason}',
+  'network.check-tunnel-ok': '到 {host} 的隧道正常。',
+  'network.check-host-down': '{host} 的代理和隧道均无响应。请检查该主机是否在运行且可以访问。',
+  'network.check-no-endpoint': '到 {host} 的隧道不通，因为其地址未知。请在 {host} 上设置 SHOAL_ADVERTISE。',
+  'network.check-no-handshake':
+    '到 {host} 的隧道不通：未能与 {endpoint} 完成 WireGuard 握手。请放行到 {host} 的 UDP 端口 {peerPort} 和到本主机的 UDP 端口 {port}，并检查 {host} 上的 shoal-wireguard 是否在运行。',
+  'network.check-no-traffic':
+    '到 {host} 的隧道不通，但 {ageS} 秒前曾与 {endpoint} 完成 WireGuard 握手。请检查 UDP 端口 {peerPort} 是否仍然开放，以及两台主机的防火墙是否接受接口 {tunnel} 的入站流量。',
+  'network.check-mtu-ok': '{mtu} 字节的数据包可以到达 {host}。',
+  'network.check-mtu-too-large':
+    '小数据包可以到达 {host}，但 {mtu} 字节的数据包会丢失。两台主机之间某段链路的 MTU 小于其接口的 MTU。请相应调低主机接口的 MTU。',
+  'network.check-dns-ok': '{host} 的 DNS 服务器在 {address} 正常响应。',
+  'network.check-dns-silent':
+    '{host} 的 DNS 服务器在 {address} 的 UDP 端口 53 无响应。请在 {host} 上检查 shoal-network 是否在运行、该端口是否被其他程序占用，以及防火墙是否在接口 {tunnel} 上放行该端口。',
 };

@@ -1,0 +1,55 @@
+import { gatewayOf } from '../../../protocol/ipv4.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { NetworkCheck } from '../../../protocol/schemas/network.ts';
+import { type NetworkState, type Peer, TUNNEL } from './network-state.ts';
+
+/** WireGuard stops using a session after this long, and renews a working one earlier. */
+const SESSION_LIFETIME_S = 180;
+const DETAIL_LENGTH_MAX = 1_024;
+
+/** What a full probe of a host's gateway found. */
+interface ProbeResult {
+  readonly handshakeAgeS?: number;
+  readonly isReachable: boolean;
+  readonly passesFullPackets?: boolean;
+  readonly servesDns?: boolean;
+}
+
+/** Creates the result of one check. */
+export const checkOf = (kind: NetworkCheck['kind'], hostName: string, ok: boolean, message: Message): NetworkCheck => ({
+  kind,
+  hostName,
+  ok,
+  ...toDetail(message, DETAIL_LENGTH_MAX),
+});
+
+/** Reports whether the DNS server of the host with this subnet responded. */
+export function dnsCheck(host: string, subnet: string, { servesDns }: ProbeResult): NetworkCheck {
+  const params = { host, address: gatewayOf(subnet) };
+  return servesDns === true
+    ? checkOf('dns', host, true, msg('network.check-dns-ok', params))
+    : checkOf('dns', host, false, msg('network.check-dns-silent', { ...params, tunnel: TUNNEL }));
+}
+
+/** Explains a full probe of a peer. If the tunnel is down, the checks that depend on it are left out. */
+export function peerChecks(state: NetworkState, peer: Peer, host: string, probe: ProbeResult): NetworkCheck[] {
+  if (!probe.isReachable) return [checkOf('tunnel', host, false, whyUnreachable(state, peer, host, probe))];
+  const { mtu } = state;
+  return [
+    checkOf('tunnel', host, true, msg('network.check-tunnel-ok', { host })),
+    probe.passesFullPackets === true
+      ? checkOf('mtu', host, true, msg('network.check-mtu-ok', { host, mtu }))
+      : checkOf('mtu', host, false, msg('network.check-mtu-too-large', { host, mtu })),
+    dnsCheck(host, peer.subnet, probe),
+  ];
+}
+
+function whyUnreachable({ port }: NetworkState, peer: Peer, host: string, { handshakeAgeS }: ProbeResult): Message {
+  const { endpoint, isLost } = peer;
+  if (isLost) return msg('network.check-host-down', { host });
+  if (endpoint === undefined) return msg('network.check-no-endpoint', { host });
+  const params = { host, endpoint, peerPort: endpoint.slice(endpoint.lastIndexOf(':') + 1) };
+  return handshakeAgeS === undefined || handshakeAgeS > SESSION_LIFETIME_S
+    ? msg('network.check-no-handshake', { ...params, port })
+    : msg('network.check-no-traffic', { ...params, ageS: Math.round(handshakeAgeS), tunnel: TUNNEL });
+}

@@ -1,0 +1,42 @@
+import type { App } from '../../protocol/schemas/app.ts';
+import type { Service } from '../../protocol/schemas/network.ts';
+import { appRecords } from '../apps/records.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { NetworkApi } from './api.ts';
+import { deployedAttachments } from './core/desired-state.ts';
+import { listNetworks } from './core/networks.ts';
+import type { NetworkDiagnostics } from './network-diagnostics.ts';
+import type { NetworkHandle } from './network-extension.ts';
+import { serviceAddressRecords } from './records.ts';
+
+/** Creates the functions that the routes call. */
+export function createNetworkApi(
+  catalog: CatalogView,
+  network: Pick<NetworkHandle, 'services'>,
+  diagnostics: Pick<NetworkDiagnostics, 'run'>,
+): NetworkApi {
+  // Only the endpoints come from the controller, so that a host with the network turned off still reports the rest.
+  const serviceOf = (app: App): Service => {
+    const { group, name } = app;
+    const claim = catalog.get(serviceAddressRecords.key(group, name));
+    return {
+      group,
+      app: name,
+      ...(claim?.appUid === app.uid ? { address: claim.address } : {}),
+      networks: [...deployedAttachments(catalog, app)],
+      endpoints: [...(network.services().get(`${group}/${name}`)?.endpoints ?? [])],
+    };
+  };
+  return {
+    networks: () => listNetworks(catalog),
+    services: (group) =>
+      catalog
+        .list(group === undefined ? appRecords.prefix() : appRecords.prefix(group))
+        .map(({ value }) => serviceOf(value)),
+    service(group, name) {
+      const app = catalog.get(appRecords.key(group, name));
+      return app && serviceOf(app);
+    },
+    checkNetwork: () => diagnostics.run(),
+  };
+}

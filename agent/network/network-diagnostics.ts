@@ -1,0 +1,90 @@
+import { messageOfError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
+import type { NetworkCheck } from '../../protocol/schemas/network.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import { compareText } from '../lib/core/order.ts';
+import { deadlineAfter } from '../lib/deadline-after.ts';
+import { checkOf, dnsCheck, peerChecks } from './core/network-checks.ts';
+import type { NetworkState } from './core/network-state.ts';
+import type { Dataplane } from './dataplane.ts';
+import type { NetworkController } from './network-controller.ts';
+
+const CONCURRENT_PROBES = 16;
+/** Hosts that have not been probed by then are reported as not checked. */
+const RUN_TIMEOUT_MS = 20_000;
+
+export interface NetworkDiagnosticsDeps {
+  readonly hostId: HostId;
+  readonly dataplane: Pick<Dataplane, 'status' | 'probe'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem'>;
+  readonly view: Pick<MeshView, 'memberIds' | 'nameOf'>;
+  /** False if the container network is turned off on this host. */
+  readonly isOn: boolean;
+}
+
+/** Checks this host's network service, and the tunnel, MTU and DNS to every other host. */
+export class NetworkDiagnostics {
+  readonly #deps: NetworkDiagnosticsDeps;
+  #running: Promise<readonly NetworkCheck[]> | undefined;
+
+  constructor(deps: NetworkDiagnosticsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Runs the checks. Concurrent callers share one run, which limits the probes that API clients can cause. */
+  run(): Promise<readonly NetworkCheck[]> {
+    this.#running ??= this.#run(deadlineAfter(RUN_TIMEOUT_MS)).finally(() => {
+      this.#running = undefined;
+    });
+    return this.#running;
+  }
+
+  async #run(signal: AbortSignal): Promise<readonly NetworkCheck[]> {
+    const { hostId, dataplane, controller, view, isOn } = this.#deps;
+    const host = view.nameOf(hostId);
+    const failed = (reason: Message) => [
+      checkOf('service', host, false, msg('network.check-service-failed', { host, reason })),
+    ];
+    if (!isOn) return [checkOf('service', host, true, msg('network.check-off', { host }))];
+    try {
+      const { problem } = await dataplane.status(signal);
+      const state = controller.applied?.state;
+      if (problem !== undefined || state === undefined) return failed(problem ?? controller.problem);
+      const { subnet, range } = state;
+      return [
+        checkOf('service', host, true, msg('network.check-service-ok', { host, subnet, range })),
+        dnsCheck(host, subnet, await dataplane.probe(subnet, 'full', signal)),
+        ...(await this.#checkOthers(state, signal)),
+      ];
+    } catch (error) {
+      return failed(messageOfError(error));
+    }
+  }
+
+  async #checkOthers(state: NetworkState, signal: AbortSignal): Promise<NetworkCheck[]> {
+    const { hostId, view } = this.#deps;
+    const checks: NetworkCheck[] = [];
+    const waiting = view
+      .memberIds()
+      .filter((id) => id !== hostId)
+      .values();
+    const work = async (): Promise<void> => {
+      for (const id of waiting) checks.push(...(await this.#checkHost(id, state, signal)));
+    };
+    await Promise.all(Array.from({ length: CONCURRENT_PROBES }, work));
+    return checks.sort((a, b) => compareText(a.hostName, b.hostName));
+  }
+
+  async #checkHost(hostId: HostId, state: NetworkState, signal: AbortSignal): Promise<NetworkCheck[]> {
+    const { dataplane, view } = this.#deps;
+    const host = view.nameOf(hostId);
+    const peer = state.peers.find((each) => each.hostId === hostId);
+    if (peer === undefined) return [checkOf('service', host, true, msg('network.check-no-subnet', { host }))];
+    try {
+      return peerChecks(state, peer, host, await dataplane.probe(peer.subnet, 'full', signal));
+    } catch (error) {
+      return [checkOf('tunnel', host, false, msg('network.check-not-run', { host, reason: messageOfError(error) }))];
+    }
+  }
+}
