@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { build as buildPage } from 'vite';
 
-// Bundles the console into console/dist, and the CLI, the agent and its image thread into dist/. With code splitting, the CLI does not
-// load the agent's code, so `shoal ps` starts fast, and the image thread loads only what it needs. bin/shoal runs the bundle unless a
-// source file is newer than dist/build.json.
+// Bundles the console into console/dist, and the CLI, the agent, its image thread and the network service into dist/. With code
+// splitting, the CLI does not load the agent's code, so `shoal ps` starts fast, and the image thread and the network service load only
+// what they need. The launchers in bin/ run the bundle unless a source file is newer than dist/build.json.
 
 const ROOT = dirname(import.meta.dirname);
 
@@ -37,6 +37,7 @@ async function bundle(): Promise<void> {
     await build({
       entryPoints: {
         shoal: join(ROOT, 'agent/cli/main.ts'),
+        'shoal-network': join(ROOT, 'agent/network/service/main.ts'),
         'image-thread': join(ROOT, 'agent/images/thread/image-thread.ts'),
       },
       outdir: draft,

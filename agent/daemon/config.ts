@@ -5,6 +5,7 @@ import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { Labels } from '../../protocol/schemas/common.ts';
 import { parseBytes } from '../../protocol/units.ts';
+import { DEFAULT_NETWORK_DIR } from '../network/service/control-protocol.ts';
 
 /** An IP address or host name, and a TCP port. */
 interface ListenAddress {
@@ -32,6 +33,12 @@ export interface AgentConfig {
     readonly quotaBytes: number | undefined;
     /** The proxies for connections to upstream registries. */
     readonly proxies: Proxies;
+  };
+  readonly network: {
+    /** The state directory of the `shoal-network` service, which holds its socket. */
+    readonly directory: string;
+    /** The UDP port of the WireGuard tunnel. Undefined if the container network and the ingress are off on this host. */
+    readonly tunnelPort: number | undefined;
   };
   /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
@@ -79,6 +86,7 @@ export function readConfig(
       quotaBytes: readSize(env, 'SHOAL_IMAGES_QUOTA'),
       proxies: readProxies(env),
     },
+    network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
     advertise: flags.advertise ?? env.SHOAL_ADVERTISE,
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),
@@ -156,6 +164,16 @@ function readListen(env: Environment, variable: string, fallback: string): Liste
   const address = match?.[1] ?? match?.[2];
   if (address === undefined || port > 65_535) throw invalidSetting(variable, value, msg('daemon.expected-address'));
   return { address, port };
+}
+
+function readTunnelPort(env: Environment): number | undefined {
+  const { SHOAL_NETWORK: mode = 'on', SHOAL_NETWORK_PORT: port = '7423' } = env;
+  if (mode === 'off') return undefined;
+  if (mode !== 'on')
+    throw invalidSetting('SHOAL_NETWORK', mode, msg('daemon.expected-one-of', { values: ['on', 'off'] }));
+  if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65_535)
+    throw invalidSetting('SHOAL_NETWORK_PORT', port, msg('daemon.expected-port'));
+  return Number(port);
 }
 
 function readSize(env: Environment, variable: string): number | undefined {

@@ -24,7 +24,7 @@ import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
 import { loadMesh } from '../mesh/mesh-disk.ts';
 import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
-import { FakeDataplane } from '../network/dataplane-fake.ts';
+import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
@@ -93,8 +93,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
       meshKey: await readMeshKey(config.dataDir),
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),
-      dataplane: new FakeDataplane(identity.hostId),
-      tunnelPort: undefined,
+      dataplane: new SocketDataplane(config.network.directory),
+      tunnelPort: config.network.tunnelPort,
       proxy: new FakeProxy(),
       collectors: new NetCollectors(),
       signer: x509Signer,

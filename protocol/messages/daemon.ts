@@ -27,5 +27,6 @@ export const daemon = {
   'daemon.expected-labels': 'expected at most {max} key=value pairs, separated by commas',
   'daemon.expected-length': 'expected at most {max} characters',
   'daemon.expected-one-of': 'expected one of {values}',
+  'daemon.expected-port': 'expected a port from 1 to 65535',
   'daemon.expected-port-range': 'expected a port range FROM-TO within 1-65535',
 } as const;

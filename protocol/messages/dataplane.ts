@@ -1,2 +1,14 @@
-/** English templates for the messages of the network service in `agent/network`. */
-export const dataplane = {} as const;
+/** English templates for the messages of the `shoal-network` service and its client. */
+export const dataplane = {
+  'dataplane.service-down':
+    'The shoal-network service does not respond ({reason}). Check it with: systemctl status shoal-network',
+  'dataplane.invalid-value': 'The network configuration contains the invalid value "{value}" and was not applied.',
+  'dataplane.program-missing': 'The program {program} is not installed on this host. Run install.sh again.',
+  'dataplane.program-failed': '{program} failed: {reason}',
+  'dataplane.tunnel-down':
+    'The WireGuard tunnel is down, so containers cannot reach other hosts ({reason}). Check it with: systemctl status shoal-wireguard',
+  'dataplane.tunnel-rejected':
+    'WireGuard rejected its configuration ({reason}). Check that UDP port {port} is free, or set SHOAL_NETWORK_PORT to another port.',
+  'dataplane.dns-down':
+    'The DNS server for containers cannot listen on {address}:53 ({reason}). If another DNS server listens on all addresses of this host, limit it to the addresses that it needs.',
+} as const;

@@ -24,5 +24,6 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.expected-labels': '应为以逗号分隔的 key=value，最多 {max} 个',
   'daemon.expected-length': '最多 {max} 个字符',
   'daemon.expected-one-of': '应为以下之一：{values}',
+  'daemon.expected-port': '应为 1 到 65535 之间的端口',
   'daemon.expected-port-range': '应为 1-65535 之内的端口范围 FROM-TO',
 };

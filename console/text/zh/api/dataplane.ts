@@ -1,3 +1,14 @@
 import type { dataplane as english } from '../../../../protocol/messages/dataplane.ts';
 
-export const dataplane: Record<keyof typeof english, string> = {};
+export const dataplane: Record<keyof typeof english, string> = {
+  'dataplane.service-down': 'shoal-network 服务没有响应（{reason}）。请运行 systemctl status shoal-network 检查。',
+  'dataplane.invalid-value': '网络配置包含无效的值“{value}”，未被应用。',
+  'dataplane.program-missing': '此主机未安装程序 {program}。请重新运行 install.sh。',
+  'dataplane.program-failed': '{program} 执行失败：{reason}',
+  'dataplane.tunnel-down':
+    'WireGuard 隧道已断开，容器无法访问其他主机（{reason}）。请运行 systemctl status shoal-wireguard 检查。',
+  'dataplane.tunnel-rejected':
+    'WireGuard 拒绝了配置（{reason}）。请确认 UDP 端口 {port} 未被占用，或将 SHOAL_NETWORK_PORT 设为其他端口。',
+  'dataplane.dns-down':
+    '容器的 DNS 服务器无法监听 {address}:53（{reason}）。如果另一个 DNS 服务器监听了此主机的所有地址，请将其限制在所需的地址上。',
+};

@@ -1,0 +1,53 @@
+import type { Log } from '../../lib/log.ts';
+import { iptablesRepairs } from '../core/iptables-rules.ts';
+import { type Interfaces, linkChanges } from '../core/link-changes.ts';
+import type { NetworkState } from '../core/network-state.ts';
+import { type Ruleset, TABLE } from '../core/ruleset.ts';
+import { run } from './run.ts';
+
+// Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
+
+export async function readInterfaces(): Promise<Interfaces> {
+  const [links, routes] = await Promise.all([
+    run('ip', ['-json', '-details', 'address']),
+    run('ip', ['-json', '-Numeric', '-4', 'route']),
+  ]);
+  return { links: JSON.parse(links), routes: JSON.parse(routes || '[]') };
+}
+
+export async function syncLinks(state: NetworkState, interfaces: Interfaces, log: Log): Promise<void> {
+  const change = async (commands: readonly string[]): Promise<void> => {
+    if (commands.length === 0) return;
+    await run('ip', ['-force', '-batch', '-'], `${commands.join('\n')}\n`);
+    log.debug({ commands }, 'changed interfaces and routes');
+  };
+  // An interface may have vanished since it was listed, as it does whenever a container stops.
+  await change(linkChanges(state, interfaces)).catch(async () => change(linkChanges(state, await readInterfaces())));
+}
+
+export async function loadTable({ script }: Ruleset): Promise<void> {
+  await run('nft', ['-f', '-'], script);
+}
+
+export async function syncTable(ruleset: Ruleset, log: Log): Promise<void> {
+  const loaded = await run('nft', ['list', 'chain', 'ip', TABLE, 'forward']).catch(() => '');
+  if (loaded.includes(ruleset.stamp)) return;
+  log.info({}, 'restoring the nftables table');
+  await loadTable(ruleset);
+}
+
+export async function syncIptables(log: Log): Promise<void> {
+  const list = (table: string) => run('iptables', ['--wait', '--table', table, '--list-rules']);
+  const [filter, raw] = await Promise.all([list('filter'), list('raw')]);
+  const repairs = iptablesRepairs({ filter, raw });
+  if (repairs === '') return;
+  log.info({}, 'adding missing iptables rules');
+  await run('iptables-restore', ['--wait', '--noflush'], repairs);
+}
+
+/** Checks whether iptables uses its legacy backend, whose changes the kernel does not announce. */
+export const usesLegacyIptables = (): Promise<boolean> =>
+  run('iptables', ['--version']).then(
+    (version) => !version.includes('nf_tables'),
+    () => false,
+  );

@@ -1,0 +1,218 @@
+import { chmod, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { gatewayOf } from '../../../protocol/ipv4.ts';
+import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Clock } from '../../lib/clock.ts';
+import { KeyedQueue } from '../../lib/keyed-queue.ts';
+import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
+import type { Log } from '../../lib/log.ts';
+import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
+import { tunnelMtu } from '../core/link-changes.ts';
+import { cidr } from '../core/literals.ts';
+import { type NetworkState, TUNNEL } from '../core/network-state.ts';
+import { renderResolvConf } from '../core/resolv-conf.ts';
+import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
+import { staleFlows } from '../core/stale-flows.ts';
+import { parseEndpoint } from '../core/tunnel-changes.ts';
+import type { Dataplane, DataplaneStatus, ProbeResult } from '../dataplane.ts';
+import { countConnections, FlowCleaner } from './connections.ts';
+import { DnsServer, probeDns } from './dns-server.ts';
+import { EndpointResolver } from './endpoint-resolver.ts';
+import { loadTable, readInterfaces, syncIptables, syncLinks, syncTable, usesLegacyIptables } from './kernel.ts';
+import { monitorKernel } from './kernel-monitor.ts';
+import { isReachable, passesPackets } from './probes.ts';
+import { Tunnel } from './tunnel.ts';
+
+/** How often everything is checked, for changes that the kernel does not announce. */
+const CHECK_EVERY_MS = 30_000;
+const LEGACY_CHECK_EVERY_MS = 4_000;
+const REPAIR_SOON_MS = 200;
+const RETRY_MS = 1_000;
+const WAITING_ROUNDS_MAX = 16;
+const DNS_PROBE_MS = 2_000;
+
+export interface NetworkServiceDeps {
+  /** Holds the key, the last state and resolv.conf. It must be emptied by a reboot, and by nothing else. */
+  readonly directory: string;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Keeps the kernel and the DNS server in line with the last state that the agent has sent. */
+export class NetworkService implements Dataplane {
+  readonly #deps: NetworkServiceDeps;
+  readonly #paths: { readonly state: string; readonly resolvConf: string };
+  readonly #tunnel: Tunnel;
+  readonly #dns: DnsServer;
+  readonly #cleaner: FlowCleaner;
+  readonly #resolver: EndpointResolver;
+  readonly #repairs: ReconcileLoop;
+  readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
+  readonly #stopped = new AbortController();
+  #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
+  /** The state that the DNS server has taken. */
+  #served: NetworkState | undefined;
+  #mtu = tunnelMtu({ links: [], routes: [] }, []);
+  #problem: Message | undefined;
+
+  private constructor(deps: NetworkServiceDeps, tunnel: Tunnel, everyMs: number) {
+    const { directory, clock, log } = deps;
+    this.#deps = deps;
+    this.#paths = { state: join(directory, 'state.json'), resolvConf: join(directory, 'resolv.conf') };
+    this.#tunnel = tunnel;
+    this.#dns = new DnsServer({ log });
+    this.#cleaner = new FlowCleaner(log);
+    this.#resolver = new EndpointResolver(clock, () => this.#repairs.wake());
+    this.#repairs = new ReconcileLoop({
+      ...{ clock, log, what: 'network repair', soonMs: REPAIR_SOON_MS, everyMs, retryMs: RETRY_MS },
+      round: async () => {
+        await this.#inTurn(() => this.#sync());
+        if (this.#problem !== undefined) throw new ShoalError('not-ready', this.#problem);
+      },
+    });
+  }
+
+  /** Starts the service, and resumes the state that it had before a restart. */
+  static async start(deps: NetworkServiceDeps): Promise<NetworkService> {
+    const tunnel = await Tunnel.open(join(deps.directory, 'private-key'), deps.clock);
+    const everyMs = (await usesLegacyIptables()) ? LEGACY_CHECK_EVERY_MS : CHECK_EVERY_MS;
+    const service = new NetworkService(deps, tunnel, everyMs);
+    await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
+    monitorKernel(() => service.#repairs.wake(), service.#stopped.signal);
+    return service;
+  }
+
+  /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    this.#repairs.stop();
+    await this.#inTurn(() => this.#dns.stop());
+  }
+
+  async status(): Promise<DataplaneStatus> {
+    return {
+      publicKey: this.#tunnel.publicKey,
+      mtu: this.#mtu,
+      resolvConfPath: this.#paths.resolvConf,
+      hasState: this.#current !== undefined,
+      ...(this.#problem === undefined ? {} : { problem: this.#problem }),
+    };
+  }
+
+  async lastState(): Promise<NetworkState | undefined> {
+    return this.#current?.state;
+  }
+
+  apply(state: NetworkState): Promise<void> {
+    return this.#inTurn(async () => {
+      // A state that the kernel rejects is not kept, so repairs continue with the last good one.
+      const ruleset = renderRuleset(state);
+      const before = this.#current;
+      if (ruleset.stamp !== before?.ruleset.stamp) await loadTable(ruleset);
+      this.#current = { state, ruleset };
+      if (before !== undefined) this.#cleaner.add(staleFlows(before.state, state));
+      await writePrivateFile(this.#paths.state, JSON.stringify(state));
+      await this.#sync().finally(() => {
+        if (this.#problem !== undefined) this.#repairs.wake();
+      });
+    });
+  }
+
+  async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {
+    const gateway = gatewayOf(cidr(subnet));
+    const [reached, passesFullPackets, servesDns] = await Promise.all([
+      isReachable(gateway),
+      depth === 'full' ? passesPackets(gateway, this.#current?.state.mtu ?? this.#mtu) : undefined,
+      depth === 'full' ? probeDns(gateway, AbortSignal.timeout(DNS_PROBE_MS)) : undefined,
+    ]);
+    const handshakeAgeS = await this.#tunnel.handshakeAgeS(subnet);
+    return {
+      isReachable: reached,
+      ...(handshakeAgeS === undefined ? {} : { handshakeAgeS }),
+      ...(passesFullPackets === undefined ? {} : { passesFullPackets }),
+      ...(servesDns === undefined ? {} : { servesDns }),
+    };
+  }
+
+  countConnections(addresses: readonly string[]): Promise<number> {
+    return countConnections(addresses);
+  }
+
+  #inTurn(task: () => Promise<void>): Promise<void> {
+    return this.#rounds.run('network', task);
+  }
+
+  async #resume(): Promise<void> {
+    const saved = await readIfPresent(this.#paths.state);
+    const state: NetworkState | undefined = saved && JSON.parse(saved.toString());
+    this.#current = state && { state, ruleset: renderRuleset(state) };
+    await this.#sync();
+  }
+
+  /** Throws if containers must not start. A tunnel or DNS server that is down is only reported, so that this host's containers still work. */
+  async #sync(): Promise<void> {
+    try {
+      this.#report(await this.#syncAll());
+    } catch (error) {
+      this.#report(messageOfError(error));
+      throw new ShoalError('not-ready', messageOfError(error), { cause: error });
+    }
+  }
+
+  async #syncAll(): Promise<Message | undefined> {
+    const { log } = this.#deps;
+    let interfaces = await readInterfaces();
+    const endpoints = this.#resolver.resolve(this.#current?.state.peers ?? []);
+    const peerAddresses = [...endpoints.values()].flatMap((endpoint) => parseEndpoint(endpoint)?.host ?? []);
+    this.#mtu = tunnelMtu(interfaces, peerAddresses);
+    if (this.#current === undefined) return undefined;
+    const { state, ruleset } = this.#current;
+    if (!interfaces.links.some(({ ifname }) => ifname === TUNNEL) && (await this.#tunnel.create()))
+      interfaces = await readInterfaces();
+    const [required] = await failuresOf([
+      syncLinks(state, interfaces, log),
+      syncTable(ruleset, log),
+      syncIptables(log),
+      this.#syncResolvConf(state),
+    ]);
+    const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
+    if (required !== undefined) throw new ShoalError('not-ready', required);
+    return optional;
+  }
+
+  async #syncDns(state: NetworkState): Promise<void> {
+    if (state === this.#served) return;
+    try {
+      await this.#dns.update(state);
+      this.#served = state;
+    } catch (error) {
+      const params = { address: gatewayOf(state.subnet), reason: messageOfError(error) };
+      throw new ShoalError('not-ready', msg('dataplane.dns-down', params));
+    }
+  }
+
+  /** Writes in place, because containers have mounted this very file. */
+  async #syncResolvConf({ subnet }: NetworkState): Promise<void> {
+    const path = this.#paths.resolvConf;
+    const [host, present] = await Promise.all([readIfPresent('/etc/resolv.conf'), readIfPresent(path)]);
+    const wanted = renderResolvConf(gatewayOf(subnet), host?.toString() ?? '');
+    if (wanted === present?.toString()) return;
+    await writeFile(path, wanted);
+    await chmod(path, 0o644);
+  }
+
+  #report(problem: Message | undefined): void {
+    const [before, after] = [this.#problem, problem].map((each) => each && formatMessage(each));
+    this.#problem = problem;
+    if (after === before) return;
+    if (after === undefined) this.#deps.log.info({}, 'the network is healthy again');
+    else this.#deps.log.warn({ problem: after }, 'the network has a problem');
+  }
+}
+
+/** Waits for all steps, so that one failure neither stops the others nor lets them overlap with the next round. */
+async function failuresOf(steps: readonly Promise<void>[]): Promise<Message[]> {
+  const results = await Promise.allSettled(steps);
+  return results.flatMap((result) => (result.status === 'rejected' ? messageOfError(result.reason) : []));
+}

@@ -1,0 +1,37 @@
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { run } from './run.ts';
+
+const REACHABLE_TIMEOUT_MS = 900;
+/** The kernel repeats a SYN only after a second, so separate attempts cover for a lost packet. */
+const ATTEMPTS_AT_MS = [0, 300, 600];
+const IP_AND_ICMP_HEADER_BYTES = 28;
+
+/** Checks whether a host responds on its DNS port. A refusal counts, because its kernel sends that even when no service runs. */
+export async function isReachable(gateway: string): Promise<boolean> {
+  const finished = new AbortController();
+  const signal = AbortSignal.any([finished.signal, AbortSignal.timeout(REACHABLE_TIMEOUT_MS)]);
+  const attempt = async (delayMs: number): Promise<void> => {
+    await sleep(delayMs, undefined, { signal });
+    await new Promise((resolve, reject) => {
+      connect({ host: gateway, port: 53, signal })
+        .on('connect', resolve)
+        .on('error', (error: NodeJS.ErrnoException) => (error.code === 'ECONNREFUSED' ? resolve(0) : reject(error)));
+    });
+  };
+  const results = Promise.any(ATTEMPTS_AT_MS.map(attempt)).finally(() => finished.abort());
+  return results.then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Checks whether a packet of this size comes back unfragmented. Returns undefined if `ping` cannot run. */
+export function passesPackets(gateway: string, sizeBytes: number): Promise<boolean | undefined> {
+  const size = `${sizeBytes - IP_AND_ICMP_HEADER_BYTES}`;
+  return run('ping', ['-n', '-q', '-c', '1', '-i', '0.3', '-w', '2', '-M', 'do', '-s', size, gateway]).then(
+    () => true,
+    // ping exits with 1 if there was no reply, and with 2 for other errors.
+    ({ cause }) => (cause?.code === 1 ? false : undefined),
+  );
+}

@@ -1,0 +1,54 @@
+import { connect } from 'node:net';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { NetworkState } from './core/network-state.ts';
+import type { Dataplane, DataplaneStatus, ProbeResult } from './dataplane.ts';
+import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
+
+const READ_TIMEOUT_MS = 5_000;
+const APPLY_TIMEOUT_MS = 30_000;
+
+/** The agent's client of the `shoal-network` service. */
+export class SocketDataplane implements Dataplane {
+  readonly #path: string;
+
+  /** @param directory the service's state directory */
+  constructor(directory: string) {
+    this.#path = controlSocketIn(directory);
+  }
+
+  status(signal: AbortSignal): Promise<DataplaneStatus> {
+    return this.#call({ method: 'status' }, signal);
+  }
+
+  lastState(signal: AbortSignal): Promise<NetworkState | undefined> {
+    return this.#call({ method: 'lastState' }, signal);
+  }
+
+  apply(state: NetworkState, signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'apply', state }, signal, APPLY_TIMEOUT_MS);
+  }
+
+  probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult> {
+    return this.#call({ method: 'probe', subnet, depth }, signal);
+  }
+
+  countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number> {
+    return this.#call({ method: 'countConnections', addresses }, signal);
+  }
+
+  async #call<T>(request: ControlRequest, signal: AbortSignal, timeoutMs = READ_TIMEOUT_MS): Promise<T> {
+    const socket = connect({ path: this.#path, signal });
+    socket.setTimeout(timeoutMs, () => socket.destroy(new Error('ETIMEDOUT')));
+    let response: ControlResponse<T>;
+    try {
+      response = await readJson(socket.end(JSON.stringify(request)));
+    } catch (cause) {
+      throw new ShoalError('not-ready', msg('dataplane.service-down', { reason: messageOfError(cause) }), { cause });
+    } finally {
+      socket.destroy();
+    }
+    if ('error' in response) throw new ShoalError('not-ready', response.error);
+    return response.result;
+  }
+}

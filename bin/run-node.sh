@@ -1,0 +1,32 @@
+# shellcheck shell=sh
+# Sourced by the launchers in this folder, which set $root first. It runs a program on the pinned Node.js, from the bundle in dist/
+# that `npm run build` creates. In a checkout, it runs the TypeScript sources instead if there is no bundle, a source file is newer
+# than the bundle, or SHOAL_SOURCE=1 is set.
+: "${root:?}"
+
+node=$root/node/bin/node # in an installation
+[ -x "$node" ] || node=$root/node_modules/.bin/node # in a checkout
+if [ ! -x "$node" ]; then
+  echo "error: there is no Node.js in $root" >&2
+  echo "next: cd $root && scripts/install.d/npm-ci .   (it needs npm: apt-get install npm)" >&2
+  exit 1
+fi
+
+bundle_is_current() {
+  [ -f "$root/dist/shoal.js" ] || return 1
+  [ -d "$root/agent/cli" ] || return 0
+  [ "${SHOAL_SOURCE:-}" != 1 ] || return 1
+  cd "$root" || return 1
+  [ -z "$(find agent protocol console package-lock.json scripts/build.ts -path console/dist -prune -o -newer dist/build.json -print -quit)" ]
+}
+
+run_node() { # BUNDLE SOURCE NODE-OPTION ARGUMENT...
+  entry=$root/$1
+  (bundle_is_current) || entry=$root/$2
+  option=$3
+  shift 3
+  # MALLOC_ARENA_MAX (one malloc arena for all threads) and --max-semi-space-size (a small young generation) each reduce the memory
+  # of an idle agent by about 10 % (scripts/bench/run agent).
+  export MALLOC_ARENA_MAX=1
+  exec "$node" "$option" --max-semi-space-size=1 "$entry" "$@"
+}
