@@ -21,7 +21,7 @@ import { issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
  */
 const PROPAGATION_MS = 10_000;
 
-export interface AcmeOrdersDeps extends Pick<CatalogServices, 'cipher' | 'steward'> {
+export interface AcmeOrdersDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'steward'> {
   readonly acme: Acme;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
@@ -67,7 +67,7 @@ export class AcmeOrders {
   }
 
   async #succeed(name: string, directory: string, certificate: KeyedCertificate): Promise<void> {
-    const { steward, cipher, events, clock } = this.#deps;
+    const { steward, catalog, cipher, events, clock } = this.#deps;
     const value: IssuedRecord = {
       name,
       source: 'acme',
@@ -75,12 +75,14 @@ export class AcmeOrders {
       issuedAt: new Date(clock.nowMs()).toISOString(),
       ...encryptKey(certificate, cipher, keyPurposes.certificate(name)),
     };
-    const { issuer, notAfter } = value;
-    events.record({ kind: 'certificate.issued', message: msg('certificates.issued', { name, issuer, notAfter }) });
-    await steward.change(stewardKeyOf(name), () => [
+    const writes = [
       { key: issuedRecords.key('acme', name), value },
       { key: orderRecords.key(name), value: undefined },
-    ]);
+    ];
+    // Servers limit how often a name is issued. If no other member stores the certificate now, gossip delivers it later.
+    await steward.change(stewardKeyOf(name), () => writes).catch(() => catalog.commit(catalog.draft(writes)));
+    const { issuer, notAfter } = value;
+    events.record({ kind: 'certificate.issued', message: msg('certificates.issued', { name, issuer, notAfter }) });
   }
 
   async #fail(order: OrderRecord, { reason, retryAfterMs }: Extract<AcmeOutcome, { ok: false }>): Promise<void> {

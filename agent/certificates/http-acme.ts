@@ -79,13 +79,16 @@ async function waitWhile(
 const detailOf = (problem: object | undefined): string =>
   problem !== undefined && 'detail' in problem ? String(problem.detail) : JSON.stringify(problem ?? {});
 
-/** Applies the limits and trusted CAs of one order to the library's requests, until the result is disposed. */
+/** Applies the limits and trusted CAs of one order to the library's requests. Dispose the result to close its connections. */
 function configureHttp({ axios }: Library, { directory, caPem }: AcmeOrder, signal: AbortSignal) {
   const httpsAgent = new Agent(caPem === undefined ? {} : { ca: caPem });
   const limits = { timeout: REQUEST_TIMEOUT_MS, maxContentLength: RESPONSE_BYTES_MAX, maxRedirects: 0 };
   let retryAfter = '';
-  Object.assign(axios.defaults, { ...limits, httpsAgent, signal, acmeSettings: { retryMaxAttempts: 0 } });
-  const interceptor = axios.interceptors.response.use(
+  Object.assign(axios.defaults, { ...limits, httpsAgent, signal });
+  // The library's interceptors retry without a time limit, and hide the cause of network errors.
+  axios.interceptors.request.clear();
+  axios.interceptors.response.clear();
+  axios.interceptors.response.use(
     (response) => {
       if (response.status >= 400) retryAfter = String(response.headers['retry-after'] ?? '');
       return response;
@@ -101,9 +104,6 @@ function configureHttp({ axios }: Library, { directory, caPem }: AcmeOrder, sign
       const retryAfterMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - Date.now();
       return retryAfterMs > 0 ? { retryAfterMs } : {};
     },
-    [Symbol.dispose]() {
-      axios.interceptors.response.eject(interceptor);
-      httpsAgent.destroy();
-    },
+    [Symbol.dispose]: () => httpsAgent.destroy(),
   };
 }

@@ -2,7 +2,6 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { AuthorityRecord, IssuedRecord } from '../../protocol/schemas/certificate.ts';
-import type { Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -76,15 +75,14 @@ export class MeshCa {
     await steward.change(stewardKeyOf(name), () => [{ key: issuedRecords.key('mesh-ca', name), value }]);
   }
 
-  #removeNewerAuthorities(): Promise<void> {
+  async #removeNewerAuthorities(): Promise<void> {
     const { steward, inventory, events } = this.#deps;
-    return steward.change(AUTHORITY_STEWARD_KEY, (): Write[] => {
-      const [winner, ...losers] = authoritiesOf(inventory().view);
-      if (winner === undefined || losers.length === 0) return [];
-      const params = { winner: winner.issuer, losers: losers.map(({ issuer }) => issuer) };
-      events.record({ kind: 'ca.conflict', message: msg('certificates.authority-conflict', params) });
-      return losers.map(({ id }) => ({ key: authorityRecords.key(id), value: undefined }));
-    });
+    const [winner, ...losers] = authoritiesOf(inventory().view);
+    if (winner === undefined || losers.length === 0) return;
+    const deletions = losers.map(({ id }) => ({ key: authorityRecords.key(id), value: undefined }));
+    await steward.change(AUTHORITY_STEWARD_KEY, () => deletions);
+    const params = { winner: winner.issuer, losers: losers.map(({ issuer }) => issuer) };
+    events.record({ kind: 'ca.conflict', message: msg('certificates.authority-conflict', params) });
   }
 
   #validity(lifetimeMs: number): Validity {

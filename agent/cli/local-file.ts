@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { getSystemErrorMessage } from 'node:util';
 import { exitCodes } from '../../protocol/errors.ts';
 import { CliError } from './cli-error.ts';
@@ -25,4 +25,13 @@ export function readLocal(path: string, maxBytes: number): Buffer {
 /** Reads a local file as text, or standard input if `path` is `-`. Throws like `readLocal`. */
 export async function readText(input: Io['in'], path: string, maxBytes: number): Promise<string> {
   return path === '-' ? readInput(input, maxBytes) : readLocal(path, maxBytes).toString('utf8');
+}
+
+/** Writes a local file. Throws a `CliError` if that fails. */
+export function writeLocal(path: string, content: Buffer | string): void {
+  try {
+    writeFileSync(path, content);
+  } catch (error) {
+    throw new CliError(exitCodes.failed, `cannot write ${path}: ${systemReason(error)}`, { cause: error });
+  }
 }

@@ -2,6 +2,7 @@ import type { CommandModule } from '../command-module.ts';
 import { agentCommands } from './agent.ts';
 import { appCommands } from './app.ts';
 import { capacityCommands } from './capacity.ts';
+import { certificateCommands } from './certificate.ts';
 import { changesCommands } from './changes.ts';
 import { clusterCommands } from './cluster.ts';
 import { completionCommands } from './completion.ts';
@@ -44,6 +45,7 @@ export const commandModules: readonly CommandModule[] = [
   appCommands,
   versionCommands,
   groupCommands,
+  certificateCommands,
   operationCommands,
   eventCommands,
   changesCommands,

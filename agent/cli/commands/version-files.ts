@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
@@ -7,7 +6,7 @@ import { CliError, hasCode, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type Handle, positionals } from '../command-module.ts';
 import { findVersion } from '../flags/spec.ts';
-import { systemReason } from '../local-file.ts';
+import { writeLocal } from '../local-file.ts';
 import { isText } from '../parse/config-file.ts';
 import { type AppName, parseApp, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
@@ -73,14 +72,6 @@ const describe = (file: StoredFile, content: Buffer) => ({
   ...file,
   ...(isText(content) ? { content: content.toString('utf8') } : { contentBase64: content.toString('base64') }),
 });
-
-function writeLocal(path: string, content: Buffer): void {
-  try {
-    writeFileSync(path, content);
-  } catch (error) {
-    throw new CliError(exitCodes.failed, `cannot write ${path}: ${systemReason(error)}`, { cause: error });
-  }
-}
 
 async function showDiff(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const [text, from, to] = positionals(args);

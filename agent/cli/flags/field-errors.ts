@@ -5,11 +5,14 @@ import { CliError } from '../cli-error.ts';
 /** API fields whose flag has a different name. Other fields match their flag once the unit suffix is removed. */
 const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['canary/count', 'canary'],
+  ['caPem', 'caFile'],
+  ['certPem', 'cert'],
   ['constraints', 'constraint'],
   ['expiresIn', 'expires'],
   ['files', 'configFile'],
   ['health/command', 'healthCmd'],
   ['hosts', 'host'],
+  ['keyPem', 'key'],
   ['labels', 'label'],
   ['maxUses', 'uses'],
   ['operationId', 'operation'],

@@ -61,6 +61,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   unreachable: 'bad',
   evicted: 'bad',
   lost: 'bad',
+  expired: 'bad',
   stopped: 'dim',
   removed: 'dim',
   left: 'dim',
