@@ -95,12 +95,18 @@ agent_failed() { # HOST HOW
 # Prints a join token that can be used USES times. The first ready member creates it.
 agent_token() { # USES
   local host
+  host=$(agent_first_ready) || die 'cannot create a join token, because no member is ready' "$(self status)"
+  agent_shoal "$host" token create --uses "$1" --expires 1h --json | jq --raw-output --exit-status .token
+}
+
+agent_first_ready() {
+  local host
   for host in $(host_names); do
     if agent_is_member "$host" && ! host_is_frozen "$host" &&
       agent_responds "$host" "$(agent_readiness "$host")"; then
-      agent_shoal "$host" token create --uses "$1" --expires 1h --json | jq --raw-output --exit-status .token
+      echo "$host"
       return
     fi
   done
-  die 'cannot create a join token, because no member is ready' "$(self status)"
+  return 1
 }

@@ -91,7 +91,20 @@ images_load() { # HOST [--again]
 
 images_load_again() { images_load "$1" --again; }
 
-command_images() {
+command_images() { # [NAME...]
+  if (($# == 0)); then images_reload; else images_push "$@"; fi
+}
+
+images_push() { # NAME...
+  local name host
+  for name in "$@"; do debian_image_check "$name"; done
+  lock_cluster -s
+  host=$(agent_first_ready) || die 'cannot push images, because no member is ready' "$(self status)"
+  parallel debian_image_build "$@"
+  for name in "$@"; do debian_image_push "$name" "$host"; done
+}
+
+images_reload() {
   local host running=()
   lock_cluster -x
   images_build

@@ -94,6 +94,11 @@ export class RealCluster {
     return call(this.name, args);
   }
 
+  /** Pushes images of real programs to the mesh as `test/NAME:1`. The first use builds them. See scripts/README.md. */
+  async pushImages(...names: readonly ('nginx' | 'redis' | 'postgres' | 'python' | 'musl')[]): Promise<void> {
+    await this.script('images', ...names);
+  }
+
   async down(): Promise<void> {
     for (const host of this.hosts) await host.close();
     await Promise.all(this.hosts.map((host) => this.#showCrash(host)));

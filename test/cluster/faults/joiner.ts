@@ -57,8 +57,8 @@ export async function joinWith(
   }
 }
 
-/** Starts the agent of a host that has joined. The marker file makes `scripts/cluster` treat the host as a member. */
+/** Starts the services and the agent of a host that has joined. The marker file makes `scripts/cluster` treat the host as a member. */
 export async function startJoined(cluster: RealCluster, host: RealHost): Promise<void> {
   await writeFile(join(cluster.diskOf(host), 'member'), '');
-  await cluster.script('start', host.name, 'agent');
+  await cluster.script('on', host.name);
 }
