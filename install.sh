@@ -1,39 +1,43 @@
 #!/bin/sh
 # Installs Shoal on this machine: installs missing packages (including Docker), builds Shoal from this checkout, creates or
-# joins a mesh, and runs the agent as a service. It is safe to run again. See --help.
+# joins a mesh, and runs the agent and the network services. It is safe to run again. See --help.
 # shellcheck disable=SC2034 # the files in scripts/install.d share these variables
 set -eu
+PATH=$PATH:/usr/sbin:/sbin # `su` leaves them out
 
 readonly PREFIX=/opt/shoal ETC=/etc/shoal STATE=/var/lib/shoal LINK=/usr/local/bin/shoal
-readonly UNIT=/etc/systemd/system/shoal.service ENGINE_SOCKET=/var/run/docker.sock
+readonly UNITS=/etc/systemd/system ENGINE_SOCKET=/var/run/docker.sock
 readonly READY_SECONDS=90
 # Settings that the agent reads from /etc/shoal/env. Values from the environment or from flags are saved there.
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
-  HTTPS_PROXY HTTP_PROXY NO_PROXY'
+  SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
 
 help() {
   cat <<'HELP'
-usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NAME] [--dry-run]
+usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NAME] [--network-range CIDR] [--dry-run]
        sh install.sh uninstall [--purge] [--yes] [--dry-run]
 
 Commands:
   install              Create a new mesh on this machine, or join an existing one with --join.
                        Running it again only repairs what is missing
-  upgrade              Build this checkout (run git pull first) and restart the agent. Containers keep running
-  uninstall            Stop and remove the agent. Containers keep running, and data stays in /var/lib/shoal
+  upgrade              Build this checkout (run git pull first) and restart the agent. Containers keep running.
+                       The network and ingress services are restarted only if they changed
+  uninstall            Stop and remove the agent and its services. Containers keep running without DNS and routes,
+                       and data stays in /var/lib/shoal
 
 Options:
   --join               Join a mesh. Reads the join token from the file in SHOAL_TOKEN_FILE, or from standard input
   --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
   --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
-  --purge              With uninstall: also remove Shoal's containers and all its data on this host. Volumes are kept
+  --network-range CIDR Address range of the container network, for a new mesh. Default: 10.208.0.0/12
+  --purge              With uninstall: also remove Shoal's containers, network, firewall rules and data. Volumes are kept
   --yes                With uninstall: do not ask for confirmation
   --dry-run            Print the changes without making them
 
 Agent settings, read from the environment and saved in /etc/shoal/env (mode 0600).
-If you edit that file, run: systemctl restart shoal
+If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL_INGRESS_WORKERS, use install.sh instead
   SHOAL_NAME                  Same as --name
   SHOAL_ADVERTISE             Same as --advertise
   SHOAL_ZONE                  Zone of this host
@@ -44,6 +48,9 @@ If you edit that file, run: systemctl restart shoal
   SHOAL_LOG_LEVEL             Log level, such as info or debug
   SHOAL_API_LISTEN            Address of the API. Default: 127.0.0.1:7420
   SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421
+  SHOAL_NETWORK               Set to "off" to run this host without the container network and the ingress
+  SHOAL_NETWORK_PORT          UDP port for WireGuard traffic between hosts. Default: 7423
+  SHOAL_INGRESS_WORKERS       Number of nginx worker processes. Default: one for every two cores, at most 4
   SHOAL_DOCKER_SOCKET         Docker socket. Default: /var/run/docker.sock
   SHOAL_REGISTRY_LISTEN       Address of the built-in registry, or "off". Default: 127.0.0.1:5000
   SHOAL_MIRROR_LISTEN         Address of the Docker Hub mirror, or "off". Default: 127.0.0.1:5001
@@ -56,10 +63,11 @@ If you edit that file, run: systemctl restart shoal
                               Proxy settings for upstream registries
 
 Installer settings:
+  SHOAL_NETWORK_RANGE         Same as --network-range
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
                               Use it to install without access to an npm registry
-  INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or the agent
+  INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or any service
 
 Requires root, and Debian 12 or a derivative on x86-64. The agent uses the Docker socket, which gives it root access to the machine.
 Exit codes: 0 success, 1 failure, 2 usage error.
@@ -97,9 +105,14 @@ parse() {
       --dry-run) DRY_RUN=yes ;;
       --advertise=*) SHOAL_ADVERTISE=${1#*=} ;;
       --name=*) SHOAL_NAME=${1#*=} ;;
-      --advertise | --name)
+      --network-range=*) SHOAL_NETWORK_RANGE=${1#*=} ;;
+      --advertise | --name | --network-range)
         [ $# -gt 1 ] || usage_error "$1 needs a value"
-        if [ "$1" = --name ]; then SHOAL_NAME=$2; else SHOAL_ADVERTISE=$2; fi
+        case $1 in
+          --advertise) SHOAL_ADVERTISE=$2 ;;
+          --name) SHOAL_NAME=$2 ;;
+          --network-range) SHOAL_NETWORK_RANGE=$2 ;;
+        esac
         shift
         ;;
       -h | --help)
@@ -112,6 +125,7 @@ parse() {
     shift
   done
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
+  [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }
 
 check_machine() {
@@ -134,6 +148,7 @@ install_all() {
   check_name
   TARGET=$PREFIX/$(sed -n 's/^ *"version": "\(.*\)",/\1/p' "$SOURCE/package.json")-$(source_hash)
   read_token
+  check_network_settings
   install_requirements
   check_ports
   if has ip; then choose_address; else ADVERTISE=$(setting SHOAL_ADVERTISE '(to be chosen)'); fi
@@ -142,7 +157,8 @@ install_all() {
   start_engine
   write_settings
   enrol
-  install_service
+  install_network
+  service_install shoal
   start_agent
   print_summary
 }
@@ -160,6 +176,7 @@ print_summary() {
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
   API          $(api_url)   (the shoal command on this host uses it by default)
+  firewall     allow $(peer_ports) from the other hosts$(! has_network || echo ', and TCP 80 and 443 from clients')
 DONE
   if [ -e "$STATE/admin.token" ]; then
     say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
@@ -180,7 +197,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements version settings agent uninstall; do
+  for part in requirements version settings services network agent uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

@@ -8,6 +8,7 @@ is_member() { [ -e "$ETC/member" ] && { [ "$JOIN" = no ] || [ -e "$STATE/mesh.js
 enrol() {
   ! is_member || {
     [ "$JOIN" = no ] || note 'this host is already a member of a mesh, so the token was not used'
+    [ -z "${SHOAL_NETWORK_RANGE:-}" ] || note 'this host is already a member of a mesh, so the network range was not used'
     return 0
   }
   if [ "$JOIN" = yes ]; then what='join the mesh'; else what='start a new mesh'; fi
@@ -18,6 +19,7 @@ enrol() {
   if [ "$JOIN" = yes ]; then
     with_settings "$LINK" agent join "$@" --token-file "$TOKEN_FILE" || status=$?
   else
+    [ -z "${SHOAL_NETWORK_RANGE:-}" ] || set -- "$@" --network-range "$SHOAL_NETWORK_RANGE"
     with_settings "$LINK" agent init "$@" || status=$?
   fi
   # Exit code 4 means any conflict, including a name in use. If mesh.json exists, an earlier run joined and was then interrupted.
@@ -50,44 +52,18 @@ with_settings() { (
   "$@"
 ); }
 
-supervise() { "$PREFIX/current/scripts/install.d/supervise" "$@"; }
-
-agent_is_running() {
-  if has_systemd; then systemctl is-active --quiet shoal.service; else [ -e "$PREFIX/current" ] && supervise --status shoal; fi
-}
-
-install_service() {
-  has_systemd || return 0
-  wanted=$(cat "$SOURCE/scripts/install.d/shoal.service")
-  if [ "$wanted" != "$(cat "$UNIT" 2>/dev/null)" ]; then
-    if change "install the systemd unit $UNIT"; then
-      printf '%s\n' "$wanted" >"$UNIT"
-      systemctl daemon-reload
-      RESTART=yes
-    fi
-  fi
-  systemctl is-enabled --quiet shoal.service 2>/dev/null && return
-  change 'start the agent at boot' || return 0
-  systemctl enable --quiet shoal.service
-}
-
 start_agent() {
   ! skips_start || return 0
-  if agent_is_running; then
+  if service_is_running shoal; then
     [ "$RESTART" = yes ] || return 0
     change 'restart the agent (containers keep running)' || return 0
-    if has_systemd; then systemctl restart shoal.service; else supervise --stop shoal && start_supervised; fi
   else
     change 'start the agent' || return 0
-    if has_systemd; then systemctl start shoal.service; else start_supervised; fi
   fi
+  service_restart shoal agent run --data-dir "$STATE"
+  has_systemd || note 'note: this machine has no systemd, so Shoal will not start at boot. Run install.sh again after a reboot'
   wait_for "$READY_SECONDS" agent_ready || die "the agent is not ready after $READY_SECONDS seconds: $(agent_state)" \
     'check journalctl -u shoal or /var/log/shoal/shoal.log, then run shoal doctor'
-}
-
-start_supervised() {
-  (umask 077 && with_settings supervise shoal "$PREFIX/current/bin/shoal" agent run --data-dir "$STATE")
-  note 'note: this machine has no systemd, so the agent will not start at boot. Run install.sh again after a reboot'
 }
 
 api_url() {

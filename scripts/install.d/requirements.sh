@@ -2,6 +2,8 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
 # Part of install.sh: installs Debian packages and starts the Docker engine.
 
+readonly POLICY=/usr/sbin/policy-rc.d
+
 install_requirements() {
   missing=
   has curl || missing="$missing curl"
@@ -15,12 +17,52 @@ install_requirements() {
   engine_responds || has dockerd || missing="$missing docker.io"
   # On a kernel with AppArmor, Docker needs apparmor_parser to start containers, but its package only recommends it.
   [ "$(cat /sys/module/apparmor/parameters/enabled 2>/dev/null)" != Y ] || has apparmor_parser || missing="$missing apparmor"
+  ! has_network || missing=$missing$(missing_network_packages)
   [ -n "$missing" ] || return 0
   change "install$missing from Debian" || return 0
   export DEBIAN_FRONTEND=noninteractive
   quietly apt-get update -q
+  # Keep apt from starting Debian's nginx on port 80, and from reloading an nginx that is already running.
+  if [ ! -e "$POLICY" ]; then
+    CLEANUP="$CLEANUP $POLICY"
+    printf '#!/bin/sh\nexit 101\n' >"$POLICY" && chmod 755 "$POLICY"
+  fi
+  status=0
   # shellcheck disable=SC2086
-  quietly apt-get install -q -y --no-install-recommends -o DPkg::Lock::Timeout=120 $missing
+  (quietly apt-get install -q -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120 $missing) || status=$?
+  case $CLEANUP in *"$POLICY"*) rm "$POLICY" ;; esac
+  undo_nginx_setup "$missing "
+  [ "$status" = 0 ] || exit "$status"
+}
+
+missing_network_packages() {
+  while read -r file package; do
+    [ -e "$file" ] || printf ' %s' "$package"
+  done <<'PACKAGES'
+/usr/sbin/nft nftables
+/usr/sbin/iptables iptables
+/usr/sbin/conntrack conntrack
+/usr/bin/wg wireguard-tools
+/usr/bin/wireguard-go wireguard-go
+/bin/ping iputils-ping
+/usr/bin/openssl openssl
+/usr/sbin/nginx nginx
+/usr/lib/nginx/modules/ndk_http_module.so libnginx-mod-http-ndk
+/usr/lib/nginx/modules/ngx_http_lua_module.so libnginx-mod-http-lua
+/usr/share/lua/5.1/cjson/util.lua lua-cjson
+PACKAGES
+}
+
+# Shoal only needs nginx's files. It runs its own instance, so the packages that it added must not enable anything.
+undo_nginx_setup() { # PACKAGES, with a space before and after each
+  case $1 in *' nginx '*)
+    ! has_systemd || systemctl stop nginx.service 2>/dev/null || :
+    update-rc.d nginx disable 2>/dev/null || :
+    ;;
+  esac
+  for module in ndk lua; do
+    case $1 in *" libnginx-mod-http-$module "*) rm -f /etc/nginx/modules-enabled/*-mod-http-"$module".conf ;; esac
+  done
 }
 
 # Shows the output of a command only when it fails.

@@ -15,7 +15,7 @@ setting() { # NAME DEFAULT
 # Prints the addresses that other machines could reach, each with its interface. IPv4 addresses come first.
 addresses() {
   ip -o addr show scope global 2>/dev/null | awk '
-    $2 !~ /^(docker|br-|veth|virbr|cni|flannel|shoal)/ { sub("/.*", "", $4); print ($3 == "inet" ? 0 : 1), $4, $2 }' |
+    $2 !~ /^(lo$|docker|br-|veth|virbr|cni|flannel|shoal)/ { sub("/.*", "", $4); print ($3 == "inet" ? 0 : 1), $4, $2 }' |
     sort -s -n | cut -d ' ' -f 2-
 }
 
@@ -49,7 +49,7 @@ choose_address() {
 
 # Fails early if another program uses a port that the agent needs.
 check_ports() {
-  if agent_is_running || ! has ss; then return 0; fi
+  if service_is_running shoal || ! has ss; then return 0; fi
   for default in SHOAL_API_LISTEN=127.0.0.1:7420 SHOAL_MESH_LISTEN=0.0.0.0:7421 SHOAL_PIECES_LISTEN=0.0.0.0:7422 \
     SHOAL_REGISTRY_LISTEN=127.0.0.1:5000 SHOAL_MIRROR_LISTEN=127.0.0.1:5001; do
     name=${default%%=*}
@@ -63,6 +63,27 @@ check_ports() {
     die "another program listens on port $port, which the agent needs ($name)" \
       "stop that program, or choose another port: sudo $name=${listen%:*}:PORT ./install.sh"
   done
+}
+
+check_network_settings() {
+  case $(setting SHOAL_NETWORK on) in
+    on) ;;
+    off) return 0 ;;
+    *) usage_error 'SHOAL_NETWORK must be "on" or "off"' ;;
+  esac
+  has ss && ! ip link show shoalwg >/dev/null 2>&1 || return 0
+  port=$(tunnel_port)
+  [ -z "$(ss -Hlun "sport = :$port")" ] || die "another program uses UDP port $port, which WireGuard needs (SHOAL_NETWORK_PORT)" \
+    'stop that program, or choose another port: sudo SHOAL_NETWORK_PORT=PORT ./install.sh'
+}
+
+tunnel_port() { setting SHOAL_NETWORK_PORT 7423; }
+
+# Prints the ports that other hosts connect to.
+peer_ports() {
+  mesh=$(setting SHOAL_MESH_LISTEN :7421) pieces=$(setting SHOAL_PIECES_LISTEN :7422)
+  printf 'TCP %s and %s' "${mesh##*:}" "${pieces##*:}"
+  ! has_network || printf ', UDP %s' "$(tunnel_port)"
 }
 
 host_name() { setting SHOAL_NAME "$(hostname)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }

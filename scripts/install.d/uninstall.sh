@@ -11,14 +11,9 @@ uninstall_all() {
     read -r reply
     case $reply in y | Y | yes) ;; *) die 'cancelled; nothing was changed' ;; esac
   fi
-  if agent_is_running && change 'stop the agent'; then
-    if has_systemd; then systemctl stop shoal.service; else supervise --stop shoal; fi
-  fi
-  if [ -e "$UNIT" ] && change "remove $UNIT"; then
-    systemctl disable --quiet shoal.service 2>/dev/null || :
-    rm -f "$UNIT"
-    ! has_systemd || systemctl daemon-reload
-  fi
+  service_remove shoal
+  # Without --purge the firewall rules stay, because they isolate the containers that keep running.
+  remove_network_services
   [ "$PURGE" = no ] || purge
   # Without systemd, our supervise script restarts Docker. Docker keeps running after this, but is no longer restarted.
   if { [ -e "$PREFIX" ] || [ -L "$LINK" ]; } && change "remove $PREFIX and $LINK"; then rm -rf "$PREFIX" "$LINK"; fi
@@ -27,7 +22,8 @@ uninstall_all() {
   elif [ "$DRY_RUN" = yes ]; then
     say 'dry run: nothing was changed'
   elif [ "$PURGE" = no ]; then
-    say "containers keep running. Data stays in $STATE and settings in $ETC: install.sh reuses them, and --purge removes them"
+    say "containers keep running$(! has_network || echo ', but without DNS, routes and traffic between hosts')."
+    say "Data stays in $STATE and settings in $ETC: install.sh reuses them, and --purge removes them"
   fi
 }
 
@@ -37,7 +33,11 @@ purge() {
     # shellcheck disable=SC2086
     docker -H "unix://$(engine_socket)" rm -f $ids >/dev/null
   fi
-  for path in "$STATE" "$ETC" /var/log/shoal; do
+  for network in $(docker -H "unix://$(engine_socket)" network ls --format '{{.Name}}' --filter 'name=^shoal$' 2>/dev/null); do
+    if change "remove the Docker network $network"; then quietly docker -H "unix://$(engine_socket)" network rm "$network"; fi
+  done
+  purge_network
+  for path in "$STATE" "$ETC" /var/log/shoal /run/shoal-network /run/shoal-ingress; do
     if [ -e "$path" ] && change "remove $path"; then rm -rf "$path"; fi
   done
 }

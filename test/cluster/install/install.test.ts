@@ -8,6 +8,7 @@ const NOTHING_TO_CHANGE = 'nothing to change: Shoal is installed and the agent i
 const PROGRAM = ['/opt/shoal', '/usr/local/bin/shoal'];
 const KEPT = ['/etc/shoal', '/var/lib/shoal', '/var/log/shoal'];
 const ADMIN_TOKEN = '/var/lib/shoal/admin.token';
+const NO_SERVICES = { wireguard: [], network: [], ingress: [] };
 const SECRET = 'shoal1.c2VjcmV0';
 
 /** Extracts the command or value that follows `label` in the output of install.sh. */
@@ -60,6 +61,7 @@ describe('install.sh', () => {
     const plan = await first.run('./install.sh', '--dry-run');
     expect(plan).toContain('would: start the Docker engine\n');
     expect(plan).toContain('would: start a new mesh\n');
+    expect(plan).toContain('would: start shoal-network\n');
     expect(await found(first, [...PROGRAM, ...KEPT, '/run/docker.sock'])).toEqual([]);
   });
 
@@ -74,8 +76,14 @@ describe('install.sh', () => {
     });
   });
 
+  it('rejects an address range for a host that joins', async () => {
+    const { code, stderr } = await first.fails('./install.sh --join --network-range 10.32.0.0/12');
+    expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('the first host sets the range') });
+  });
+
   it('creates a new mesh on a fresh machine and prints the next steps', async () => {
-    output = await first.run('./install.sh');
+    output = await first.run('./install.sh', '--network-range', '10.32.0.0/12');
+    expect(printed(output, 'firewall')).toContain('TCP 7421 and 7422, UDP 7423');
     expect(printed(output, 'API')).toBe('http://127.0.0.1:7420');
     expect(printed(output, 'admin token')).toBe(ADMIN_TOKEN);
     expect(await membersSeenBy(first)).toEqual(['h1 alive']);
@@ -94,6 +102,7 @@ describe('install.sh', () => {
     await first.run('docker', 'load', '--input', '/srv/shoal-test.tar');
     await first.sh(printed(output, 'first app').replace('nginx:alpine', 'shoal-test:1'));
     expect((await first.running()).containers).toHaveLength(2);
+    expect(await first.networkTraces()).toContainEqual(expect.stringMatching(/^10\.32\.0\.0\/12 dev shoalwg/));
   });
 
   it('changes nothing and restarts nothing when run again', async () => {
@@ -109,6 +118,18 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${killed[0]}$`)] });
   });
 
+  it('restarts the network services after they are killed', async () => {
+    const { services: killed, ...others } = await first.running();
+    await first.sh(`kill -KILL ${Object.values(killed).flat().join(' ')}`);
+    await waitFor('new processes', async () => {
+      const { services } = await first.running();
+      const pids = Object.values(services).flat();
+      const before = Object.values(killed).flat();
+      return pids.length === before.length && !pids.some((pid) => before.includes(pid));
+    });
+    expect(await first.running()).toMatchObject(others);
+  });
+
   it('saves a changed setting and restarts only the agent', async () => {
     const { agents: before, ...others } = await first.running();
     // These proxies do not exist, so this also checks that local requests bypass them.
@@ -121,13 +142,20 @@ describe('install.sh', () => {
     expect(environment.split('\0')).toContain('HTTPS_PROXY=http://proxy.corp:3128');
   });
 
-  it('upgrades to a changed checkout while containers keep running', async () => {
+  it('upgrades to a changed checkout, restarts only what changed, and keeps containers running', async () => {
     const { agents: before, ...others } = await first.running();
     const version = await readlink(first.path('/opt/shoal/current'));
     await appendFile(first.path('/srv/shoal/agent/cli/main.ts'), '\n// changed\n');
-    await first.run('./install.sh', 'upgrade');
+    await appendFile(first.path('/srv/shoal/agent/network/service/main.ts'), "\nlog.info({}, 'changed');\n");
+    await appendFile(first.path('/srv/shoal/agent/ingress/nginx/nginx.conf'), '\nworker_priority 1;\n');
+    expect(await first.run('./install.sh', 'upgrade')).toContain('reload shoal-ingress');
+    expect(await readFile(first.path('/run/shoal-ingress/nginx.conf'), 'utf8')).toContain('worker_priority 1;');
     expect(await readlink(first.path('/opt/shoal/current'))).not.toBe(version);
-    expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${before[0]}$`)] });
+    expect(await first.running()).toEqual({
+      ...others,
+      agents: [expect.not.stringMatching(`^${before[0]}$`)],
+      services: { ...others.services, network: [expect.not.stringMatching(`^${others.services.network[0]}$`)] },
+    });
     expect(await first.run('./install.sh', 'upgrade')).toBe(NOTHING_TO_CHANGE);
   });
 
@@ -140,12 +168,17 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual(before);
 
     await first.sh(`${uninstall} --yes`);
-    expect(await first.running()).toEqual({ ...before, agents: [] });
+    expect(await first.running()).toEqual({ ...before, agents: [], services: NO_SERVICES });
+    expect(await first.networkTraces()).toContain('table ip shoal'); // the containers stay isolated
     expect(await found(first, [...PROGRAM, ...KEPT])).toEqual(KEPT);
 
     await first.run('./install.sh');
     expect(await first.hosts()).toMatchObject([{ id: self?.id, zone: 'west', containers: 2 }]);
-    expect(await first.running()).toEqual({ ...before, agents: [expect.any(String)] });
+    expect(await first.running()).toEqual({
+      ...before,
+      agents: [expect.any(String)],
+      services: expect.objectContaining({ network: [expect.any(String)] }),
+    });
   });
 
   it('joins a second host with the printed commands, even after an invalid token', async () => {
@@ -179,11 +212,18 @@ describe('install.sh', () => {
     });
   });
 
-  it('purges containers and data, but not the engine', async () => {
+  it('stops the network services when the container network is turned off', async () => {
+    expect(await second.sh('SHOAL_NETWORK=off ./install.sh')).not.toContain('UDP');
+    expect((await second.running()).services).toEqual(NO_SERVICES);
+    expect(await second.run('./install.sh')).toBe(NOTHING_TO_CHANGE);
+  });
+
+  it('purges containers, the network and data, but not the engine', async () => {
     const { engine } = await first.running();
     await first.run('./install.sh', 'uninstall', '--purge', '--yes');
-    expect(await first.running()).toEqual({ agents: [], engine, containers: [] });
-    expect(await found(first, [...PROGRAM, ...KEPT])).toEqual([]);
+    expect(await first.running()).toEqual({ agents: [], engine, services: NO_SERVICES, containers: [] });
+    expect(await found(first, [...PROGRAM, ...KEPT, '/run/shoal-network', '/run/shoal-ingress'])).toEqual([]);
+    expect(await first.networkTraces()).toEqual([]);
     expect(await first.run('./install.sh', 'uninstall', '--purge', '--yes')).toBe('nothing to remove\n');
   });
 

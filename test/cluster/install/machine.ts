@@ -16,6 +16,7 @@ export interface Failure {
 export interface Running {
   readonly agents: readonly string[];
   readonly engine: string;
+  readonly services: Readonly<Record<'wireguard' | 'network' | 'ingress', readonly string[]>>;
   readonly containers: readonly string[];
 }
 
@@ -63,9 +64,14 @@ export class Machine {
 
   /** Returns the pids of its agent processes, as seen inside the machine. There is at most one. */
   agents(): string[] {
+    return this.processes('/dist/shoal.js\0agent\0run\0');
+  }
+
+  /** Returns the pids of the processes whose command line contains the text. Arguments are separated by NUL. */
+  processes(text: string): string[] {
     return readdirSync(this.path('/proc')).filter((pid) => {
       try {
-        return readFileSync(this.path(`/proc/${pid}/cmdline`), 'utf8').includes('/dist/shoal.js\0agent\0run\0');
+        return readFileSync(this.path(`/proc/${pid}/cmdline`), 'utf8').includes(text);
       } catch {
         return false; // not a process, or it has exited
       }
@@ -78,8 +84,19 @@ export class Machine {
     return {
       agents: this.agents(),
       engine: readFileSync(this.path('/run/docker.pid'), 'utf8').trim(),
+      services: {
+        wireguard: this.processes('wireguard-go\0'),
+        network: this.processes('/dist/shoal-network.js'),
+        ingress: this.processes('nginx: master'),
+      },
       containers: containers.split('\n').filter(Boolean).sort(),
     };
+  }
+
+  /** Lists the interfaces, addresses, routes and firewall rules of the container network. */
+  async networkTraces(): Promise<readonly string[]> {
+    const all = await this.sh('ip -oneline link; ip -oneline address; ip route; nft list tables; iptables-save');
+    return all.split('\n').filter((line) => /shoal|blackhole|--mark/i.test(line));
   }
 
   /** Lists the hosts of the mesh, as its agent sees them. */

@@ -1,0 +1,105 @@
+# shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: the services of the container network and the ingress, and the removal of what they configure.
+
+readonly NETWORK_SERVICES='shoal-wireguard shoal-network shoal-ingress'
+readonly INGRESS_USER=shoal-ingress
+# Holds a hash of what each service was last started or reloaded with.
+readonly STARTED="$PREFIX/started"
+
+has_network() { [ "$(setting SHOAL_NETWORK on)" != off ]; }
+
+install_network() {
+  if ! has_network; then
+    remove_network_services
+    return
+  fi
+  if ! id "$INGRESS_USER" >/dev/null 2>&1 && change "create the user $INGRESS_USER for nginx's workers"; then
+    useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$INGRESS_USER"
+  fi
+  for each in $NETWORK_SERVICES; do
+    service_install "$each"
+    skips_start || start_network_service "$each"
+  done
+}
+
+remove_network_services() {
+  for each in $NETWORK_SERVICES; do service_remove "$each"; done
+}
+
+# A restart interrupts traffic, so a running service is restarted only if its own program or settings changed.
+start_network_service() { # NAME
+  if ! service_is_running "$1"; then
+    change "start $1" || return 0
+  elif needs_build; then
+    change "restart $1 if the new version changes it" || return 0 # a dry run has built nothing to compare
+  elif [ "$(program_hash "$1")" != "$(cat "$STARTED/$1" 2>/dev/null)" ]; then
+    change "restart $1" || return 0
+  else
+    [ "$1" != shoal-ingress ] || reload_ingress
+    return 0
+  fi
+  service_restart "$1"
+  wait_for 30 network_service_responds "$1" || die "$1 did not start" \
+    "check journalctl -u $1 or /var/log/shoal/$1.log. To install without the container network, set SHOAL_NETWORK=off"
+  mkdir -p "$STARTED"
+  program_hash "$1" >"$STARTED/$1"
+  [ "$1" != shoal-ingress ] || nginx_files_hash >"$STARTED/nginx-files"
+}
+
+reload_ingress() {
+  [ "$(nginx_files_hash)" != "$(cat "$STARTED/nginx-files" 2>/dev/null)" ] || return 0
+  change 'reload shoal-ingress (connections stay open)' || return 0
+  "$PREFIX/current/bin/shoal-ingress" reload
+  nginx_files_hash >"$STARTED/nginx-files"
+}
+
+network_service_responds() { # NAME
+  case $1 in
+    shoal-wireguard) wg show shoalwg >/dev/null 2>&1 ;;
+    shoal-network) [ -n "$(ss -Hlx src "/run/$1/control.sock")" ] ;;
+    shoal-ingress) curl -s --noproxy '*' --max-time 5 --unix-socket "/run/$1/control.sock" http://ingress/ >/dev/null ;;
+  esac
+}
+
+# Hashes everything that a service reads when it starts, except for comments.
+program_hash() { # NAME
+  {
+    cat "$TARGET/bin/$1"
+    ! has_systemd || cat "$TARGET/scripts/install.d/$1.service"
+    case $1 in
+      shoal-network)
+        # The bundle imports its chunks by names that contain their hashes.
+        cat "$TARGET/bin/run-node.sh" "$TARGET/dist/shoal-network.js"
+        "$TARGET/node/bin/node" --version
+        setting SHOAL_LOG_LEVEL info
+        ;;
+      shoal-ingress) setting SHOAL_INGRESS_WORKERS '' ;;
+    esac
+  } | grep -v '^ *#' | sha256sum
+}
+
+nginx_files_hash() { cat "$TARGET"/agent/ingress/nginx/* | sha256sum; }
+
+# Removes what agent/network has configured in the kernel. The services must be stopped, or they would restore it.
+purge_network() {
+  commands=$(network_removals 2>/dev/null || :)
+  if [ -n "$commands" ] && change "remove the container network's interface, routes and firewall rules"; then
+    quietly sh -ec "$commands"
+  fi
+  if id "$INGRESS_USER" >/dev/null 2>&1 && change "remove the user $INGRESS_USER"; then quietly userdel "$INGRESS_USER"; fi
+}
+
+# Prints one command for each thing that exists.
+network_removals() {
+  for table in filter raw; do
+    iptables --wait --table "$table" --list-rules | sed -nE "
+      s/^-A (DOCKER-USER -j SHOAL-FORWARD|PREROUTING -i shoalwg -j ACCEPT)$/iptables --wait --table $table -D \1/p
+      s,^-A ((INPUT|FORWARD) -m mark --mark 0x100000/0x100000 -j ACCEPT)$,iptables --wait -D \1,p"
+  done
+  ! iptables --wait --list-rules SHOAL-FORWARD >/dev/null || echo 'iptables --wait -F SHOAL-FORWARD; iptables --wait -X SHOAL-FORWARD'
+  nft list tables | sed -n 's/^table [a-z0-9]* shoal$/nft delete &/p'
+  [ -z "$(ip -4 route show proto 211)" ] || echo 'ip -4 route flush proto 211'
+  [ -z "$(ip -4 -oneline address show label lo:shoal)" ] || echo 'ip -4 address flush dev lo label lo:shoal'
+  ! ip link show shoalwg >/dev/null || echo 'ip link delete shoalwg'
+}

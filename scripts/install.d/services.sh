@@ -1,0 +1,46 @@
+# shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: runs the program bin/NAME as the service NAME, under systemd or, without it, under ./supervise.
+
+supervise() { "$PREFIX/current/scripts/install.d/supervise" "$@"; }
+
+service_is_running() { # NAME
+  if has_systemd; then systemctl is-active --quiet "$1.service"; else [ -e "$PREFIX/current" ] && supervise --status "$1"; fi
+}
+
+# Starts a service, or restarts it if it is running. Under systemd, the arguments come from the unit.
+service_restart() { # NAME [ARGUMENT...]
+  if has_systemd; then
+    systemctl restart "$1.service"
+    return
+  fi
+  service=$1
+  shift
+  supervise --stop "$service"
+  (umask 077 && with_settings supervise "$service" "$PREFIX/current/bin/$service" "$@")
+}
+
+service_install() { # NAME
+  has_systemd || return 0
+  unit=$1.service
+  if ! cmp -s "$SOURCE/scripts/install.d/$unit" "$UNITS/$unit" && change "install the systemd unit $UNITS/$unit"; then
+    install -m 644 "$SOURCE/scripts/install.d/$unit" "$UNITS/$unit"
+    systemctl daemon-reload
+    [ "$1" != shoal ] || RESTART=yes
+  fi
+  systemctl is-enabled --quiet "$unit" 2>/dev/null && return
+  change "start $1 at boot" || return 0
+  systemctl enable --quiet "$unit"
+}
+
+service_remove() { # NAME
+  unit=$1.service
+  if service_is_running "$1" && change "stop $1"; then
+    if has_systemd; then systemctl stop "$unit"; else supervise --stop "$1"; fi
+  fi
+  [ -e "$UNITS/$unit" ] && change "remove $UNITS/$unit" || return 0
+  # --now also stops a service that is waiting to be restarted.
+  systemctl disable --quiet --now "$unit" 2>/dev/null || :
+  rm -f "$UNITS/$unit"
+  ! has_systemd || systemctl daemon-reload
+}
