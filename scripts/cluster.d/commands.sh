@@ -54,7 +54,12 @@ command_on() { # HOST
   for unit in $(host_units "$1"); do
     case $unit in
       engine | registry) unit_start "$1" "$unit" ;;
-      agent) if agent_is_member "$1"; then services_start "$1" && unit_start "$1" agent; fi ;;
+      agent)
+        agent_is_member "$1" || continue
+        services_start "$1"
+        unit_start "$1" agent
+        services_wait "$1"
+        ;;
     esac
   done
 }
@@ -109,7 +114,10 @@ unit_start() { # HOST UNIT
       ;;
     engine) engine_start "$1" ;;
     registry) registry_start ;;
-    *) service_start "$1" "$2" ;;
+    *)
+      service_start "$1" "$2"
+      service_wait "$1" "$2"
+      ;;
   esac
 }
 

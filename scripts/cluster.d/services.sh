@@ -6,25 +6,34 @@ readonly SERVICES='wireguard network ingress'
 
 is_service() { [[ " $SERVICES " == *" $1 "* ]]; } # UNIT
 
+host_services() { if host_has_network "$1"; then echo "$SERVICES"; fi; } # HOST
+
+# Does not wait, so that the agent can start at the same time.
 services_start() { # HOST
   local service
-  host_has_network "$1" || return 0
-  for service in $SERVICES; do service_spawn "$1" "$service"; done
+  for service in $(host_services "$1"); do service_start "$1" "$service"; done
+}
+
+services_wait() { # HOST
+  local service
+  for service in $(host_services "$1"); do service_wait "$1" "$service"; done
 }
 
 # The service's cgroup is empty unless its supervisor is running.
-service_is_supervised() { [[ $(cgroup_pids "$(cgroup_of "$1")/$2") ]]; } # HOST SERVICE
-
-service_spawn() { # HOST SERVICE
-  [[ -x $SHOAL-$2 ]] || return 0
-  service_is_supervised "$1" "$2" || host_spawn "$1" "$2" "$SHOAL-$2"
+service_start() { # HOST SERVICE
+  [[ $(cgroup_pids "$(cgroup_of "$1")/$2") ]] || host_spawn "$1" "$2" "$SHOAL-$2"
 }
 
-service_start() { # HOST SERVICE
-  [[ -x $SHOAL-$2 ]] || return 0
-  service_spawn "$1" "$2"
-  wait_until 30 process_is_running "$STATE/$1/$2" || {
-    tail -n 5 "$DATA/$1/$2.log" >&2
-    die "the $2 service of $1 did not start" "$(self logs "$1" "$2")"
-  }
+service_wait() { # HOST SERVICE
+  wait_until 60 service_responds "$1" "$2" && return
+  tail -n 5 "$DATA/$1/$2.log" >&2
+  die "the $2 service of $1 does not respond" "$(self logs "$1" "$2")"
+}
+
+service_responds() { # HOST SERVICE
+  process_is_running "$STATE/$1/$2" || return 1
+  case $2 in
+    wireguard) host_net "$1" ip link show shoalwg ;;
+    *) socat -u /dev/null "UNIX-CONNECT:/proc/$(host_pid "$1")/root/run/shoal-$2/control.sock" ;;
+  esac &>/dev/null
 }

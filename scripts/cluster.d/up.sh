@@ -81,6 +81,7 @@ up_agents() { # HOST...
     parallel up_join "${new[@]}"
     rm "$STATE/join.token"
   fi
+  parallel services_wait "${members[@]}" "${new[@]}"
 }
 
 up_join() { # HOST
