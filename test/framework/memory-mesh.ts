@@ -79,7 +79,7 @@ export class MemoryMesh {
   /** The ACME server. */
   readonly acme: FakeAcme;
   readonly hosts: readonly MemoryHost[];
-  readonly #options: Required<MemoryMeshOptions>;
+  readonly #options: MemoryMeshOptions & Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned'>>;
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
 
   private constructor(options: MemoryMeshOptions) {
