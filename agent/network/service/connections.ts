@@ -3,9 +3,6 @@ import { BALANCED_MARK } from '../core/ruleset.ts';
 import type { StaleFlows } from '../core/stale-flows.ts';
 import { countLines, run } from './run.ts';
 
-/** Each filter scans the whole conntrack table. This many finish well within the time limit of a command. */
-const FILTERS_PER_COMMAND = 32;
-
 /** Counts the established TCP connections that the table has sent to these endpoints. */
 export function countConnections(addresses: readonly string[]): Promise<number> {
   const wanted = new Set(addresses);
@@ -17,8 +14,7 @@ export function countConnections(addresses: readonly string[]): Promise<number> 
 /** Ends stale connections in the background, so that a large conntrack table does not delay the next state. */
 export class FlowCleaner {
   readonly #log: Log;
-  readonly #filters = new Set<string>();
-  readonly #subnets = new Set<string>();
+  readonly #commands = new Set<string>();
   #isRunning = false;
 
   constructor(log: Log) {
@@ -26,26 +22,21 @@ export class FlowCleaner {
   }
 
   add({ filters, subnets }: StaleFlows): void {
-    for (const filter of filters) this.#filters.add(filter);
-    for (const subnet of subnets) this.#subnets.add(subnet);
+    for (const subnet of subnets) this.#commands.add(`ss --kill --tcp --numeric dst ${subnet}`);
+    for (const filter of filters) this.#commands.add(`conntrack -D ${filter}`);
     if (!this.#isRunning) void this.#drain();
   }
 
+  /** Iterating over a set also visits what is added meanwhile. */
   async #drain(): Promise<void> {
     const warn = (error: unknown): void => this.#log.warn({ error }, 'could not end stale connections');
     this.#isRunning = true;
-    while (this.#subnets.size + this.#filters.size > 0) {
-      for (const subnet of take(this.#subnets, this.#subnets.size))
-        await run('ss', ['--kill', '--tcp', '--numeric', 'dst', subnet]).catch(warn);
-      const script = take(this.#filters, FILTERS_PER_COMMAND).map((filter) => `-D ${filter}\n`);
-      if (script.length > 0) await run('conntrack', ['--load-file', '-'], script.join('')).catch(warn);
+    for (const command of this.#commands) {
+      this.#commands.delete(command);
+      const [program = '', ...args] = command.split(' ');
+      // conntrack also fails when no connection matches.
+      await run(program, args).catch((error: unknown) => String(error).includes(' 0 flow entries') || warn(error));
     }
     this.#isRunning = false;
   }
-}
-
-function take(pending: Set<string>, count: number): string[] {
-  const taken = [...pending.values().take(count)];
-  for (const item of taken) pending.delete(item);
-  return taken;
 }

@@ -5,8 +5,7 @@ const RESTART_MS = 2_000;
 /** These programs print a line for each change that may need a repair, and use no CPU in between. */
 const MONITORS = [
   ['nft', 'monitor', 'destroy', 'rules'],
-  ['ip', '-4', 'monitor', 'address', 'route'],
-  ['ip', 'monitor', 'link'],
+  ['ip', '-4', 'monitor', 'link', 'address', 'route'],
 ] as const;
 
 /** Calls `onChange` whenever firewall rules are deleted, or interfaces, addresses or routes change, until the signal aborts. */

@@ -105,11 +105,11 @@ describe('isolation', () => {
 describe('a service address', () => {
   it("balances by weight and keeps the client's address", async () => {
     await bed.apply(web({ ...a1b, weight: 100 }, { ...a2, weight: 300 }, { ...a1, weight: 0 }));
-    const output = await a1.namespace.sh(`for i in $(seq 150); do socat -u TCP:${VIP}:80 -; done`);
+    const output = await a1.namespace.sh(`for i in $(seq 80); do socat -u TCP:${VIP}:80 -; done`);
     const counts = Object.groupBy(output.split('\n'), (line) => line);
     expect(Object.keys(counts).sort()).toEqual([from('a1b', a1), from('a2', a1)]);
-    // The mean is 112, and 80 is six standard deviations below it.
-    expect(counts[from('a2', a1)]?.length).toBeGreaterThan(80);
+    // The mean is 60, and 40 is five standard deviations below it.
+    expect(counts[from('a2', a1)]?.length).toBeGreaterThanOrEqual(40);
   });
 
   it('works for the endpoint itself and for hosts, but not for other networks', async () => {

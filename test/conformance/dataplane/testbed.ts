@@ -14,12 +14,11 @@ export const PATIENTLY = { timeout: 20_000, interval: 50 };
 export const OUTSIDE = '192.0.2.254';
 
 /** What Docker 28 sets up for a bridge network whose containers may not talk to each other. */
-const dockerRules = (subnet: string): string => `
+const DOCKER_RULES = `
   iptables -P FORWARD DROP
   iptables -A FORWARD -o shoal0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
   iptables -A FORWARD -i shoal0 ! -o shoal0 -j ACCEPT
-  iptables -A FORWARD -i shoal0 -o shoal0 -j DROP
-  iptables -t raw -A PREROUTING -d ${subnet} ! -i shoal0 -j DROP`;
+  iptables -A FORWARD -i shoal0 -o shoal0 -j DROP`;
 
 /** A namespace that runs the real launchers. */
 export class Host {
@@ -95,16 +94,18 @@ export class Testbed {
   }
 
   /** Does what Docker does when it creates the network. */
-  async addBridge({ namespace, gateway, subnet }: Host): Promise<void> {
+  async addBridge({ namespace, gateway }: Host): Promise<void> {
     await namespace.sh(
-      `ip link add shoal0 up type bridge; ip address add ${gateway}/24 dev shoal0 ${dockerRules(subnet)}`,
+      `ip link add shoal0 up type bridge; ip address add ${gateway}/24 dev shoal0 ${DOCKER_RULES}`,
     );
   }
 
   async addContainer(host: Host, name: string, last: number, fields: Partial<NetworkContainer>): Promise<Container> {
     const namespace = await this.#addNamespace();
     const address = host.gateway.replace(/1$/, `${last}`);
-    await host.namespace.sh(`ip link add veth${last} up master shoal0 type veth peer name eth0 netns ${namespace.pid}`);
+    await host.namespace.sh(`
+      ip link add veth${last} up master shoal0 type veth peer name eth0 netns ${namespace.pid}
+      iptables -t raw -A PREROUTING -d ${address} ! -i shoal0 -j DROP`);
     await namespace.sh(
       `ip address add ${address}/24 dev eth0; ip link set eth0 up; ip route add default via ${host.gateway}`,
     );

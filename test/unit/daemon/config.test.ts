@@ -9,6 +9,7 @@ describe('readConfig', () => {
       dataDir: '/var/lib/shoal',
       api: { address: '127.0.0.1', port: 7420 },
       mesh: { address: '0.0.0.0', port: 7421 },
+      network: { directory: '/run/shoal-network', tunnelPort: 7423 },
       advertise: undefined,
       capacity: {},
       labels: {},
@@ -16,6 +17,13 @@ describe('readConfig', () => {
       portRange: { first: 20_000, last: 29_999 },
       logLevel: 'info',
     });
+  });
+
+  it('turns the container network off, or moves it to another port', () => {
+    expect(read({ SHOAL_NETWORK: 'off' }).network.tunnelPort).toBeUndefined();
+    expect(read({ SHOAL_NETWORK_PORT: '51820' }).network.tunnelPort).toBe(51_820);
+    expect(() => read({ SHOAL_NETWORK: 'no' })).toThrow('SHOAL_NETWORK=no');
+    expect(() => read({ SHOAL_NETWORK_PORT: '0' })).toThrow('SHOAL_NETWORK_PORT=0');
   });
 
   it('treats an empty variable as unset', () => {
