@@ -25,5 +25,9 @@ export function expandShorthands(
       return { ok: false, detail: `says both ${key} and ${shorthands[key]}` };
     else spec[shorthands[key]] = read[key](String(value));
   }
+  if (Array.isArray(spec.networks))
+    spec.networks = spec.networks.map((network: unknown) =>
+      typeof network === 'string' ? { name: network } : network,
+    );
   return { ok: true, spec };
 }

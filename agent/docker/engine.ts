@@ -57,7 +57,11 @@ export interface EngineNetwork {
 export interface EngineAttachment {
   readonly network: string;
   readonly address: string;
-  readonly dnsServer: string;
+}
+
+/** The DNS server that a container uses instead of Docker's. */
+export interface EngineResolver {
+  readonly address: string;
   /** The host file to mount as `/etc/resolv.conf`. Docker's own resolver would reveal the names of all containers on the bridge. */
   readonly resolvConfPath: string;
 }
@@ -65,6 +69,7 @@ export interface EngineAttachment {
 export interface CreateContainer {
   /** Default: Docker's default bridge. */
   readonly network?: 'host' | 'none' | EngineAttachment;
+  readonly resolver?: EngineResolver;
   readonly name: string;
   readonly image: string;
   readonly command?: readonly string[];

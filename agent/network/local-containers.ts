@@ -2,9 +2,9 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { contains, gatewayOf, numberToAddress } from '../../protocol/ipv4.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
-import type { Engine, EngineAttachment } from '../docker/engine.ts';
+import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { ContainerNetwork } from '../runtime/container-network.ts';
+import type { ContainerNetwork, NetworkSetup } from '../runtime/container-network.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
 import type { AttachedContainer } from './core/desired-state.ts';
@@ -62,11 +62,13 @@ export class LocalContainers implements ContainerNetwork {
     return subnet !== undefined && this.#leases.size >= capacityOf(subnet) ? exhausted(subnet) : undefined;
   }
 
-  async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<EngineAttachment | undefined> {
-    if (identity.spec.networkMode !== undefined) return undefined;
+  async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
+    if (identity.spec.networkMode === 'none') return {};
     const { state, status } = await this.#waitFor(({ subnet }) => this.stranded(subnet).length === 0);
     const { subnet } = state;
     const gateway = gatewayOf(subnet);
+    const resolver = { address: gateway, resolvConfPath: status.resolvConfPath };
+    if (identity.spec.networkMode === 'host') return { resolver };
     const address = this.#leases.get(identity.containerId)?.address ?? this.#assign(identity, subnet);
     this.#ensuring ??= this.#deps.engine
       .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway, mtu: status.mtu }, signal)
@@ -74,7 +76,7 @@ export class LocalContainers implements ContainerNetwork {
         this.#ensuring = undefined;
       });
     await this.#ensuring;
-    return { network: DOCKER_NETWORK, address, dnsServer: gateway, resolvConfPath: status.resolvConfPath };
+    return { network: { network: DOCKER_NETWORK, address }, resolver };
   }
 
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {

@@ -1,7 +1,10 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
-import type { EngineAttachment } from '../docker/engine.ts';
+import type { CreateContainer } from '../docker/engine.ts';
 import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
+
+/** The fields of a create request that connect a container. */
+export type NetworkSetup = Pick<CreateContainer, 'network' | 'resolver'>;
 
 /** What the runtime needs from the network module. */
 export interface ContainerNetwork {
@@ -10,10 +13,9 @@ export interface ContainerNetwork {
   /**
    * Assigns the addresses of a container that is about to be created. Repeating it returns the same ones.
    *
-   * @returns undefined if the container needs no address, or if the container network is off on this host
    * @throws ShoalError create-failed
    */
-  attach(identity: ContainerIdentity, signal: AbortSignal): Promise<EngineAttachment | undefined>;
+  attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup>;
   /** Registers the addresses of a container that was found on the engine. */
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void;
   addressesOf(containerId: ContainerId): ContainerAddresses;

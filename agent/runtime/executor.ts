@@ -2,12 +2,12 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
-import type { CreateContainer, Engine, EngineAttachment } from '../docker/engine.ts';
+import type { CreateContainer, Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { ContainerFiles } from './container-files.ts';
-import type { ContainerNetwork } from './container-network.ts';
+import type { ContainerNetwork, NetworkSetup } from './container-network.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
@@ -117,8 +117,10 @@ export class Executor {
     const { engine, images, files, meshId } = this.#deps;
     const { signal } = this.#stopped;
     const { mounts } = await files.prepare(identity, signal);
-    const attachment = await this.#deps.network()?.attach(identity, signal);
-    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, meshId, attachment);
+    const network = this.#deps.network();
+    const setup = (await network?.attach(identity, signal)) ?? {};
+    const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
+    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, labels, setup);
     return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
   }
 
@@ -245,19 +247,19 @@ function createRequest(
   identity: ContainerIdentity,
   image: string,
   files: CreateContainer['files'],
-  meshId: MeshId,
-  attachment: EngineAttachment | undefined,
+  labels: CreateContainer['labels'],
+  setup: NetworkSetup,
 ): CreateContainer {
   const { spec } = identity;
-  const network = spec.networkMode ?? attachment;
   return {
     name: identity.name,
     image,
     ...(spec.command === undefined ? {} : { command: spec.command }),
     ...(spec.entrypoint === undefined ? {} : { entrypoint: spec.entrypoint }),
     env: spec.env ?? {},
-    labels: encodeLabels(identity, meshId, attachment),
-    ...(network === undefined ? {} : { network }),
+    labels,
+    ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
+    ...setup,
     memoryBytes: spec.memoryBytes,
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,

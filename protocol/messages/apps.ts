@@ -218,6 +218,9 @@ export const apps = {
   'apps.field-volume-at-root': 'a volume cannot be mounted at /',
   'apps.field-max-per-host-fixed-port':
     'must be 1 or omitted, because the fixed host port {port} allows only one replica per host',
+  'apps.field-networks-with-mode': 'cannot be combined with network mode {mode}; remove one of them',
+  'apps.field-ports-with-mode': 'ports cannot be published in network mode {mode}; remove the ports or the mode',
+  'apps.field-check-without-network': 'cannot reach a container in network mode none; use a command check instead',
   'apps.field-one-health-check': 'specify exactly one of command, http, tcp and none',
   'apps.field-reserved-label': 'labels that start with "{prefix}" are reserved for Shoal',
   'apps.field-path-parent': 'must not contain ".."',

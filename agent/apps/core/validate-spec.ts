@@ -15,6 +15,7 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
     ...validateImage(spec),
     ...validateMemory(spec, groupDefaultMemoryBytes),
     ...validatePorts(spec.ports ?? []),
+    ...validateNetworkMode(spec),
     ...validateVolumes(spec),
     ...validateFilePaths(spec),
     ...validateMaxPerHost(spec),
@@ -61,6 +62,20 @@ function validatePorts(ports: readonly PortSpec[]): FieldError[] {
     }
     onHost.add(host);
   }
+  return fieldErrors;
+}
+
+/** Docker ignores published ports in the modes `host` and `none`, and the agent cannot connect to a container without a network. */
+function validateNetworkMode({ networkMode: mode, networks, ports = [], health }: VersionSpec): FieldError[] {
+  if (mode === undefined) return [];
+  const fieldErrors: FieldError[] = [];
+  if (networks !== undefined)
+    fieldErrors.push({ pointer: '/spec/networks', detail: msg('apps.field-networks-with-mode', { mode }) });
+  if (ports.length > 0)
+    fieldErrors.push({ pointer: '/spec/ports', detail: msg('apps.field-ports-with-mode', { mode }) });
+  const check = (['http', 'tcp'] as const).find((kind) => health?.[kind] !== undefined);
+  if (mode === 'none' && check !== undefined)
+    fieldErrors.push({ pointer: `/spec/health/${check}`, detail: msg('apps.field-check-without-network') });
   return fieldErrors;
 }
 

@@ -15,6 +15,8 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['keyPem', 'key'],
   ['labels', 'label'],
   ['maxUses', 'uses'],
+  ['networkMode', 'network'],
+  ['networks', 'network'],
   ['operationId', 'operation'],
   ['ports', 'publish'],
   ['volumes', 'volume'],

@@ -27,6 +27,13 @@ export function withSpecFlags(command: Command): Command {
       repeatable('-p, --publish <port>', 'Publish a port: [HOST:]CONTAINER[/udp]; HOST defaults to a free port'),
     )
     .addOption(
+      repeatable(
+        '--network <name>',
+        "Join a network instead of the group's 'default', or use the mode 'host' or 'none'",
+      ),
+    )
+    .addOption(repeatable('--network-alias <name>', 'Add a DNS name for the app on all its networks'))
+    .addOption(
       repeatable('-e, --env <variable>', 'Set an environment variable: KEY=VALUE, or KEY to use your own value'),
     )
     .addOption(repeatable('--env-file <file>', 'Read environment variables from a file of KEY=VALUE lines'))

@@ -13,7 +13,7 @@ export interface SpecFile {
 
 /**
  * Parses a spec in YAML or JSON. It has the fields of a version in the API, plus the shorthands `memory: 256m`,
- * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, and `source: ./local` for a file's content. The YAML that the
+ * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, a network's name alone, and `source: ./local` for a file's content. The YAML that the
  * console's deploy form shows is accepted too.
  *
  * @param readFile resolves relative paths against the spec file's directory

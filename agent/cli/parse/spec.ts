@@ -10,6 +10,7 @@ import {
   parseSpread,
   parseVolume,
 } from './container.ts';
+import { networksFromFlags } from './networks.ts';
 import { parsePair, wholeNumber } from './values.ts';
 
 /** The flags that describe a version. Sizes and durations are already parsed. */
@@ -18,6 +19,8 @@ export interface SpecFlags {
   readonly memory?: number;
   readonly cpu?: number;
   readonly publish?: readonly string[];
+  readonly network?: readonly string[];
+  readonly networkAlias?: readonly string[];
   readonly env?: readonly string[];
   readonly envFile?: readonly string[];
   readonly volume?: readonly string[];
@@ -67,6 +70,8 @@ const SPEC_FLAGS = [
   'memory',
   'cpu',
   'publish',
+  'network',
+  'networkAlias',
   'env',
   'envFile',
   'volume',
@@ -151,7 +156,11 @@ export function specFromFlags(
   command: readonly string[],
   sources: SpecSources,
 ): DraftSpec {
-  const spec: DraftSpec = { ...base };
+  const { networks: _networks, networkMode: _mode, ...others } = base;
+  const spec: DraftSpec =
+    isSet(flags.network) || isSet(flags.networkAlias)
+      ? { ...others, ...networksFromFlags(base, flags.network ?? [], flags.networkAlias ?? []) }
+      : { ...base };
   if (flags.image !== undefined) spec.image = flags.image;
   if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;

@@ -7,9 +7,9 @@ const RESOLV_CONF = '/etc/resolv.conf';
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
-  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network } = container;
+  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver } = container;
   const attachment = typeof network === 'object' ? network : undefined;
-  const hasOwnResolver = attachment === undefined || files.some(({ target }) => target === RESOLV_CONF);
+  const hasOwnResolver = resolver === undefined || files.some(({ target }) => target === RESOLV_CONF);
   return {
     name: container.name,
     Image: container.image,
@@ -28,8 +28,9 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     }),
     HostConfig: {
       ...(typeof network === 'string' && { NetworkMode: network }),
+      ...(attachment && { NetworkMode: attachment.network, CapDrop: ['NET_RAW'] }),
       // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
-      ...(attachment && { NetworkMode: attachment.network, Dns: [attachment.dnsServer], CapDrop: ['NET_RAW'] }),
+      ...(resolver && { Dns: [resolver.address] }),
       Memory: memoryBytes,
       // Setting this to the memory limit disables swap.
       MemorySwap: memoryBytes,
@@ -39,7 +40,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
         ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target }) => mount('bind', source, target, true)),
-        ...(hasOwnResolver ? [] : [mount('bind', attachment.resolvConfPath, RESOLV_CONF, true)]),
+        ...(hasOwnResolver ? [] : [mount('bind', resolver.resolvConfPath, RESOLV_CONF, true)]),
       ],
       // Without an init, a program that was not written to be PID 1 ignores SIGTERM.
       Init: container.init ?? true,
