@@ -14,7 +14,7 @@ import { cancelDrain, drainHost } from './core/drains.ts';
 import { deleteGroup, putGroup } from './core/groups.ts';
 import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
-import { actOnRollout, rollback } from './core/rollouts.ts';
+import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
 import { createVersion } from './core/versions.ts';
 import { appRecords, fileRecords, groupRecords, versionRecords } from './records.ts';
 
@@ -142,6 +142,12 @@ const deploymentCommands = [
     decide: actOnRollout,
     event: (command) =>
       appEvent(command, `rollout.${command.action}`, msg(rolloutEvents[command.action], namesOf(command))),
+  }),
+  defineCommand('app.traffic', {
+    ...onDeployment,
+    action: 'app.rollout',
+    decide: setTraffic,
+    event: (command) => appEvent(command, 'rollout.traffic', msg('apps.event-rollout-traffic', namesOf(command))),
   }),
   defineCommand('operation.cancel', {
     ...onApp,

@@ -135,6 +135,7 @@ export class DeploymentPlanner {
       // Only the steward knows how long a container has been ready, so every ready container counts as proven.
       isProven: isSettled,
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
+      nowMs: this.#deps.clock.nowMs(),
       operationAgeMs: operation === undefined ? undefined : this.#deps.clock.nowMs() - Date.parse(operation.createdAt),
       pending: [],
       conditions: this.#deps.view.conditions(),

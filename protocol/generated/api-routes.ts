@@ -74,6 +74,7 @@ interface Schemas {
   ShellTicket: Static<typeof import('../schemas/shell.ts').ShellTicket>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
+  TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
   Transfer: Static<typeof import('../schemas/image.ts').Transfer>;
   Upstream: Static<typeof import('../schemas/image.ts').Upstream>;
   UpstreamChange: Static<typeof import('../schemas/image-requests.ts').UpstreamChange>;
@@ -571,6 +572,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
     response: Schemas['Ingress'];
   };
+  setRolloutTraffic: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
+    response: Schemas['Operation'];
+  };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
@@ -721,6 +726,7 @@ export const routes = {
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
+  setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },

@@ -68,6 +68,8 @@ export const apps = {
     'Canaries and hold require a rollout, but no other version is running in this cluster. Deploy without them.',
   'apps.hold-needs-blue-green':
     'Only a blue-green rollout can hold before it removes the old containers. For a rolling update, use canaries.',
+  'apps.traffic-needs-hold':
+    'Traffic can be set only for a rollout that waits to be continued. Start the rollout with canaries, or as blue-green with hold.',
   'apps.too-many-canaries': 'Cannot run {canaries} canaries with only {replicas} {replicas|replica|replicas}.',
   'apps.canary-not-found':
     'App "{group}/{app}" has no {unknown|replica|replicas} {unknown} in cluster "{cluster}". Choose from: {known}.',
@@ -151,6 +153,7 @@ export const apps = {
   'apps.event-rollout-pause': 'pausing the rollout of {app} in cluster {cluster}',
   'apps.event-rollout-resume': 'resuming the rollout of {app} in cluster {cluster}',
   'apps.event-rollout-abort': 'aborting the rollout of {app} in cluster {cluster}',
+  'apps.event-rollout-traffic': 'changing the canary traffic of {app} in cluster {cluster}',
   'apps.event-rollout-paused': '{operation} paused: {reason}',
   'apps.event-rollout-reverting': '{operation} is rolling back to v{version}: {reason}',
   'apps.event-rollout-stop-first': '{operation} stops old containers first: {reason}',
@@ -206,6 +209,7 @@ export const apps = {
   'apps.field-surge-and-unavailable-zero': 'maxSurge and maxUnavailable cannot both be 0',
   'apps.field-nothing-to-roll-out': 'no other version is running',
   'apps.field-hold-needs-blue-green': 'requires the blue-green strategy',
+  'apps.field-traffic-needs-hold': 'requires canaries or hold',
   'apps.field-too-many-canaries': 'must not exceed the number of replicas',
   'apps.field-size-required': 'required unless an app is given',
   'apps.field-invalid-image': 'must be an image reference, such as nginx:1.27 or registry.example/team/web:2',

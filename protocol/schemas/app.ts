@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { ContainerIdSchema, Description, HostIdSchema, Name, OperationIdSchema, signal, Timestamp } from './common.ts';
 import { ResolvedImageName } from './image.ts';
 import { command, requestBody } from './request.ts';
-import { Canary, Rollout, RolloutPolicy } from './rollout.ts';
+import { Canary, CanaryTraffic, Rollout, RolloutPolicy } from './rollout.ts';
 import { VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
@@ -97,6 +97,7 @@ export const DeployRequest = requestBody(
     spec: Type.Optional(VersionSpec),
     image: Type.Optional(VersionSpec.properties.image),
     canary: Type.Optional(Canary),
+    traffic: Type.Optional(CanaryTraffic),
     hold: Type.Optional(
       Type.Boolean({ description: 'Blue-green only: wait for `continue` before removing the old containers.' }),
     ),
@@ -118,6 +119,12 @@ export const RolloutRequest = requestBody(
   'RolloutRequest',
   { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) },
   '`cluster` defaults to `default`. With `operationId`, the request fails with 409 if another rollout has replaced that one.',
+);
+
+export const TrafficRequest = requestBody(
+  'TrafficRequest',
+  { ...RolloutRequest.properties, traffic: CanaryTraffic },
+  '`traffic` is replaced as a whole, so an empty object restores the defaults. `cluster` defaults to `default`.',
 );
 
 export const RolloutAction = Type.Union([
@@ -145,6 +152,7 @@ export const appCommands = [
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),
   command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
+  command('app.traffic', { ...app, ...TrafficRequest.properties, cluster: Name }),
   command('operation.cancel', { ...app, operationId: OperationIdSchema }),
   command('container.power', {
     ...app,

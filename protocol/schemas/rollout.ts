@@ -52,6 +52,33 @@ export const Canary = Type.Object(
 );
 export type Canary = Type.Static<typeof Canary>;
 
+const matchOf = (namePattern: string, description: string) =>
+  Type.Object(
+    {
+      name: Type.String({ pattern: namePattern }),
+      value: Type.Optional(Type.String({ pattern: '^[\\x20-\\x7e]{1,256}$', description: 'Default: any value.' })),
+    },
+    { ...closed, description },
+  );
+
+/** The traffic that the new version gets while a rollout waits for `continue`. Headers and cookies apply only to HTTP routes. */
+export const CanaryTraffic = Type.Object(
+  {
+    weight: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: 100,
+        description:
+          "A percentage. Default: the canaries' share of the replicas, or 0 with a header, a cookie or blue-green.",
+      }),
+    ),
+    header: Type.Optional(matchOf('^[A-Za-z0-9-]{1,64}$', 'Requests with this header go to the new version.')),
+    cookie: Type.Optional(matchOf('^[A-Za-z0-9_.-]{1,64}$', 'Requests with this cookie go to the new version.')),
+  },
+  closed,
+);
+export type CanaryTraffic = Type.Static<typeof CanaryTraffic>;
+
 /** The deployment before a rollout. Replicas that have not been updated yet are healed with this version, and a revert restores it. */
 export const RolloutOrigin = Type.Object({
   version: Type.Integer({ minimum: 1 }),
@@ -84,6 +111,12 @@ export const Rollout = Type.Object(
     proven: replicas(0, 'Updated replicas that have been ready for `minHealthyMs`.'),
     /** The rollout waits for `continue` when this many replicas are open (canary), or before it removes the old containers (blue-green). */
     holdAt: Type.Optional(replicas(1, 'The number of updated replicas at which the rollout waits for `continue`.')),
+    /** Present only together with `holdAt`. */
+    traffic: Type.Optional(CanaryTraffic),
+    /** When a blue-green rollout moved all traffic to the new version. */
+    switchedAt: Type.Optional(Timestamp),
+    /** Versions that were abandoned as canaries or in a blue-green rollout. Their remaining containers get no traffic. */
+    abandoned: Type.Optional(Type.Array(Type.Integer({ minimum: 1 }), { maxItems: limits.reachedVersions })),
     paused: Type.Optional(
       Type.Object({
         by: Type.Union([Type.Literal('operator'), Type.Literal('failure')]),

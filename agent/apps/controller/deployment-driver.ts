@@ -15,7 +15,7 @@ import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
 import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import { updateVolumeLocations } from '../core/deploy/volume-locations.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
-import { isRolling } from '../core/rollout/rollout.ts';
+import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
 import { versionRecords } from '../records.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -104,7 +104,7 @@ export class DeploymentDriver {
   }
 
   async #drive(state: DeploymentState): Promise<void> {
-    const { operations, requeueAfter, removals, readyTimes } = this.#deps;
+    const { operations, requeueAfter, removals, readyTimes, clock } = this.#deps;
     const { app, deployment, operation, activeRollout, policy, containers } = state;
     // The other members may have finished the rollout. A write from this isolated member must not override that after the
     // partition heals.
@@ -117,6 +117,7 @@ export class DeploymentDriver {
     if (activeRollout !== undefined && (await this.#isCrashing(activeRollout, containers))) return;
 
     await this.#keepStopped(state);
+    if (isRolling(deployment) && isSwitching(deployment.rollout, clock.nowMs())) requeueAfter(SWITCH_SETTLE_MS);
     const plan = this.#planOf(state);
     await removals.execute(plan.actions.filter((action) => action.type === 'remove'));
     for (const container of plan.heldByVolumes)
@@ -142,6 +143,7 @@ export class DeploymentDriver {
       },
       origin: rollout === undefined ? undefined : this.#version(app, rollout.from.version)?.number,
       operationAgeMs: operation === undefined ? undefined : clock.nowMs() - Date.parse(operation.createdAt),
+      nowMs: clock.nowMs(),
       pending: this.#placer.pending,
       areMovesStuck: this.#placer.areMovesStuck,
       conditions: view.conditions(),

@@ -24,10 +24,10 @@ interface PlannedState {
 
 /** The planning inputs that do not come from the deployment itself. */
 type Observed = Pick<PlanInput, 'hasVolumes' | 'isProven' | 'origin' | 'operationAgeMs' | 'pending' | 'conditions'> &
-  Partial<Pick<Pace, 'areMovesStuck'>>;
+  Partial<Pick<Pace, 'areMovesStuck'>> & { readonly nowMs: number };
 
 /** Plans the next step of a deployment. The controller and the dry run both use it, so their results match. */
-export function planStep(state: PlannedState, { areMovesStuck = false, ...observed }: Observed): Plan {
+export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ...observed }: Observed): Plan {
   const { app, deployment, version, policy, containers } = state;
   const { rollout, replicas } = deployment;
   const stopFirst = hasVolume(version) || policy.stopFirst !== undefined;
@@ -46,7 +46,7 @@ export function planStep(state: PlannedState, { areMovesStuck = false, ...observ
   const keepingOld = { ...input, pace: { ...pace, mustKeepOld: true } };
   const isBlueGreen = rollout.strategy === 'blue-green' && !stopFirst && !pace.isReverting;
   const plan = isBlueGreen ? planBlueGreen(keepingOld, rollout.from) : planDeployment(keepingOld);
-  return mustKeepOld(rollout, replicas, plan.proven) ? plan : planDeployment(removingOld);
+  return mustKeepOld(rollout, replicas, plan.proven, nowMs) ? plan : planDeployment(removingOld);
 }
 
 /** Caches the lookup: a plan calls it many times per container, and there are few versions. */

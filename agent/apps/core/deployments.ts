@@ -22,7 +22,7 @@ import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { operationKindName } from './messages.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
-import { isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
+import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
 
 /**
@@ -124,7 +124,7 @@ export function deployedIn(
 type Target = Pick<Deployment, 'cluster' | 'version' | 'replicas'>;
 
 /** The rollout options of a request. */
-type RolloutOptions = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'hold' | 'ifRunning'>;
+type RolloutOptions = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'traffic' | 'hold' | 'ifRunning'>;
 
 /** A validated request to change the desired state of an app in one cluster. */
 export interface DesiredChange {
@@ -171,6 +171,11 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
       { pointer: '/canary', detail: msg('apps.field-nothing-to-roll-out') },
     ]);
   }
+  if (change.options?.traffic !== undefined && change.options.canary === undefined && change.options.hold !== true) {
+    return refuse('invalid-request', msg('apps.traffic-needs-hold'), [
+      { pointer: '/traffic', detail: msg('apps.field-traffic-needs-hold') },
+    ]);
+  }
   const refused = start && (refusePolicy(start.policy) ?? validateHolds(start));
   if (refused !== undefined) return refused;
   const operation = operationFor(change, current, running, start !== undefined, context);
@@ -179,7 +184,8 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
     const writes = [{ key: operationRecords.key(done.id), value: done }];
     return { ok: true, writes, body: done, primaryKey, operation: done };
   }
-  const rollout = start === undefined ? undefined : startRollout(start);
+  const abandoned = current !== undefined && isRolling(current) ? abandonedFor(current, target.version) : {};
+  const rollout = start && { ...startRollout(start), ...abandoned };
   // A request that only changes the replica count of a running rollback is still a rollback.
   const isRollback = kind === 'rollback' || (running?.kind === 'rollback' && current?.version === target.version);
   const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? savedVolumeLocations(app, target.cluster);
@@ -213,7 +219,8 @@ function rolloutOf(
   const from = originFor(target, current, running);
   if (!wasReached || from.replicas === 0 || from.version === target.version) return undefined;
   const policy: RolloutPolicy = { ...app.rollout, ...options.rollout };
-  return { from, replicas: target.replicas, policy, canary: options.canary, hold: options.hold, nowMs: context.nowMs };
+  const { canary, traffic, hold } = options;
+  return { from, replicas: target.replicas, policy, canary, traffic, hold, nowMs: context.nowMs };
 }
 
 /**

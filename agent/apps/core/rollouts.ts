@@ -89,7 +89,28 @@ export function earlierVersion({ rollout, version, reached = [] }: Deployment): 
 }
 
 /** Continues, pauses, resumes or aborts the rollout of an app in a cluster. Repeating `pause`, `resume` or `abort` has no effect. */
-export function actOnRollout(command: CommandOf<'app.rollout'>, view: CatalogView, context: DecideContext): Verdict {
+export const actOnRollout = (command: CommandOf<'app.rollout'>, view: CatalogView, context: DecideContext): Verdict =>
+  changeRollout(command, view, context, (deployment, app) => {
+    const { version } = deployment.rollout.from;
+    return command.action === 'abort' && readVersion(view, app, version) === undefined
+      ? refuse('conflict', msg('apps.previous-version-missing', { version }))
+      : act(command.action, deployment, context);
+  });
+
+/** Sets the traffic that the new version gets until the rollout is continued. */
+export const setTraffic = (command: CommandOf<'app.traffic'>, view: CatalogView, context: DecideContext): Verdict =>
+  changeRollout(command, view, context, (deployment) =>
+    deployment.rollout.holdAt === undefined
+      ? refuse('conflict', msg('apps.traffic-needs-hold'))
+      : { ...deployment, rollout: { ...deployment.rollout, traffic: command.traffic } },
+  );
+
+function changeRollout(
+  command: CommandOf<'app.rollout' | 'app.traffic'>,
+  view: CatalogView,
+  context: DecideContext,
+  change: (deployment: Rolling, app: App) => Rolling | Refused,
+): Verdict {
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
@@ -102,10 +123,7 @@ export function actOnRollout(command: CommandOf<'app.rollout'>, view: CatalogVie
       { pointer: '/operationId', detail: msg('apps.field-current-operation', { id: operation.id }) },
     ]);
   }
-  if (command.action === 'abort' && readVersion(view, app, deployment.rollout.from.version) === undefined) {
-    return refuse('conflict', msg('apps.previous-version-missing', { version: deployment.rollout.from.version }));
-  }
-  const changed = act(command.action, deployment, context);
+  const changed = change(deployment, app);
   if ('ok' in changed) return changed;
   const writes = changed === deployment ? [] : [withDeployment(app, changed, context)];
   return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };

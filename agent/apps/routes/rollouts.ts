@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { RollbackRequest, RolloutAction, RolloutRequest } from '../../../protocol/schemas/app.ts';
+import { RollbackRequest, RolloutAction, RolloutRequest, TrafficRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { requires } from '../../http/permission.ts';
@@ -51,6 +51,27 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request, reply) => {
       const { cluster = 'default', ...which } = request.body;
       return runOperation(platform, request, reply, { kind: 'app.rollout', ...request.params, cluster, ...which });
+    },
+  );
+
+  app.put(
+    '/v1/groups/:group/apps/:app/rollout/traffic',
+    {
+      config: requires('app.rollout', 'app'),
+      schema: {
+        operationId: 'setRolloutTraffic',
+        description:
+          'Sets the traffic that the new version gets while a rollout waits for `continue`. The setting ends when the rollout ' +
+          'is continued or reverted.',
+        tags,
+        params,
+        body: ref(TrafficRequest),
+        response: responses({ 202: ref(Operation) }),
+      },
+    },
+    (request, reply) => {
+      const { cluster = 'default', ...wanted } = request.body;
+      return runOperation(platform, request, reply, { kind: 'app.traffic', ...request.params, cluster, ...wanted });
     },
   );
 };

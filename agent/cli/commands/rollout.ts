@@ -2,12 +2,14 @@ import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { App, Deployment, RolloutAction } from '../../../protocol/schemas/app.ts';
+import type { CanaryTraffic } from '../../../protocol/schemas/rollout.ts';
 import { CliError, usageError, withNext } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
 import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRolloutFlags } from '../flags/rollout.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
+import { formatTraffic, trafficOf, withTrafficFlags } from '../flags/traffic.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { fieldLines } from '../view/table.ts';
@@ -23,8 +25,15 @@ interface UpgradeFlags extends VersionSource, RolloutFlags, DetachFlag {
   readonly replicas?: number;
   readonly canary?: number;
   readonly canaryReplicas?: readonly number[];
+  readonly canaryWeight?: number;
+  readonly canaryHeader?: CanaryTraffic['header'];
+  readonly canaryCookie?: CanaryTraffic['cookie'];
   readonly hold?: boolean;
   readonly supersede?: boolean;
+}
+
+interface TrafficFlags extends ClusterFlag, CanaryTraffic {
+  readonly reset?: boolean;
 }
 
 const EXAMPLES = `
@@ -35,6 +44,10 @@ Examples:
   # Upgrade one replica first, then the rest
   shoal upgrade shop/web --image nginx:1.28 --canary 1
   shoal rollout continue shop/web
+
+  # Send 10% of the traffic to a canary, then half of it
+  shoal upgrade shop/web --image nginx:1.28 --canary 1 --canary-weight 10
+  shoal rollout traffic shop/web --weight 50
 
   # Start version 4 beside the old containers and wait for approval
   shoal upgrade shop/web --version 4 --strategy blue-green --hold
@@ -58,7 +71,8 @@ function addRollout(program: Command, handle: Handle): void {
     .addOption(
       option('--canary <number>', "Upgrade this many replicas, then wait for 'rollout continue'", parseReplicas),
     )
-    .addOption(option('--canary-replicas <numbers>', 'Use these replicas as canaries, such as 0,3', parseNumbers))
+    .addOption(option('--canary-replicas <numbers>', 'Use these replicas as canaries, such as 0,3', parseNumbers));
+  withTrafficFlags(upgrade, '--canary-')
     .option('--hold', "With blue-green, wait for 'rollout continue' before removing the old containers")
     .option('--supersede', 'Replace a rollout that is in progress instead of failing')
     .addHelpText('after', EXAMPLES);
@@ -82,6 +96,12 @@ function addRollout(program: Command, handle: Handle): void {
     withClusterFlag(rollout.command('show').description("Show a rollout's progress").argument('<group/app>')),
     showRollout,
   );
+  const traffic = rollout
+    .command('traffic')
+    .description("Change the new version's traffic while a rollout waits for 'rollout continue'")
+    .argument('<group/app>')
+    .option('--reset', 'Forget the current weight, header and cookie');
+  handle(withClusterFlag(withTrafficFlags(traffic, '--')), setTraffic);
   const actions = [
     ['continue', 'Continue a rollout that is waiting after its canaries or on --hold'],
     ['pause', 'Pause a rollout; no new batch starts, and running containers keep running'],
@@ -126,6 +146,7 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
       version: flags.version,
       rollout: policyOf(flags),
       canary: hasCanary ? { count: flags.canary, replicas: flags.canaryReplicas } : undefined,
+      traffic: trafficOf(flags.canaryWeight, flags.canaryHeader, flags.canaryCookie),
       hold: flags.hold,
       ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
     },
@@ -165,6 +186,24 @@ function actionHandler(action: RolloutAction) {
   };
 }
 
+async function setTraffic(session: Session, flags: TrafficFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const given = trafficOf(flags.weight, flags.header, flags.cookie);
+  if (given === undefined && flags.reset !== true) throw usageError('specify --weight, --header, --cookie or --reset');
+  const [api, params] = [await session.api(), parseApp(text)];
+  const { cluster, rollout, version } = deploymentIn(await api.call('getApp', { params }), flags.cluster);
+  const traffic = { ...(flags.reset === true ? {} : rollout?.traffic), ...given };
+  const response = await api
+    .send('setRolloutTraffic', { params, body: { cluster, traffic } })
+    .catch((error: unknown) => {
+      throw withNext(error, 'conflict', `shoal rollout show ${text}`);
+    });
+  session.done(
+    `traffic of ${text}: ${rollout === undefined ? 'changed' : formatTraffic({ ...rollout, traffic }, version)}`,
+    response.body,
+  );
+}
+
 async function showRollout(session: Session, flags: ClusterFlag, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const api = await session.api();
@@ -179,6 +218,8 @@ async function showRollout(session: Session, flags: ClusterFlag, args: readonly 
     ['progress', rollout && `${rollout.open} of ${replicas} replicas updated or updating, ${rollout.proven} healthy`],
     ['batch', rollout === undefined ? undefined : String(rollout.batch)],
     ['holds at', rollout?.holdAt === undefined ? undefined : `${rollout.holdAt} replicas`],
+    ['traffic', rollout && formatTraffic(rollout, version)],
+    ['no traffic for', rollout?.abandoned?.map((number) => `v${number}`).join(' ')],
     ['paused', rollout?.paused === undefined ? undefined : `${rollout.paused.by}: ${rollout.paused.detail}`],
     ['old containers stop first', rollout?.stopFirst],
     ['rolling back', rollout?.reverting?.detail],

@@ -19,6 +19,8 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['networks', 'network'],
   ['operationId', 'operation'],
   ['ports', 'publish'],
+  ['traffic/cookie', 'canaryCookie'],
+  ['traffic/header', 'canaryHeader'],
   ['volumes', 'volume'],
 ]);
 
@@ -56,6 +58,8 @@ function flagFor(pointer: string, command: Command): string | undefined {
     key.replace(/(BytesPerS|Bytes|Milli|Ms)$/, ''),
   );
   const nested = FLAGS_BY_FIELD.get(`${outer}/${inner}`) ?? outer + inner.charAt(0).toUpperCase() + inner.slice(1);
-  const name = [nested, FLAGS_BY_FIELD.get(outer) ?? outer].find((each) => isGiven(command, each));
+  const name = [nested, FLAGS_BY_FIELD.get(outer) ?? outer, ...(outer === 'traffic' ? [inner] : [])].find((each) =>
+    isGiven(command, each),
+  );
   return command.options.find((flag) => flag.attributeName() === name)?.long;
 }

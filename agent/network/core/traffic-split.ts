@@ -1,21 +1,86 @@
+import { newVersionPercent } from '../../../protocol/rollout-phase.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
-import type { ServiceEndpoint } from '../../../protocol/schemas/network.ts';
-import type { CanaryMatch, NetworkContainer } from './network-state.ts';
+import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import type { CanaryMatch, NetworkContainer, NetworkService } from './network-state.ts';
 
-/** Divides an app's traffic among its ready containers, according to the rollouts of its deployments. */
+/** The largest weight. A ratio that needs larger numbers is rounded. */
+const WEIGHT_MAX = 1_000;
+
+interface Share {
+  readonly container: NetworkContainer;
+  /** A replica outside a rollout has a share of 1. */
+  readonly share: number;
+  readonly isCanary: boolean;
+}
+
+/**
+ * Divides an app's traffic among its ready containers, according to the rollouts of its deployments. A container that must get
+ * no request at all is left out. If the rollouts would leave no container with a weight, all of them get an equal share.
+ */
 export function splitTraffic(
-  _deployments: readonly Deployment[],
+  deployments: readonly Deployment[],
   ready: readonly NetworkContainer[],
-): { readonly endpoints: readonly ServiceEndpoint[]; readonly canaryMatch?: CanaryMatch } {
-  return {
-    endpoints: ready.map(({ id, hostId, address, replica, version }) => ({
-      containerId: id,
-      hostId,
-      address,
-      replica,
-      version,
-      weight: 1,
-      isCanary: false,
-    })),
-  };
+): Pick<NetworkService, 'endpoints' | 'canaryMatch'> {
+  // A service has one match, so the first cluster that has one decides.
+  const canaryMatch = deployments.map(matchOf).find((match) => match !== undefined);
+  const shares = [...Map.groupBy(ready, ({ cluster }) => cluster)].flatMap(([cluster, containers]) =>
+    sharesOf(
+      deployments.find((deployment) => deployment.cluster === cluster),
+      containers,
+      canaryMatch,
+    ),
+  );
+  const isServed = shares.some(({ share }) => share > 0);
+  const scale = isServed ? scaleOf(shares.map(({ share }) => share)) : 1;
+  const endpoints = shares.flatMap(({ container: { id, hostId, address, replica, version }, share, isCanary }) => {
+    const weight = isServed && share === 0 ? 0 : Math.max(1, Math.round(share * scale));
+    return weight > 0 || isCanary ? { containerId: id, hostId, address, replica, version, weight, isCanary } : [];
+  });
+  return canaryMatch !== undefined && endpoints.some(({ isCanary }) => isCanary)
+    ? { endpoints, canaryMatch }
+    : { endpoints };
+}
+
+function matchOf({ rollout }: Deployment): CanaryMatch | undefined {
+  const { header, cookie } = rollout?.traffic ?? {};
+  return (header ?? cookie) && { ...(header && { header }), ...(cookie && { cookie }) };
+}
+
+/** Divides the traffic of one deployment. Its total is the number of its containers that get any, which weighs it against other clusters. */
+function sharesOf(
+  deployment: Deployment | undefined,
+  containers: readonly NetworkContainer[],
+  serviceMatch: CanaryMatch | undefined,
+): readonly Share[] {
+  if (deployment?.rollout === undefined)
+    return containers.map((container) => ({ container, share: 1, isCanary: false }));
+  const { rollout } = deployment;
+  const sideOf = ({ version }: NetworkContainer) =>
+    version === deployment.version ? 'new' : rollout.abandoned?.includes(version) ? 'abandoned' : 'old';
+  const sides = Object.groupBy(containers, sideOf);
+  const counts = { new: sides.new?.length ?? 0, old: sides.old?.length ?? 0 };
+  const percent = newVersionPercent(rollout);
+  const parts = { new: percent ?? counts.new, old: percent === undefined ? counts.old : 100 - percent };
+  const serving = (['new', 'old'] as const).filter((side) => parts[side] > 0 && counts[side] > 0);
+  const perPart = sum(serving.map((side) => counts[side])) / sum(serving.map((side) => parts[side]));
+  // The header of another cluster's rollout must not select this one's canaries.
+  const isSelectable = canonicalJson(matchOf(deployment) ?? {}) === canonicalJson(serviceMatch ?? {});
+  return containers.map((container) => {
+    const side = sideOf(container);
+    const share = side !== 'abandoned' && serving.includes(side) ? (parts[side] * perPart) / counts[side] : 0;
+    return { container, share, isCanary: side === 'new' && rollout.holdAt !== undefined && isSelectable };
+  });
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** Returns the smallest factor that turns all shares into whole numbers, or else the one that makes the largest `WEIGHT_MAX`. */
+function scaleOf(shares: readonly number[]): number {
+  const distinct = [...new Set(shares)].filter((share) => share > 0);
+  const [least, largestScale] = [Math.min(...distinct), WEIGHT_MAX / Math.max(...distinct)];
+  for (let weight = 1; weight / least <= largestScale; weight++) {
+    const scale = weight / least;
+    if (distinct.every((share) => Math.abs(share * scale - Math.round(share * scale)) < 1e-9)) return scale;
+  }
+  return largestScale;
 }

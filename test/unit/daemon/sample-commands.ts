@@ -25,6 +25,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'app.undeploy', ...deployment },
   { kind: 'app.rollback', ...deployment, to: 2 },
   { kind: 'app.rollout', ...deployment, action: 'pause' },
+  { kind: 'app.traffic', ...deployment, traffic: { weight: 10 } },
   { kind: 'operation.cancel', ...app, operationId },
   { kind: 'container.power', ...app, containerId: 'ct_1' as ContainerId, action: 'stop' },
   { kind: 'cluster.put', cluster: 'eu', selector: [] },

@@ -1,11 +1,13 @@
+import { limits } from '../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import { isHeld, phaseOf } from '../../../../protocol/rollout-phase.ts';
+import { awaitsSwitch, isHeld, phaseOf } from '../../../../protocol/rollout-phase.ts';
 import type { Deployment } from '../../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../../protocol/schemas/common.ts';
 import type { Refusal } from '../../../../protocol/schemas/operation.ts';
 import type {
   Canary,
+  CanaryTraffic,
   Rollout,
   RolloutOrigin,
   RolloutPolicy,
@@ -13,6 +15,9 @@ import type {
 } from '../../../../protocol/schemas/rollout.ts';
 import { refusalMessage } from '../messages.ts';
 import { resolvePolicy, stopFirstFields, unavailableAllowed } from './policy.ts';
+
+/** How long old containers stay after a blue-green switch, so that every host has applied it before the first one is withdrawn. */
+export const SWITCH_SETTLE_MS = 2_000;
 
 /** A deployment with a rollout in progress. */
 export type Rolling = Deployment & { readonly rollout: Rollout };
@@ -22,13 +27,14 @@ export interface Start {
   readonly replicas: number;
   readonly policy: RolloutPolicy;
   readonly canary?: Canary | undefined;
+  readonly traffic?: CanaryTraffic | undefined;
   /** Makes a blue-green rollout wait for `continue` before it removes the old containers. */
   readonly hold?: boolean | undefined;
   readonly nowMs: number;
 }
 
 /** Starts a rollout by opening its canaries or its first batch. */
-export function startRollout({ from, replicas, policy, canary, hold, nowMs }: Start): Rollout {
+export function startRollout({ from, replicas, policy, canary, traffic, hold, nowMs }: Start): Rollout {
   const resolved = resolvePolicy(policy, replicas);
   const first = [...new Set(canary?.replicas ?? [])].sort((a, b) => a - b);
   const canaries = canary === undefined ? undefined : Math.min(replicas, Math.max(canary.count ?? 0, first.length));
@@ -41,6 +47,7 @@ export function startRollout({ from, replicas, policy, canary, hold, nowMs }: St
     openedAt: timestamp(nowMs),
     proven: 0,
     ...(holdAt === undefined ? {} : { holdAt }),
+    ...(traffic === undefined ? {} : { traffic }),
   };
 }
 
@@ -66,7 +73,7 @@ export type Next =
 
 const STAY: Next = { kind: 'stay' };
 
-/** Opens the next batch once all open replicas are proven, or fails the rollout if a deadline has passed. */
+/** Opens the next batch or makes the blue-green switch once all open replicas are proven, or fails the rollout if a deadline has passed. */
 export function advance(rollout: Rollout, observed: ObservedRollout, operationId: string): Next {
   const { replicas, proven, nowMs } = observed;
   if (rollout.paused !== undefined) return STAY;
@@ -75,6 +82,8 @@ export function advance(rollout: Rollout, observed: ObservedRollout, operationId
     const late = missedDeadline(rollout, observed);
     return late === undefined ? STAY : { kind: 'fail', problem: problemOf('timeout', late, operationId) };
   }
+  if (awaitsSwitch(rollout) && !isHeld(rollout) && proven >= replicas)
+    return { kind: 'write', rollout: { ...rollout, proven, switchedAt: timestamp(nowMs) } };
   if (isHeld(rollout) || rollout.open >= replicas) {
     return proven > rollout.proven ? { kind: 'write', rollout: { ...rollout, proven } } : STAY;
   }
@@ -117,10 +126,25 @@ export const isAwaitingVersion = ({ version, rollout }: Rolling, placed: number)
   rollout.reverting === undefined &&
   rollout.proven < rollout.open;
 
-/** Checks whether old containers must stay: the rollout is paused, or blue-green is waiting for all new replicas or for `continue`. */
-export function mustKeepOld(rollout: Rollout, replicas: number, proven: number): boolean {
-  if (rollout.paused !== undefined) return true;
+/** Checks whether old containers must stay: the rollout is paused, or blue-green has not finished moving traffic to a complete new version. */
+export function mustKeepOld(rollout: Rollout, replicas: number, proven: number, nowMs: number): boolean {
+  if (rollout.paused !== undefined || awaitsSwitch(rollout) || isSwitching(rollout, nowMs)) return true;
   return rollout.strategy === 'blue-green' && (proven < replicas || isHeld(rollout));
+}
+
+/** Checks whether a blue-green switch may not have reached all hosts yet. A switch far in the future was recorded by a wrong clock. */
+export const isSwitching = ({ switchedAt }: Rollout, nowMs: number): boolean =>
+  switchedAt !== undefined && Math.abs(nowMs - Date.parse(switchedAt)) < SWITCH_SETTLE_MS;
+
+/**
+ * Returns the versions that must get no traffic when a rollout is replaced by one to version `target`. Otherwise a version that
+ * was on trial would get its full share of the traffic at the moment when it is given up.
+ */
+export function abandonedFor({ version, rollout }: Rolling, target: number): Pick<Rollout, 'abandoned'> {
+  const isSwitchUndone = rollout.switchedAt !== undefined && target === rollout.from.version;
+  const isOnTrial = rollout.holdAt !== undefined || awaitsSwitch(rollout) || isSwitchUndone;
+  const abandoned = [...(rollout.abandoned ?? []), ...(isOnTrial ? [version] : [])].filter((each) => each !== target);
+  return abandoned.length === 0 ? {} : { abandoned: abandoned.slice(-limits.reachedVersions) };
 }
 
 /** Pauses or reverts a failed rollout, according to `onFailure`. A rollout that is already reverting always pauses. */
@@ -135,13 +159,14 @@ export function fail(deployment: Rolling, problem: Problem, nowMs: number): Roll
 /** Reverts a rollout: all replicas return to the previous version in one batch. */
 export function revert(deployment: Rolling, reason: Problem, nowMs: number): Rolling {
   const { rollout, version, replicas } = deployment;
-  const { holdAt: _hold, paused: _paused, ...kept } = rollout;
+  const { holdAt: _hold, paused: _paused, traffic: _traffic, switchedAt: _at, abandoned: _old, ...kept } = rollout;
   return {
     ...deployment,
     version: rollout.from.version,
     replicas: rollout.from.replicas,
     rollout: {
       ...kept,
+      ...abandonedFor(deployment, rollout.from.version),
       strategy: 'rolling',
       batch: Math.max(1, rollout.from.replicas),
       from: { version, replicas },
@@ -167,7 +192,7 @@ export function resume(deployment: Rolling, nowMs: number): Rolling {
 
 /** Continues a rollout that is waiting after its canaries, or before the switch of blue-green. */
 export function continueRollout(deployment: Rolling): Rolling {
-  const { holdAt: _over, ...rollout } = deployment.rollout;
+  const { holdAt: _over, traffic: _traffic, ...rollout } = deployment.rollout;
   return { ...deployment, rollout };
 }
 
