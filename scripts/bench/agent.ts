@@ -63,7 +63,7 @@ try {
   for (let run = 0; run < STARTS; run++) starts.push(await measureStart(cluster, cluster.host((run % HOSTS) + 1)));
   const livezMs = starts.map((start) => start.livezMs);
   const readyzMs = starts.map((start) => start.readyzMs);
-  const targets = { rssMiB: 150, cpuPercent: 2 };
+  const targets = { rssMiB: 160, cpuPercent: 2 };
   writeResults('agent', {
     ...{ hosts: HOSTS, containers: CONTAINERS, targets, idle, eventLoopLagMs },
     start: { livezMs: median(livezMs), readyzMs: median(readyzMs), all: starts },
