@@ -65,14 +65,14 @@ describe('an accepted deploy survives the loss of any one agent right after the 
 
   it('even if looked-up values have changed since, but a different request is refused', async () => {
     await onMesh({ hosts: 2, seed: 1, latencyMs: 2 }, async (mesh) => {
-      const standing = (digit: string) => ({ resolvedImage: `team/web@sha256:${digit.repeat(64)}` });
-      const context = { idempotencyKey: 'one-and-the-same', asked: { image: 'team/web' } };
-      const first = await mesh.run(1, { ...deployOf('web', 2), ...standing('1') }, context);
-      const again = await mesh.run(2, { ...deployOf('web', 2), ...standing('2') }, context);
+      const resolvedTo = (digit: string) => ({ resolvedImage: `team/web@sha256:${digit.repeat(64)}` });
+      const context = { idempotencyKey: 'one-and-the-same', originalRequest: { image: 'team/web' } };
+      const first = await mesh.run(1, { ...deployOf('web', 2), ...resolvedTo('1') }, context);
+      const again = await mesh.run(2, { ...deployOf('web', 2), ...resolvedTo('2') }, context);
       expect(again).toMatchObject({ operationId: first.operationId, replayed: true });
       const other = mesh.run(
         2,
-        { ...deployOf('web', 2), ...standing('1') },
+        { ...deployOf('web', 2), ...resolvedTo('1') },
         { ...context, originalRequest: { image: 'team/api' } },
       );
       await expect(other).rejects.toMatchObject({ code: 'idempotency-mismatch' });
