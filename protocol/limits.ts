@@ -160,7 +160,7 @@ export const limits = {
   /** All distinct file contents of an app's versions. Every member keeps them in memory. */
   appFileBytes: 16 * MiB,
   /** Arguments of a command, an entrypoint or a health check. */
-  commandWords: 128,
+  commandArgs: 128,
   /** Docker refuses less than 6 MiB. */
   memoryBytesMin: 6 * MiB,
   memoryBytesMax: 64 * TiB,

@@ -22,7 +22,7 @@ export function expandShorthands(
   for (const [key, value] of Object.entries(input)) {
     if (!isShorthand(key)) spec[key] = value;
     else if (Object.hasOwn(input, shorthands[key]))
-      return { ok: false, detail: `says both ${key} and ${shorthands[key]}` };
+      return { ok: false, detail: `set either ${key} or ${shorthands[key]}, not both` };
     else spec[shorthands[key]] = read[key](String(value));
   }
   return { ok: true, spec };

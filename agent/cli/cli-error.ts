@@ -28,7 +28,7 @@ export class CliError extends Error {
 /** Creates the error for an invalid command line (exit code 2). */
 export const usageError = (message: string, next = '') => new CliError(exitCodes.usage, message, { next });
 
-/** Wraps a parser so that its errors start with the name of the flag. */
+/** Wraps a parser so that its errors start with the name of the flag, or of the field in a file. */
 export function forFlag<T>(flag: string, parse: (text: string) => T): (text: string) => T {
   return (text) => {
     try {
@@ -61,11 +61,10 @@ export const hasCode = (error: unknown, code: ErrorCode): boolean =>
 export const withNext = (error: unknown, code: ErrorCode, next: string): unknown =>
   error instanceof ApiError && error.problem.code === code ? new ApiError(error.problem, next) : error;
 
-/** Formats a problem as `title: detail`, or as the title alone if the detail adds nothing. */
-export function formatProblem(problem: Pick<Problem, 'title' | 'detail'>): string {
-  return problem.detail === '' || problem.detail === problem.title
-    ? problem.title
-    : `${problem.title}: ${problem.detail}`;
+/** Formats a problem as `title: detail`, or as only one of them if the other adds nothing. */
+export function formatProblem({ code, title, detail }: Pick<Problem, 'code' | 'title' | 'detail'>): string {
+  if (detail === '' || detail === title) return title;
+  return code === 'invalid-request' ? detail : `${title}: ${detail}`;
 }
 
 /** Returns the exit code for an error code. The HTTP status decides for codes that only a newer agent knows. */

@@ -5,6 +5,8 @@ import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../protocol/image-reference.
 import { pointerPart } from '../../protocol/json-pointer.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { NAME_PATTERN } from '../../protocol/schemas/common.ts';
+import { COLLECTOR_URL_PATTERN } from '../../protocol/schemas/log-forward.ts';
+import { IMAGE_PATTERN } from '../../protocol/schemas/version.ts';
 
 type AjvError = NonNullable<FastifyError['validation']>[number];
 
@@ -137,6 +139,10 @@ function patternReason(pattern: string): Message {
       return msg('http.field-repository');
     case TAG_PATTERN:
       return msg('http.field-tag');
+    case IMAGE_PATTERN:
+      return msg('http.field-image');
+    case COLLECTOR_URL_PATTERN:
+      return msg('http.field-collector-url');
     case DIGEST_PATTERN:
       return msg('http.field-digest');
     default:

@@ -58,6 +58,9 @@ export const http = {
   'http.field-name': 'must be 1 to 63 lowercase letters, digits or dashes, and must not start or end with a dash',
   'http.field-repository': 'must be a lowercase repository name, such as team/app',
   'http.field-tag': 'must be a tag of up to 128 letters, digits, dots, dashes or underscores',
+  'http.field-image': 'must be an image reference, such as nginx:1.27 or registry.example/team/web:2',
+  'http.field-collector-url':
+    'must be a syslog+tcp://, syslog+tls://, http:// or https:// URL without a user name or password',
   'http.field-digest': 'must be a digest: "sha256:" followed by 64 lowercase hex digits',
   'http.field-pattern': 'must match the pattern {pattern}',
 } as const;

@@ -3,6 +3,9 @@ import { EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 
+/** Matches the URL of a log collector: syslog over TCP or TLS, or HTTP(S) without credentials. */
+export const COLLECTOR_URL_PATTERN = '^(syslog\\+(tcp|tls)://[^/?#@\\s]+|https?://[^#@\\s]+)$';
+
 export const logForwardLimits = {
   /** Log forwards in one mesh. */
   forwards: 32,
@@ -12,7 +15,7 @@ export const logForwardLimits = {
 
 /** The collector's URL. `syslog+tcp://` and `syslog+tls://` use RFC 5424. `http://` and `https://` POST JSON lines. */
 const ForwardUrl = Type.String({
-  pattern: '^(syslog\\+(tcp|tls)://[^/?#@\\s]+|https?://[^#@\\s]+)$',
+  pattern: COLLECTOR_URL_PATTERN,
   maxLength: 1_024,
   description: 'syslog+tcp://HOST:PORT, syslog+tls://HOST:PORT, http://… or https://…',
 });

@@ -10,7 +10,7 @@ export const ShellRequest = Type.Object(
   {
     /** Default: bash if the container has it, otherwise sh. */
     command: Type.Optional(
-      Type.Array(Type.String({ maxLength: 4_096 }), { minItems: 1, maxItems: limits.commandWords }),
+      Type.Array(Type.String({ maxLength: 4_096 }), { minItems: 1, maxItems: limits.commandArgs }),
     ),
     /** `name`, `uid` or `uid:gid`. Default: the container's user. */
     user: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9_][a-zA-Z0-9_.:-]{0,63}$' })),

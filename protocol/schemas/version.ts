@@ -7,8 +7,11 @@ import { ResolvedImageName } from './image.ts';
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
 /** A string that is passed to a process. It must not contain NUL, which terminates strings for the kernel. */
-const word = (maxLength: number) => Type.String({ pattern: '^[^\\u0000]*$', maxLength });
-const words = Type.Array(word(32_768), { maxItems: limits.commandWords });
+/** The characters that an image reference may contain. */
+export const IMAGE_PATTERN = '^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$';
+
+const stringWithoutNul = (maxLength: number) => Type.String({ pattern: '^[^\\u0000]*$', maxLength });
+const commandArgs = Type.Array(stringWithoutNul(32_768), { maxItems: limits.commandArgs });
 const durationMs = Type.Integer({ minimum: 0, maximum: 3_600_000, description: 'In milliseconds.' });
 
 /** A published port. If `host` is omitted, the container's host picks a free port. */
@@ -70,7 +73,7 @@ const HttpCheck = Type.Object(
  */
 export const HealthSpec = Type.Object(
   {
-    command: Type.Optional(Type.Array(word(8_192), { minItems: 1, maxItems: limits.commandWords })),
+    command: Type.Optional(Type.Array(stringWithoutNul(8_192), { minItems: 1, maxItems: limits.commandArgs })),
     http: Type.Optional(HttpCheck),
     tcp: Type.Optional(Type.Object({ port }, closed)),
     none: Type.Optional(Type.Literal(true)),
@@ -121,14 +124,14 @@ const RestartPolicy = Type.Union([Type.Literal('always'), Type.Literal('on-failu
 export const VersionSpec = Type.Object(
   {
     image: Type.String({
-      pattern: '^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$',
+      pattern: IMAGE_PATTERN,
       maxLength: 512,
       description: 'An image reference, such as nginx:1.27.',
     }),
-    command: Type.Optional(words),
-    entrypoint: Type.Optional(words),
+    command: Type.Optional(commandArgs),
+    entrypoint: Type.Optional(commandArgs),
     env: Type.Optional(
-      Type.Record(Type.String({ pattern: '^[A-Za-z_][A-Za-z0-9_.-]{0,254}$' }), word(32_768), {
+      Type.Record(Type.String({ pattern: '^[A-Za-z_][A-Za-z0-9_.-]{0,254}$' }), stringWithoutNul(32_768), {
         maxProperties: limits.envEntries,
         additionalProperties: false,
       }),

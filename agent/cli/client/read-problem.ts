@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { isMessage } from '../../../protocol/messages/template.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { readBody } from './send-request.ts';
 
@@ -16,6 +17,7 @@ export async function readProblem(response: IncomingMessage, maxBytes: number): 
     title: text('title', `HTTP ${status} ${response.statusMessage ?? ''}`.trim()),
     status,
     detail: text('detail', ''),
+    ...(isMessage(found.codedDetail) ? { codedDetail: found.codedDetail } : {}),
     code: text('code', ''),
     retryable: found.retryable === true,
     ...(instance === '' ? {} : { instance }),

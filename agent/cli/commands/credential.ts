@@ -53,7 +53,8 @@ async function createCredential(session: Session, flags: CreateFlags, args: read
     else session.info(`token for ${id} (${role}) written to ${out}`);
   } else if (session.options.json === true) session.json(created);
   else session.print(created.token);
-  session.suggest('save the token in a file, then run: shoal context add NAME --api URL --token-file FILE');
+  const addContext = `shoal context add NAME --api URL --token-file ${out ?? 'FILE'}`;
+  session.suggest(out === undefined ? `save the token in a file, then run: ${addContext}` : addContext);
 }
 
 async function listCredentials(session: Session): Promise<void> {

@@ -10,6 +10,7 @@ import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRol
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { count } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 
 interface ActionFlags extends ClusterFlag, DetachFlag {
@@ -178,7 +179,7 @@ async function showRollout(session: Session, flags: ClusterFlag, args: readonly 
     ['from', rollout === undefined ? undefined : `v${rollout.from.version}`],
     ['progress', rollout && `${rollout.open} of ${replicas} replicas updated or updating, ${rollout.proven} healthy`],
     ['batch', rollout === undefined ? undefined : String(rollout.batch)],
-    ['holds at', rollout?.holdAt === undefined ? undefined : `${rollout.holdAt} replicas`],
+    ['holds at', rollout?.holdAt === undefined ? undefined : count(rollout.holdAt, 'replica')],
     ['paused', rollout?.paused === undefined ? undefined : `${rollout.paused.by}: ${rollout.paused.detail}`],
     ['old containers stop first', rollout?.stopFirst],
     ['rolling back', rollout?.reverting?.detail],

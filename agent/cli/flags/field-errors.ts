@@ -1,5 +1,8 @@
 import type { Command } from 'commander';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
+import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
+import type { Problem } from '../../../protocol/schemas/common.ts';
+import { formatDuration, writeBytes, writeCores, writeDuration } from '../../../protocol/units.ts';
 import { CliError } from '../cli-error.ts';
 
 /** API fields whose flag has a different name. Other fields match their flag once the unit suffix is removed. */
@@ -12,10 +15,19 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['hosts', 'host'],
   ['labels', 'label'],
   ['maxUses', 'uses'],
+  ['onHostLoss/after', 'after'],
   ['operationId', 'operation'],
   ['ports', 'publish'],
+  ['url', 'to'],
   ['volumes', 'volume'],
 ]);
+
+/** The messages that only list field errors, after naming the part of the HTTP request that they are in. */
+const SCHEMA_ERROR_CODES = ['http.invalid-body', 'http.invalid-path', 'http.invalid-query'];
+/** The field errors that are about a key of a map, not about its value. */
+const KEY_ERROR_CODES = ['http.field-label-name', 'http.field-variable-name'];
+const RANGE_ERROR_CODES = ['http.field-minimum', 'http.field-exclusive-minimum', 'http.field-maximum'];
+const DAY_MS = 86_400_000;
 
 /**
  * Rewrites an API error so that it names the user's flags instead of JSON pointers: `/spec/ports/0/host` becomes
@@ -33,12 +45,36 @@ export function withFlagNames(error: CliError, command: Command): CliError {
       cause: error,
     });
   }
+  if (SCHEMA_ERROR_CODES.includes(problem?.codedDetail?.code ?? '')) {
+    const sentences = (problem?.errors ?? []).map((field) => describeFieldError(field, command));
+    return new CliError(exitCode, sentences.join('\n'), { next: error.next, problem, cause: error });
+  }
   const rename = (text: string): string =>
     text.replace(/(?<![^\s(])\/[^\s:;,]*[^\s:;,.]/g, (word) =>
       pointers.includes(word) ? (flagFor(word, command) ?? word) : word,
     );
   const lines = error.lines.map(rename);
   return new CliError(exitCode, rename(error.message), { lines, next: error.next, problem, cause: error });
+}
+
+/** Describes a field error. If a flag set the field, it names the flag and writes any limit in the flag's units. */
+function describeFieldError(field: NonNullable<Problem['errors']>[number], command: Command): string {
+  const { pointer, detail } = field;
+  const { code, params } = fromDetail(field);
+  const flag = flagFor(pointer, command);
+  if (KEY_ERROR_CODES.includes(code)) {
+    return `${flag === undefined ? '' : `${flag}: `}'${pointerKeys(pointer).at(-1)}' ${detail}`;
+  }
+  if (flag === undefined) return `${pointer || 'the request'} ${detail}`;
+  if (!RANGE_ERROR_CODES.includes(code) || typeof params.limit !== 'number') return `${flag} ${detail}`;
+  return `${flag} ${formatMessage({ code, params: { limit: writeLimit(pointer, params.limit) } })}`;
+}
+
+/** Writes a limit as a user would type it. The suffix of the field's name gives its unit. */
+function writeLimit(pointer: string, limit: number): string {
+  if (pointer.endsWith('Ms')) return limit % DAY_MS === 0 ? formatDuration(limit) : writeDuration(limit);
+  if (/Bytes(PerS)?$/.test(pointer)) return writeBytes(limit);
+  return pointer.endsWith('Milli') ? writeCores(limit) : String(limit);
 }
 
 const isGiven = (command: Command, name: string): boolean => command.getOptionValueSource(name) === 'cli';

@@ -1,5 +1,5 @@
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
-import { usageError } from '../cli-error.ts';
+import { forFlag, usageError } from '../cli-error.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import type { DraftSpec } from './spec.ts';
 import { parseCpu, parseDuration, parseMemory, parseReplicas } from './values.ts';
@@ -24,7 +24,11 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
   const { replicas, cluster, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
-  const read = expandShorthands(written, { memory: parseMemory, cpu: parseCpu, stopGrace: parseDuration });
+  const read = expandShorthands(written, {
+    memory: forFlag(`${name}: memory`, parseMemory),
+    cpu: forFlag(`${name}: cpu`, parseCpu),
+    stopGrace: forFlag(`${name}: stopGrace`, parseDuration),
+  });
   if (!read.ok) throw usageError(`${name}: ${read.detail}`);
   const spec: Record<string, unknown> = { ...read.spec };
   if ('files' in spec) spec.files = filesOfSpec(spec.files, name, readFile);

@@ -28,9 +28,12 @@ function freeMemory(offer: OfferView): string {
   return `${formatBytes(offer.memoryFreeBytes)} (${Math.round(share * 100)}%)`;
 }
 
+/** The API calls reserved capacity `promised`. */
+const valueName = (field: string): string => field.replace(/Bytes$/, '').replace(/^promised/, 'reserved');
+
 const numbers = (refusal: Refusal): string =>
   Object.entries(refusal.numbers)
-    .map(([name, value]) => `${name.replace(/Bytes$/, '')}=${name.endsWith('Bytes') ? formatBytes(value) : value}`)
+    .map(([name, value]) => `${valueName(name)}=${name.endsWith('Bytes') ? formatBytes(value) : value}`)
     .join(' ');
 
 export const refusalLines = (refusals: readonly Refusal[], paint: Paint): string[] =>

@@ -8,7 +8,7 @@ export interface StoredBlob {
   readonly isComplete: boolean;
   /** A pinned blob is one of the mesh's replicas and is never evicted. */
   readonly isPinned: boolean;
-  /** How many of its bytes are on disk. */
+  /** The number of the blob's bytes that are on disk. */
   readonly heldBytes: number;
   /** When the blob was last used, in milliseconds since the epoch. Survives a restart. */
   readonly usedAtMs: number;

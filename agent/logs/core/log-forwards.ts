@@ -48,7 +48,7 @@ export function putLogForward(
     updatedAt: timestamp(context),
     updatedBy: context.actorId,
   };
-  const { sealedHeader: _sealed, ...publicFields } = forward;
+  const { sealedHeader: _hidden, ...publicFields } = forward;
   return { ok: true, writes: [{ key, value: forward }], body: publicFields, primaryKey: key };
 }
 
@@ -57,7 +57,7 @@ export function deleteLogForward(command: CommandOf<'log-forward.delete'>, view:
   const key = logForwardRecords.key(command.forward);
   const forward = view.get(key);
   if (forward === undefined) return refuse('not-found', msg('logs.forward-not-found', { name: command.forward }));
-  const { sealedHeader: _sealed, ...publicFields } = forward;
+  const { sealedHeader: _hidden, ...publicFields } = forward;
   return { ok: true, writes: [{ key, value: undefined }], body: publicFields, primaryKey: key };
 }
 

@@ -70,12 +70,12 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
     async (request, reply) => {
       const { forward } = request.params;
       const { headerValue, ...change } = request.body;
-      const sealed = headerValue === undefined ? {} : { sealedHeader: sealOrNull(headerValue, forward) };
+      const encrypted = headerValue === undefined ? {} : { sealedHeader: encryptOrNull(headerValue, forward) };
       const { body, isNew } = await run(platform, request, reply, {
         kind: 'log-forward.put',
         forward,
         ...change,
-        ...sealed,
+        ...encrypted,
       });
       return reply.code(isNew ? 201 : 200).send((await find(context, forward)) ?? body);
     },
@@ -99,7 +99,7 @@ export const logForwardRoutes: Routes<LogsPlatform> = (app, context) => {
     },
   );
 
-  const sealOrNull = (value: string | null, name: string): string | null =>
+  const encryptOrNull = (value: string | null, name: string): string | null =>
     value === null ? null : platform.forwards.encrypt(value, name);
 };
 

@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 const STALL_MS = 60_000;
-const EXCHANGES_MAX = 2_048;
+const REQUESTS_MAX = 2_048;
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 
 describe('an invalid repository name', () => {
@@ -181,7 +181,7 @@ describe('a connection', () => {
       await world.clock.advance(STALL_MS / 4);
       return isOver && world.backend.wanted === 0;
     });
-    expect(world.backend.wantedMost).toBeLessThanOrEqual(EXCHANGES_MAX);
+    expect(world.backend.wantedMost).toBeLessThanOrEqual(REQUESTS_MAX);
     expect((await world.client.ask('GET', '/v2/')).status).toBe(200);
   });
 });

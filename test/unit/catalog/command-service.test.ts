@@ -35,15 +35,15 @@ function world() {
     CatalogMember,
     CatalogMember,
   ];
-  const state = { steward: first, isAnswerLost: false };
+  const state = { steward: first, isResponseLost: false };
   const sent: CommandRequest[] = [];
   const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { isForwarded: true });
   const call = async (_to: string, _method: string, body: Uint8Array): Promise<Uint8Array> => {
     const request = decodeRequest(body);
     sent.push(request);
     const outcome = await deliver(request);
-    if (!state.isAnswerLost) return encodeJson(outcome);
-    state.isAnswerLost = false;
+    if (!state.isResponseLost) return encodeJson(outcome);
+    state.isResponseLost = false;
     throw new ShoalError('timeout', verbatim('No response.'));
   };
   const alive = [asker.hostId, first.hostId];
@@ -87,7 +87,7 @@ describe('requests without an Idempotency-Key', () => {
     async (how) => {
       const { run, state, sent, alive, deliver, clock, first, second } = world();
       if (how !== 'again') alive.push(second.hostId);
-      state.isAnswerLost = true;
+      state.isResponseLost = true;
       const retried = run(described('earlier'));
       await clock.advance(1_000);
       expect(await retried).toMatchObject({ replayed: true });

@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
 import { FakeApi } from './api-fake.ts';
 import { fakeIo, shoal } from './io-fake.ts';
 import { deployOf, HOST, OP, step } from './operations.ts';
@@ -445,7 +447,7 @@ describe('exit codes', () => {
   });
 
   test.each([
-    [['-p', '80:80'], '/spec/ports/0/host', 'error: No: Invalid spec. --publish: is wrong.'],
+    [['-p', '80:80'], '/spec/ports/0/host', 'error: Invalid spec. --publish: is wrong.'],
     [['--health-interval', '1s', '--health-tcp', '80'], '/spec/health/intervalMs', ' --health-interval: is wrong.'],
     [['--max-surge', '0'], '/rollout/maxSurge', ' --max-surge: is wrong.'],
     [['-m', '64m'], '/spec/memoryBytes', ' --memory: is wrong.'],
@@ -459,6 +461,38 @@ describe('exit codes', () => {
     const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags], { input: '{}' });
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(expected)]);
   });
+
+  test.each([
+    [
+      ['--healthy-deadline', '400d'],
+      '/rollout/healthyDeadlineMs',
+      msg('http.field-maximum', { limit: 604_800_000 }),
+      '--healthy-deadline must be at most 7d',
+    ],
+    [
+      ['--min-healthy', '1ms'],
+      '/rollout/minHealthyMs',
+      msg('http.field-minimum', { limit: 100 }),
+      '--min-healthy must be at least 100ms',
+    ],
+    [['-m', '9t'], '/spec/memoryBytes', msg('http.field-maximum', { limit: 2 ** 40 }), '--memory must be at most 1t'],
+    [['-e', '1A=b'], '/spec/env/1A', msg('http.field-variable-name'), "--env: '1A' is not a valid variable name"],
+    [
+      ['-f', '-'],
+      '/spec/stopGraceMs',
+      msg('http.field-maximum', { limit: 1_000 }),
+      '/spec/stopGraceMs must be at most 1000',
+    ],
+  ])(
+    'a schema error after %j is stated once, in the units that the user typed',
+    async (flags, pointer, reason, expected) => {
+      const summary = msg('http.invalid-body', { errors: [msg('http.field-error', { pointer, reason })] });
+      const problem = problemOf('invalid-request', summary, undefined, [{ pointer, detail: reason }]);
+      api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, problem, 400);
+      const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags], { input: '{}' });
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining(`error: ${expected}`)]);
+    },
+  );
 
   test.each([
     [['-m', 'lots'], "error: --memory: invalid size 'lots'"],

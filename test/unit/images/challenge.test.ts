@@ -41,7 +41,7 @@ describe('WWW-Authenticate', () => {
     expect(challenge?.scheme === 'bearer' && challenge.realm.href).toBe(realm);
   });
 
-  it.each(['Basic', 'basic realm="Registry, bearer of news"'.replace('bearer', 'giver'), 'Negotiate x, Basic realm=y'])(
+  it.each(['Basic', 'basic realm="Registry, internal use"', 'Negotiate x, Basic realm=y'])(
     'parses a Basic challenge: %s',
     (header) => {
       expect(parseChallenge(header)).toEqual({ scheme: 'basic' });

@@ -46,7 +46,7 @@ describe('a required affinity rule', () => {
 });
 
 it('an offer reports the containers that match preferred affinity rules', () => {
-  const wishes = needs({ app: 'shop/db', rule: 'with' }, { app: 'shop/cache', rule: 'apart' });
-  expect(bid(withDb(), wishes)).toMatchObject({ ok: true, offer: { companions: 1, rivals: 0 } });
+  const preferences = needs({ app: 'shop/db', rule: 'with' }, { app: 'shop/cache', rule: 'apart' });
+  expect(bid(withDb(), preferences)).toMatchObject({ ok: true, offer: { companions: 1, rivals: 0 } });
   expect(bid(withDb(), requirement())).not.toHaveProperty('offer.companions');
 });

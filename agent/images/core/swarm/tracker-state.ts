@@ -33,7 +33,7 @@ export interface Swarm {
   readonly participants: Map<HostId, Participant>;
   /** The hosts that were given the seed as a peer. */
   readonly seedNeighbours: Set<HostId>;
-  /** The time of the last join. */
+  /** When a participant last joined or rejoined this blob's swarm. */
   joinedAtMs: number;
   /** The rejoin interval. It never shrinks, because some participants are still using the longer one. */
   rejoinMs: number;

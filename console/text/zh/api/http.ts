@@ -56,6 +56,8 @@ export const http: Record<keyof typeof english, string> = {
   'http.field-name': '必须为 1 到 63 个小写字母、数字或连字符，且首尾不能是连字符',
   'http.field-repository': '必须是小写的仓库名，如 team/app',
   'http.field-tag': '必须是标签：最多 128 个字母、数字、点、连字符或下划线',
+  'http.field-image': '必须是镜像引用，例如 nginx:1.27 或 registry.example/team/web:2',
+  'http.field-collector-url': '必须是 syslog+tcp://、syslog+tls://、http:// 或 https:// URL，且不含用户名或密码',
   'http.field-digest': '必须是摘要：“sha256:”加 64 位小写十六进制数字',
   'http.field-pattern': '必须匹配模式 {pattern}',
 };
