@@ -12,6 +12,7 @@ import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/s
 import { formatTraffic, trafficOf, withTrafficFlags } from '../flags/traffic.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { count } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 
 interface ActionFlags extends ClusterFlag, DetachFlag {
@@ -217,7 +218,7 @@ async function showRollout(session: Session, flags: ClusterFlag, args: readonly 
     ['from', rollout === undefined ? undefined : `v${rollout.from.version}`],
     ['progress', rollout && `${rollout.open} of ${replicas} replicas updated or updating, ${rollout.proven} healthy`],
     ['batch', rollout === undefined ? undefined : String(rollout.batch)],
-    ['holds at', rollout?.holdAt === undefined ? undefined : `${rollout.holdAt} replicas`],
+    ['holds at', rollout?.holdAt === undefined ? undefined : count(rollout.holdAt, 'replica')],
     ['traffic', rollout && formatTraffic(rollout, version)],
     ['no traffic for', rollout?.abandoned?.map((number) => `v${number}`).join(' ')],
     ['paused', rollout?.paused === undefined ? undefined : `${rollout.paused.by}: ${rollout.paused.detail}`],
