@@ -18,6 +18,8 @@ export interface WatchOptions {
   readonly untilHeld?: 'now' | 'next' | undefined;
   /** Treats a cancelled operation as success, because the user asked to abort it. */
   readonly isCancelExpected?: boolean | undefined;
+  /** Fields that --json adds to the operation, such as the URLs of a deployed app. */
+  readonly extra?: object | undefined;
 }
 
 /** How often the elapsed time in the live view is redrawn. */
@@ -31,10 +33,10 @@ const TICK_MS = 1_000;
 export async function watchOperation(
   session: Session,
   id: string,
-  { untilHeld, isCancelExpected }: WatchOptions = {},
+  { untilHeld, isCancelExpected, extra }: WatchOptions = {},
 ): Promise<Operation> {
   const api = await session.api();
-  const display = chooseDisplay(session);
+  const display = chooseDisplay(session, extra);
   const again = `shoal op watch ${id}`;
   let isInterrupted = false;
   const release = session.io.onInterrupt(() => {
@@ -89,9 +91,10 @@ interface Display {
   readonly end: () => void;
 }
 
-function chooseDisplay(session: Session): Display {
+function chooseDisplay(session: Session, extra: object | undefined): Display {
   const { io, options } = session;
-  if (options.json === true) return { show: (operation) => session.jsonLine(operation), end: () => {} };
+  if (options.json === true)
+    return { show: (operation) => session.jsonLine({ ...operation, ...extra }), end: () => {} };
   if (options.quiet === true) return { show: () => {}, end: () => {} };
   if (io.out.isTty && io.env.TERM !== 'dumb') return liveDisplay(session);
   const lines = new OperationLines();

@@ -13,6 +13,7 @@ import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
+import type { PortKey } from '../placement/core/ports.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { ModuleChain } from './module-chain.ts';
@@ -44,13 +45,14 @@ export interface Services {
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
   const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
-    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork'> = {
+    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork' | 'routePorts'> = {
     authorize,
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
+    routePorts: (): readonly PortKey[] => services.routePorts(),
   };
   const { services, api, instances } = ModuleChain.from({
     ...adapters,

@@ -38,6 +38,7 @@ export interface BidderDeps {
   readonly machine: Machine;
   readonly identity: HostIdentity;
   readonly portRange: PortRange;
+  readonly routePorts: () => readonly PortKey[];
   /** The host's built-in, startup and operator labels, merged. */
   readonly labels: () => Readonly<Record<string, string>>;
   readonly isCordoned: () => boolean;
@@ -117,6 +118,7 @@ export class Bidder {
       networkProblem: this.#deps.networkProblem(),
       unmanagedContainers: this.#unmanagedCount,
       takenPorts: new Set([...listening, ...this.#unmanagedPorts]),
+      routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
       hasImage: isPresent,
       recentFailures: countFailures(this.#failures, appUid, clock.nowMs()),
     };

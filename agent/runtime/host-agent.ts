@@ -67,6 +67,7 @@ export class HostAgent implements HostService {
       machine,
       identity,
       portRange: options.portRange ?? defaultPortRange,
+      routePorts: () => options.routePorts?.() ?? [],
       labels: () => ({ ...this.#labels(), ...options.intent?.().labels }),
       isCordoned: () => options.intent?.().isCordoned ?? false,
       isEngineReady: () => this.#engine === 'ready',

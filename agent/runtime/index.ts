@@ -22,7 +22,15 @@ export const runtimeModule = { commands: runtimeCommands, routes: [containerRout
 export interface RuntimeAdapters
   extends Omit<
     HostAgentOptions,
-    'identity' | 'addresses' | 'intent' | 'onEvent' | 'images' | 'contentOf' | 'containerNetwork' | 'beforeRemove'
+    | 'identity'
+    | 'addresses'
+    | 'intent'
+    | 'onEvent'
+    | 'images'
+    | 'contentOf'
+    | 'containerNetwork'
+    | 'routePorts'
+    | 'beforeRemove'
   > {
   readonly name: string;
   readonly meshId: MeshId;
@@ -32,8 +40,8 @@ export interface RuntimeAdapters
   readonly transport: Transport;
 }
 
-/** Functions of the `apps`, `images` and `network` modules. They are created later, so none of these is called before the agent starts. */
-type FromLaterModules = Required<Pick<HostAgentOptions, 'contentOf' | 'containerNetwork'>> & {
+/** Functions of the `apps`, `images`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
+type FromLaterModules = Required<Pick<HostAgentOptions, 'contentOf' | 'containerNetwork' | 'routePorts'>> & {
   readonly images: () => HostImages;
 };
 

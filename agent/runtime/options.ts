@@ -6,7 +6,7 @@ import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { Store } from '../mesh/store.ts';
-import type { PortRange } from '../placement/core/ports.ts';
+import type { PortKey, PortRange } from '../placement/core/ports.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
 import type { ContainerNetwork } from './container-network.ts';
 import type { ContainerIdentity } from './core/container.ts';
@@ -65,6 +65,8 @@ export interface HostAgentOptions {
   readonly images?: HostImages;
   /** Connects to the network module. Without it, containers use Docker's default bridge. Not called before `start`. */
   readonly containerNetwork?: () => ContainerNetwork | undefined;
+  /** Returns the host ports that routes occupy. Not called before `start`. */
+  readonly routePorts?: () => readonly PortKey[];
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];

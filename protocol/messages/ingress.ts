@@ -46,7 +46,7 @@ export const ingress = {
   'ingress.conflict-moved':
     '{app} and {winner} were both assigned {what}. {winner} had it first, so the route {route} of {app} gets a new URL',
   'ingress.ports-taken':
-    '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal ingress set --selector LABEL=VALUE',
+    '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal ingress set --selector LABEL==VALUE',
   'ingress.proxy-failed': '{host} cannot update its HTTP routes. {reason}',
   'ingress.recovered': '{host} serves all its routes again',
   'ingress.breaker-opened': 'The circuit breaker for {address} opened on {host} (route {route} of {app})',

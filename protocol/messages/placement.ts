@@ -21,6 +21,7 @@ export const placement = {
   'placement.no-free-port': 'no free port from {first} to {last}',
   'placement.port-once-per-host': 'port {port} can be published once per host',
   'placement.port-used-by-container': 'port {port} is taken by another container',
+  'placement.port-used-by-route': 'port {port} is taken by a route',
   'placement.port-used-outside': 'port {port} is taken by a process that Shoal does not manage',
   'placement.port-held': 'port {port} is reserved by another auction',
   'placement.port-duplicate': 'port {port} is published twice by the same container',

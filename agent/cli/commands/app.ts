@@ -119,7 +119,8 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const api = await session.api();
   const app = await api.call('getApp', { params: name });
   const containers = await api.list('listContainers', { query: name });
-  if (session.options.json === true) return session.json({ ...app, containers });
+  const urls = (await api.list('listRoutes', { query: name })).flatMap((route) => route.urls);
+  if (session.options.json === true) return session.json({ ...app, urls, containers });
   const loss = app.onHostLoss;
   const isDegraded = app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
   const [warning] = isDegraded
@@ -129,6 +130,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['app', `${app.group}/${app.name}`],
     ['description', app.description],
     ['state', app.state],
+    ...urls.map((url) => ['url', url] as const),
     ['deployments', deploymentsText(app, containers) || 'none'],
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
     ['latest version', app.latestVersion || undefined],

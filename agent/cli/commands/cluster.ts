@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
-import type { Constraint } from '../../../protocol/schemas/common.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -9,7 +8,7 @@ import { repeatable } from '../flags/option.ts';
 import { parseConstraint } from '../parse/container.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { count } from '../view/format.ts';
+import { count, selectorText } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 
 /** The implicit cluster of every mesh. The API has no record for it. */
@@ -50,11 +49,6 @@ function addCluster(program: Command, handle: Handle): void {
     removeCluster,
   );
 }
-
-const ruleText = ({ label, op, values }: Constraint): string =>
-  op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
-
-const selectorText = (cluster: Cluster): string => cluster.selector.map(ruleText).join(' and ') || 'all hosts';
 
 async function listClusters(session: Session): Promise<void> {
   const api = await session.api();

@@ -3,18 +3,21 @@ import type { ApiBody } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
+import type { Route } from '../../../protocol/schemas/route.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
-import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { type DetachFlag, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
 import { policyOf, type RolloutFlags, withRolloutFlags } from '../flags/rollout.ts';
+import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { type AppName, parseApp, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { planLines, planSummary } from '../view/plan.ts';
+import { routeText } from '../view/routes.ts';
 
-interface DeployFlags extends VersionSource, RolloutFlags, DetachFlag {
+interface DeployFlags extends VersionSource, RolloutFlags, RouteFlag, DetachFlag {
   readonly replicas?: number;
   readonly cluster?: string;
   readonly version?: number;
@@ -28,6 +31,9 @@ const EXAMPLES = `
 Examples:
   # Run three replicas of nginx
   shoal deploy shop/web --image nginx:1.27 --replicas 3 --memory 128m -p 80
+
+  # Serve it under a name
+  shoal deploy shop/web --image nginx:1.27 --memory 128m --route shop.example.com:80
 
   # Change only the image
   shoal deploy shop/web --from latest --image nginx:1.28
@@ -51,7 +57,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .description('Deploy an app from flags or a file, and wait for its replicas to start')
     .argument('<group/app>', 'App to deploy; it is created if it does not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
-  withRolloutFlags(withSpecFlags(deploy))
+  withRolloutFlags(withRouteFlag(withSpecFlags(deploy)))
     .addOption(
       option(
         '-n, --replicas <number>',
@@ -76,6 +82,8 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     throw usageError('--version cannot be used with flags that change the spec', `use --from ${flags.version} instead`);
   }
   const cluster = parseName(flags.cluster ?? source.cluster ?? 'default', 'cluster');
+  const routes = requestedRoutes(flags, source);
+  const plannedRoutes = await planRoutes(api, name, routes, source.spec);
   const { app, isGroupNew } = await findApp(session, api, name, flags, source.spec !== undefined);
   const running = app?.deployments.find((deployment) => deployment.cluster === cluster);
   const body: ApiBody<'deploy'> = {
@@ -89,20 +97,24 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   if (flags.dryRun === true) {
     const query = { withGroup: flags.createGroup };
     const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
-    return showPlan(session, `${name.group}/${name.app}`, plan);
+    return showPlan(session, `${name.group}/${name.app}`, plan, plannedRoutes);
   }
   const response = await api.send('deploy', { params: name, body }).catch(async (error: unknown) => {
     // Remove the group that was created for this deploy. That fails harmlessly if another app is in it by now.
     if (isGroupNew) await api.call('deleteGroup', { params: { group: name.group } }).catch(() => undefined);
     throw error;
   });
-  await followOperation(session, flags, response, `${name.group}/${name.app}: nothing to change`);
+  await followDeploy(session, flags, name, response, routes);
 }
 
-function showPlan(session: Session, app: string, plan: DeploymentPlan): void {
+function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: readonly Route[]): void {
   if (!plan.fits) session.exitCode = exitCodes.failed;
-  if (session.options.json === true) session.json(plan);
-  else session.lines(planLines(app, plan, session.paint));
+  if (session.options.json === true) session.json(routes.length === 0 ? plan : { ...plan, routes });
+  else
+    session.lines([
+      ...planLines(app, plan, session.paint),
+      ...routes.map((route) => `route ${routeText(route)}: ${route.urls.join(' ')}`),
+    ]);
   session.info(planSummary(plan));
 }
 

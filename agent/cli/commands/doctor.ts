@@ -4,6 +4,7 @@ import { apiPath } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
+import type { Ingress } from '../../../protocol/schemas/route.ts';
 import { CliError, nextStep } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
@@ -153,6 +154,22 @@ function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: Hos
   ];
 }
 
+/** Checks the proxies that have something to serve. A host that is down has already failed another check. */
+function ingressChecks({ hosts }: Ingress): Check[] {
+  const checks = hosts
+    .filter(({ state }) => state === 'serving' || state === 'failed')
+    .map(({ hostName, state, detail }) => ({
+      ok: state === 'serving',
+      what: `ingress on ${hostName}: ${detail ?? state}`,
+      next: 'shoal ingress show',
+    }));
+  if (hosts.some(({ selected }) => selected)) return checks;
+  return [
+    ...checks,
+    { ok: false, what: 'no host matches the ingress selector', next: 'shoal ingress set --all-hosts' },
+  ];
+}
+
 /** Returns the detail of a problem document, or the start of any other response. */
 function detailIn(text: string): string {
   try {
@@ -175,6 +192,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
         next: `shoal host show ${host.name}`,
       })),
       ...(await api.list('listImageUsage')).flatMap(storageChecks),
+      ...ingressChecks(await api.call('getIngress')),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

@@ -16,6 +16,7 @@ import { execCommands } from './exec.ts';
 import { groupCommands } from './group.ts';
 import { hostCommands } from './host.ts';
 import { imageCommands } from './image.ts';
+import { ingressCommands } from './ingress.ts';
 import { logForwardCommands } from './log-forward.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
@@ -23,6 +24,7 @@ import { namespaceCommands } from './namespace.ts';
 import { operationCommands } from './operation.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
+import { routeCommands } from './route.ts';
 import { shellCommands } from './shell.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
@@ -34,6 +36,8 @@ import { versionCommands } from './version.ts';
 export const commandModules: readonly CommandModule[] = [
   deployCommands,
   rolloutCommands,
+  routeCommands,
+  ingressCommands,
   containerCommands,
   logsCommands,
   logForwardCommands,

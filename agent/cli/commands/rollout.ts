@@ -8,6 +8,7 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
 import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRolloutFlags } from '../flags/rollout.ts';
+import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { formatTraffic, trafficOf, withTrafficFlags } from '../flags/traffic.ts';
 import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
@@ -20,7 +21,7 @@ interface ActionFlags extends ClusterFlag, DetachFlag {
   readonly operation?: OperationId;
 }
 
-interface UpgradeFlags extends VersionSource, RolloutFlags, DetachFlag {
+interface UpgradeFlags extends VersionSource, RouteFlag, RolloutFlags, DetachFlag {
   readonly cluster?: string;
   readonly version?: number;
   readonly replicas?: number;
@@ -65,7 +66,7 @@ function addRollout(program: Command, handle: Handle): void {
     .description('Roll out a new version in batches, waiting for each batch to become healthy')
     .argument('<group/app>')
     .argument('[command...]', "Command to run instead of the image's (after --)");
-  withRolloutFlags(withSpecFlags(upgrade))
+  withRolloutFlags(withRouteFlag(withSpecFlags(upgrade)))
     .addOption(option('--version <number>', 'Roll out an existing version unchanged', parseVersion))
     .addOption(option('-n, --replicas <number>', 'Number of replicas (default: the current count)', parseReplicas))
     .option('--cluster <name>', "Cluster of the deployment (default: 'default')")
@@ -138,6 +139,8 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
     throw usageError('--version cannot be used with flags that change the spec', `use --from ${flags.version} instead`);
   }
   const hasCanary = flags.canary !== undefined || flags.canaryReplicas !== undefined;
+  const routes = requestedRoutes(flags, source);
+  await planRoutes(api, name, routes, spec);
   const response = await api.send('deploy', {
     params: name,
     body: {
@@ -152,7 +155,7 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
       ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
     },
   });
-  await followOperation(session, flags, response, `${text}: nothing to change`);
+  await followDeploy(session, flags, name, response, routes);
 }
 
 async function runRollback(

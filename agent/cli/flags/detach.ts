@@ -21,19 +21,20 @@ export async function followOperation(
   flags: DetachFlag,
   response: ApiResult,
   done: string,
-  { untilHeld = 'now', isCancelExpected }: WatchOptions = {},
+  { untilHeld = 'now', isCancelExpected, extra }: WatchOptions = {},
 ): Promise<void> {
   const id = response.operationId;
   if (id === undefined) {
-    session.done(done, response.body);
+    session.done(done, { ...Object(response.body), ...extra });
     return;
   }
   if (flags.detach !== true) {
-    await watchOperation(session, id, { untilHeld, isCancelExpected });
+    await watchOperation(session, id, { untilHeld, isCancelExpected, extra });
     return;
   }
   if (session.options.json === true) {
-    session.json(await (await session.api()).call('getOperation', { params: { operation: id } }));
+    const operation = await (await session.api()).call('getOperation', { params: { operation: id } });
+    session.json({ ...operation, ...extra });
     return;
   }
   session.print(id);

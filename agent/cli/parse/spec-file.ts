@@ -1,6 +1,8 @@
+import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
+import { routesOfSpec } from './route.ts';
 import type { DraftSpec } from './spec.ts';
 import { parseCpu, parseDuration, parseMemory, parseReplicas } from './values.ts';
 
@@ -9,12 +11,13 @@ export interface SpecFile {
   readonly spec: DraftSpec;
   readonly replicas?: number;
   readonly cluster?: string;
+  readonly routes?: readonly RouteRequest[];
 }
 
 /**
  * Parses a spec in YAML or JSON. It has the fields of a version in the API, plus the shorthands `memory: 256m`,
- * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, a network's name alone, and `source: ./local` for a file's content. The YAML that the
- * console's deploy form shows is accepted too.
+ * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, `routes`, a network's name alone, and `source: ./local` for a
+ * file's content. The YAML that the console's deploy form shows is accepted too.
  *
  * @param readFile resolves relative paths against the spec file's directory
  * @throws CliError with exit code 2 if the document is not a mapping or has an invalid value
@@ -22,7 +25,7 @@ export interface SpecFile {
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
-  const { replicas, cluster, ...fields } = document;
+  const { replicas, cluster, routes, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
@@ -36,6 +39,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
     spec,
     ...(replicas === undefined ? {} : { replicas: parseReplicas(String(replicas)) }),
     ...(cluster === undefined ? {} : { cluster: String(cluster) }),
+    ...(routes === undefined ? {} : { routes: routesOfSpec(routes, name) }),
   };
 }
 

@@ -1,4 +1,5 @@
 import { partsOf } from '../../../protocol/escapes.ts';
+import type { Constraint } from '../../../protocol/schemas/common.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 
 export { formatBytesShort as formatBytes, formatDuration, writeCores as formatCpu } from '../../../protocol/units.ts';
@@ -44,3 +45,10 @@ export function printableLog(line: string, hasColor: boolean): string {
 
 /** Formats a number with its noun: `1 host`, `3 hosts`. */
 export const count = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`;
+
+const ruleText = ({ label, op, values }: Constraint): string =>
+  op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
+
+/** Formats the rules that select hosts: `zone==a and cores>=8`. */
+export const selectorText = ({ selector }: { readonly selector: readonly Constraint[] }): string =>
+  selector.map(ruleText).join(' and ') || 'all hosts';

@@ -24,6 +24,8 @@ export interface HostFacts {
   readonly unmanagedContainers: number;
   /** Ports used by unmanaged containers and other processes. */
   readonly takenPorts: ReadonlySet<PortKey>;
+  /** Ports that routes occupy on every host. */
+  readonly routePorts?: ReadonlySet<PortKey>;
   readonly portRange: PortRange;
   /** Whether the Docker engine already has the requested image. */
   readonly hasImage: boolean;
@@ -173,7 +175,8 @@ function choosePortsOfSlots(
   const slots: (readonly PublishedPort[])[] = held?.slots.slice(0, count) ?? [];
   const { claimed, held: heldByOthers } = portsInUse(ledger);
   const own = new Set<PortKey>(slots.flat().map(portKey));
-  const isFirmlyTaken = (key: PortKey) => own.has(key) || claimed.has(key) || facts.takenPorts.has(key);
+  const isFirmlyTaken = (key: PortKey) =>
+    own.has(key) || claimed.has(key) || facts.takenPorts.has(key) || facts.routePorts?.has(key) === true;
   while (slots.length < count) {
     const choice = choosePorts(ports, (key) => isFirmlyTaken(key) || heldByOthers.has(key), facts.portRange, rng);
     if (!choice.ok) {
@@ -192,11 +195,12 @@ function choosePortsOfSlots(
 function portMessage(
   key: PortKey | undefined,
   taken: { own: ReadonlySet<PortKey>; claimed: ReadonlySet<PortKey>; heldByOthers: ReadonlySet<PortKey> },
-  { takenPorts, portRange }: HostFacts,
+  { takenPorts, routePorts, portRange }: HostFacts,
 ): Message {
   if (key === undefined) return msg('placement.no-free-port', { first: portRange.first, last: portRange.last });
   if (taken.own.has(key)) return msg('placement.port-once-per-host', { port: key });
   if (taken.claimed.has(key)) return msg('placement.port-used-by-container', { port: key });
+  if (routePorts?.has(key)) return msg('placement.port-used-by-route', { port: key });
   if (takenPorts.has(key)) return msg('placement.port-used-outside', { port: key });
   if (taken.heldByOthers.has(key)) return msg('placement.port-held', { port: key });
   return msg('placement.port-duplicate', { port: key });

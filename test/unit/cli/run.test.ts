@@ -56,6 +56,7 @@ describe('app set', () => {
       at: new Date().toISOString(),
       message: '4 of 4 replicas of shop/web cannot be placed on any host.',
     };
+    api.list('GET /v1/routes', []);
     api.list('GET /v1/containers', []).list('GET /v1/events', [trouble]);
     const { stdout } = await shoal(api.url, ['app', 'show', 'shop/web']);
     expect(stdout).toMatch(/rollout policy +batch 2, min-healthy 1.5s/);

@@ -36,7 +36,7 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.conflict-moved':
     '{app} 和 {winner} 都被分配了 {what}。{winner} 在先，因此 {app} 的路由 {route} 获得了新的 URL',
   'ingress.ports-taken':
-    '{host} 上的端口 {ports} 已被其他程序占用。请停止该程序，或排除此主机：shoal ingress set --selector LABEL=VALUE',
+    '{host} 上的端口 {ports} 已被其他程序占用。请停止该程序，或排除此主机：shoal ingress set --selector LABEL==VALUE',
   'ingress.proxy-failed': '{host} 无法更新其 HTTP 路由。{reason}',
   'ingress.recovered': '{host} 已恢复提供所有路由',
   'ingress.breaker-opened': '{host} 上 {address} 的熔断器已打开（{app} 的路由 {route}）',

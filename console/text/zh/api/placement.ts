@@ -22,6 +22,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.no-free-port': '{first} 到 {last} 之间没有空闲端口',
   'placement.port-once-per-host': '端口 {port} 在每台主机上只能发布一次',
   'placement.port-used-by-container': '端口 {port} 已被其他容器占用',
+  'placement.port-used-by-route': '端口 {port} 已被路由占用',
   'placement.port-used-outside': '端口 {port} 已被非 Shoal 管理的进程占用',
   'placement.port-held': '端口 {port} 已被其他竞价预留',
   'placement.port-duplicate': '同一容器重复发布了端口 {port}',
