@@ -40,6 +40,8 @@ export interface AgentConfig {
     /** The UDP port of the WireGuard tunnel. Undefined if the container network and the ingress are off on this host. */
     readonly tunnelPort: number | undefined;
   };
+  /** The runtime directory of the `shoal-ingress` service, which holds its socket. */
+  readonly ingressDir: string;
   /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
@@ -87,6 +89,7 @@ export function readConfig(
       proxies: readProxies(env),
     },
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
+    ingressDir: env.SHOAL_INGRESS_DIR ?? '/run/shoal-ingress',
     advertise: flags.advertise ?? env.SHOAL_ADVERTISE,
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),

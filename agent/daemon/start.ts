@@ -11,7 +11,7 @@ import { memberRecords } from '../hosts/records.ts';
 import type { Api } from '../http/typed.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
-import { FakeProxy } from '../ingress/proxy-fake.ts';
+import { NginxProxy } from '../ingress/nginx-proxy.ts';
 import { DiskFolder } from '../lib/disk-folder.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import type { Log } from '../lib/log.ts';
@@ -95,7 +95,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),
       dataplane: new SocketDataplane(config.network.directory),
       tunnelPort: config.network.tunnelPort,
-      proxy: new FakeProxy(),
+      proxy: new NginxProxy(config.ingressDir),
       collectors: new NetCollectors(),
       signer: x509Signer,
       acme: httpAcme,

@@ -15,6 +15,7 @@ export const ingress = {
   'ingress.domain-conflict':
     'With this domain, the routes {ids* and } would both serve {name}. Remove one of them first: shoal route rm ID',
   'ingress.path-needs-name': 'A route with a path needs a host name, as in shop.example.com/api:8080.',
+  'ingress.default-with-path': 'The default route serves all paths, so it cannot have one. Remove the path.',
   'ingress.path-invalid':
     '"{path}" is not a valid path prefix. Use segments of letters, digits and . _ ~ @ -, as in /api/v1.',
   'ingress.port-ssh': 'Port 22 is reserved for SSH to the hosts. Choose another host port, as in tcp/2222:22.',

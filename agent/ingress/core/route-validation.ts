@@ -59,6 +59,7 @@ export function validateRoute(request: RouteRequest): Refused | undefined {
     return invalid('host', msg('ingress.name-invalid', { name: host }));
   if (path === undefined) return undefined;
   if (host === undefined) return invalid('path', msg('ingress.path-needs-name'));
+  if (given.default) return invalid('default', msg('ingress.default-with-path'));
   return PATH.test(path) ? undefined : invalid('path', msg('ingress.path-invalid', { path }));
 }
 

@@ -13,6 +13,7 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.domain-invalid': '“{domain}”不是有效的域名。请使用不含通配符的名称，例如 apps.example.com。',
   'ingress.domain-conflict': '使用此域名后，路由 {ids* 和 } 都会提供 {name}。请先删除其中一个：shoal route rm ID',
   'ingress.path-needs-name': '带路径的路由需要域名，例如 shop.example.com/api:8080。',
+  'ingress.default-with-path': '默认路由处理所有路径，因此不能指定路径。请删除路径。',
   'ingress.path-invalid': '“{path}”不是有效的路径前缀。各段只能包含字母、数字和 . _ ~ @ -，例如 /api/v1。',
   'ingress.port-ssh': '端口 22 保留给主机的 SSH。请选择其他主机端口，例如 tcp/2222:22。',
   'ingress.port-http':

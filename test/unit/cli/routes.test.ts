@@ -1,0 +1,110 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+import { deployOf, OP } from './operations.ts';
+
+let api: FakeApi;
+beforeEach(async () => {
+  api = await FakeApi.start();
+});
+afterEach(() => api.stop());
+
+const app = '/v1/groups/shop/apps/web';
+const base = { group: 'shop', app: 'web', protocol: 'http', state: 'active', endpoints: [] };
+const named = {
+  ...base,
+  id: '0123456789ab',
+  host: 'a.test',
+  targetPort: 80,
+  urls: ['http://a.test', 'https://a.test'],
+};
+const raw = { ...base, id: 'ba9876543210', protocol: 'tcp', port: 5432, targetPort: 5432, urls: [] };
+
+describe('deploy --route', () => {
+  const deploy = (...flags: string[]) =>
+    shoal(api.url, ['deploy', 'shop/web', '-i', 'nginx', '--route', 'a.test:80', ...flags]);
+  const posts = () => api.seen.flatMap(({ method, path }) => (method === 'POST' ? path.slice(app.length) : []));
+  beforeEach(() => {
+    const done = deployOf([], { state: 'succeeded' });
+    api
+      .json(`GET ${app}`, { deployments: [] })
+      .json(`POST ${app}/routes/plan`, { routes: [named] })
+      .json(`POST ${app}/deployments`, done, 202, { location: `/v1/operations/${OP}` })
+      .json(`POST ${app}/routes`, named, 201)
+      .list('GET /v1/routes', [named])
+      .operation(OP, [done]);
+  });
+
+  it('validates, deploys, adds the route, and ends with the URLs', async () => {
+    expect((await deploy()).stdout).toMatch(/http:\/\/a\.test\nhttps:\/\/a\.test\n$/);
+    expect(posts()).toEqual(['/routes/plan', '/deployments', '/routes']);
+    expect(JSON.parse((await deploy('--json')).stdout)).toMatchObject({ state: 'succeeded', urls: named.urls });
+    expect((await deploy('--detach')).stdout).toBe(`${OP}\n`);
+  });
+
+  it('deploys nothing if a route is refused', async () => {
+    api.problem(`POST ${app}/routes/plan`, 409, 'conflict', 'taken');
+    expect((await deploy()).exitCode).toBe(4);
+    expect(posts()).toEqual(['/routes/plan']);
+  });
+
+  it('fails after the deploy if another app took the name in between', async () => {
+    api.problem(`POST ${app}/routes`, 409, 'conflict', 'taken');
+    expect(await deploy()).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('a route was not added') });
+  });
+
+  it('shows the routes in a dry run', async () => {
+    const plan = { cluster: 'default', version: 1, replicas: 1, fits: true, auctions: [], removals: [] };
+    api.json(`POST ${app}/deployments/plan`, plan);
+    expect((await deploy('--dry-run')).stdout).toContain('route a.test:80: http://a.test');
+    expect(posts()).toEqual(['/routes/plan', '/deployments/plan']);
+  });
+});
+
+it.each([
+  [[], {}],
+  [
+    ['--no-default', '--no-sticky', '--fallback', 'none'],
+    { default: false, options: { sticky: false, fallback: null } },
+  ],
+  [['--max-body', 'none', '--idle-timeout', '1h'], { options: { maxBodyBytes: 0, timeoutMs: 3_600_000 } }],
+  [['--fallback', 'sorry:81'], { options: { fallback: { app: 'sorry', port: 81 } } }],
+  [['--fallback-body', 'Soon'], { options: { fallback: { status: 503, body: 'Soon' } } }],
+])('route add %j sends only what is given', async (flags, expected) => {
+  api.json(`POST ${app}/routes`, named, 201);
+  await shoal(api.url, ['route', 'add', 'shop/web', 'a.test:80', ...flags]);
+  expect(api.seen[0]?.body).toEqual({ host: 'a.test', targetPort: 80, ...expected });
+});
+
+it.each([
+  [[named.id], 0],
+  [['a.test'], 0],
+  [['shop/web', 'a.test:80'], 0],
+  [['shop/web'], 2],
+  [['shop/blog', 'a.test:80'], 3],
+])('route rm %j exits with %i', async (args, exitCode) => {
+  api
+    .list('GET /v1/routes', [named, raw])
+    .on(`DELETE ${app}/routes/${named.id}`, (response) => response.writeHead(204).end());
+  expect((await shoal(api.url, ['route', 'rm', '-y', ...args])).exitCode).toBe(exitCode);
+});
+
+it('a spec file lists routes in short form or with settings', async () => {
+  const parse = (routes: string) => parseSpecFile(`image: a\nroutes: ${routes}`, 'app.yaml', () => Buffer.of());
+  expect(await parse('[8080, {route: "a.test:80", sticky: true, maxBody: 1k}]')).toEqual({
+    spec: { image: 'a' },
+    routes: [{ targetPort: 8080 }, { host: 'a.test', targetPort: 80, options: { sticky: true, maxBodyBytes: 1_024 } }],
+  });
+  await expect(parse('[{route: 80, stiky: true}]')).rejects.toThrow("app.yaml: routes[0]: unknown field 'stiky'");
+});
+
+it('doctor fails for a port that another program uses', async () => {
+  const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
+  api
+    .json('GET /v1/mesh', {})
+    .list('GET /v1/hosts', [])
+    .list('GET /v1/image-usage', [])
+    .json('GET /v1/ingress', { hosts });
+  expect((await shoal(api.url, ['doctor'])).stdout).toContain('FAIL ingress on h2: Port 80 is in use');
+});
