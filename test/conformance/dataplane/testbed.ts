@@ -95,9 +95,7 @@ export class Testbed {
 
   /** Does what Docker does when it creates the network. */
   async addBridge({ namespace, gateway }: Host): Promise<void> {
-    await namespace.sh(
-      `ip link add shoal0 up type bridge; ip address add ${gateway}/24 dev shoal0 ${DOCKER_RULES}`,
-    );
+    await namespace.sh(`ip link add shoal0 up type bridge; ip address add ${gateway}/24 dev shoal0 ${DOCKER_RULES}`);
   }
 
   async addContainer(host: Host, name: string, last: number, fields: Partial<NetworkContainer>): Promise<Container> {

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { iptablesRepairs } from '../../../agent/network/core/iptables-rules.ts';
 import { type Interfaces, linkChanges, tunnelMtu } from '../../../agent/network/core/link-changes.ts';
-import type { NetworkContainer, NetworkService, NetworkState, Peer } from '../../../agent/network/core/network-state.ts';
+import type {
+  NetworkContainer,
+  NetworkService,
+  NetworkState,
+  Peer,
+} from '../../../agent/network/core/network-state.ts';
 import { renderResolvConf } from '../../../agent/network/core/resolv-conf.ts';
 import { renderRuleset } from '../../../agent/network/core/ruleset.ts';
 import { staleFlows } from '../../../agent/network/core/stale-flows.ts';
@@ -148,7 +153,9 @@ describe('interfaces', () => {
 
   it('are left alone when they match, and lose the routes of an earlier range', () => {
     expect(linkChanges(state, interfaces)).toEqual([]);
-    expect(linkChanges({ ...state, range: '10.208.0.0/13' }, interfaces)).toContain('route flush 10.208.0.0/12 proto 211');
+    expect(linkChanges({ ...state, range: '10.208.0.0/13' }, interfaces)).toContain(
+      'route flush 10.208.0.0/12 proto 211',
+    );
   });
 
   it.each([
