@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { formatCidr, parseCidr } from '../../../protocol/ipv4.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 
-// Every value that goes into a script for nft, ip or conntrack passes one of these functions, so no state can inject a command.
+// Every value that goes into a command for nft, ip, wg or conntrack passes one of these functions, so no state can inject a command.
 // They throw ShoalError invalid-request.
 
 const OCTET = '(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';

@@ -2,6 +2,8 @@ import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const RESTART_MS = 2_000;
+/** The memory of `nft monitor` grows with every replacement of the table, so the monitors are restarted this often. */
+const LIFETIME_MS = 300_000;
 /** These programs print a line for each change that may need a repair, and use no CPU in between. */
 const MONITORS = [
   ['nft', 'monitor', 'destroy', 'rules'],
@@ -18,6 +20,7 @@ async function keepRunning(command: readonly string[], onChange: () => void, sig
     // setpriv makes the kernel end the monitor if this process is killed.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: LIFETIME_MS,
       signal,
     });
     child.stdout.on('data', onChange);

@@ -25,7 +25,7 @@ import { isReachable, passesPackets } from './probes.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** How often everything is checked, for changes that the kernel does not announce. */
-const CHECK_EVERY_MS = 30_000;
+const CHECK_EVERY_MS = 60_000;
 const LEGACY_CHECK_EVERY_MS = 4_000;
 const REPAIR_SOON_MS = 200;
 const RETRY_MS = 1_000;
