@@ -76,7 +76,7 @@ function proxyRouteOf(route: RouteRecord, { table, services, gateway }: DesiredP
     maxBodyBytes: options.maxBodyBytes,
     connectTimeoutMs: options.connectTimeoutMs,
     timeoutMs: options.timeoutMs,
-    isSticky: options.sticky,
+    ...(options.sticky ? { stickyKey: route.appUid } : {}),
     breaker: { failures: options.breakerFailures, openMs: options.breakerOpenMs },
   };
 }

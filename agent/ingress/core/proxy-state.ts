@@ -33,8 +33,11 @@ export interface ProxyRoute {
   readonly connectTimeoutMs: number;
   /** How long the backend may be silent, in either direction. */
   readonly timeoutMs: number;
-  /** Keeps a client on one endpoint, using a cookie that does not reveal the endpoint's address. */
-  readonly isSticky: boolean;
+  /**
+   * If set, a cookie keeps each client on one endpoint. The cookie is a hash of the endpoint's address with this key, which must be
+   * the same on all hosts and which clients must not be able to guess.
+   */
+  readonly stickyKey?: string;
   /** An endpoint's breaker opens after `failures` consecutive connection errors, timeouts or 5xx responses. 0 disables it. */
   readonly breaker: { readonly failures: number; readonly openMs: number };
 }

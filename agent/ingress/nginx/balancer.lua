@@ -8,15 +8,15 @@ local NONE = {}
 local balancer = {}
 
 local function digest(route, text)
-  return ngx.md5(ngx.hmac_sha1(route.id, text)):sub(1, 16)
+  return ngx.md5(ngx.hmac_sha1(route.stickyKey, text)):sub(1, 16)
 end
 
 local function prepare_backend(route, backend)
   backend.weighted, backend.canaries = {}, {}
   for _, endpoint in ipairs(backend.endpoints) do
     endpoint.port = backend.port
-    endpoint.breaker = breaker.new(route, endpoint.address)
-    endpoint.cookie = route.isSticky and digest(route, endpoint.address)
+    endpoint.breaker = breaker.new(route, endpoint.address, backend.port)
+    endpoint.cookie = route.stickyKey and digest(route, endpoint.address)
     if endpoint.weight > 0 then table.insert(backend.weighted, endpoint) end
     if endpoint.isCanary then table.insert(backend.canaries, endpoint) end
   end
@@ -31,7 +31,7 @@ end
 --- Adds to a decoded route what `choose` would otherwise compute for every request.
 function balancer.prepare(route)
   route.backends = { route.backend, route.fallback and route.fallback.backend }
-  route.cookie_name = route.isSticky and "shoal_" .. digest(route, "name"):sub(1, 8)
+  route.cookie_name = route.stickyKey and "shoal_" .. digest(route, route.id):sub(1, 8)
   for _, backend in ipairs(route.backends) do
     prepare_backend(route, backend)
   end

@@ -10,9 +10,9 @@ local KEPT_TRANSITIONS = 256
 local breaker = {}
 
 --- Returns nil if the route has no breakers. `admit` and `is_available` accept that.
-function breaker.new(route, address)
+function breaker.new(route, address, port)
   if route.breaker.failures == 0 then return nil end
-  local id = address .. " " .. route.id
+  local id = address .. ":" .. port .. " " .. route.id
   return {
     id = id,
     route = route,

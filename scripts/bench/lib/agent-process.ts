@@ -11,9 +11,17 @@ const ALIVE_MS = 1_000;
 const stateOf = (host: RealHost): string =>
   dirname((host.docker.modem as unknown as { readonly socketPath: string }).socketPath);
 
-/** Returns the pid of a host's agent, as seen from this machine. */
-export const agentPid = (host: RealHost): number =>
-  Number.parseInt(readFileSync(join(stateOf(host), 'agent'), 'utf8'), 10);
+/** Returns the pid of a host's agent or of one of its services, as seen from this machine. */
+export const unitPid = (host: RealHost, unit: string): number =>
+  Number.parseInt(readFileSync(join(stateOf(host), unit), 'utf8'), 10);
+
+export const agentPid = (host: RealHost): number => unitPid(host, 'agent');
+
+/** Returns a process and its descendants. */
+export function processTree(pid: number): number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+  return [pid, ...children.map(Number).flatMap(processTree)];
+}
 
 /** Returns the CPU time that a process and its threads have used, in milliseconds. The resolution is 10 ms. */
 export function cpuMs(pid: number): number {

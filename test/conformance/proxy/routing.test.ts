@@ -138,16 +138,16 @@ describe('choosing an endpoint', () => {
   });
 
   it('keeps a client on one endpoint for as long as that has a weight', async () => {
-    await world.apply([route('shop', split(1, 0), { isSticky: true })]);
+    await world.apply([route('shop', split(1, 0), { stickyKey: 'key' })]);
     const [setCookie = ''] = (await world.fetch('shop.test')).headers['set-cookie'] ?? [];
     expect(setCookie).toMatch(/^shoal_\w+=[0-9a-f]{16}; Path=\/; HttpOnly; SameSite=Lax$/);
     const headers = { cookie: setCookie.replace(/;.*/, '') };
 
-    await world.apply([route('shop', split(1, 99), { isSticky: true })]);
+    await world.apply([route('shop', split(1, 99), { stickyKey: 'key' })]);
     expect(await world.tally(10, 'shop.test', { headers })).toEqual({ [a.address]: 10 });
     expect((await world.fetch('shop.test', { headers })).headers['set-cookie']).toBeUndefined();
 
-    await world.apply([route('shop', split(0, 1), { isSticky: true })]);
+    await world.apply([route('shop', split(0, 1), { stickyKey: 'key' })]);
     expect((await world.fetch('shop.test', { headers })).headers).toMatchObject({
       'x-backend': b.address,
       'set-cookie': [expect.not.stringContaining(headers.cookie)],

@@ -73,7 +73,6 @@ export function route(id: string, backend: ProxyBackend, overrides: Partial<Prox
     maxBodyBytes: 0,
     connectTimeoutMs: 30_000,
     timeoutMs: 30_000,
-    isSticky: false,
     breaker: { failures: 0, openMs: 0 },
     ...overrides,
   };

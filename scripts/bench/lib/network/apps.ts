@@ -1,0 +1,80 @@
+import { Agent, get } from 'node:http';
+import type { Operation } from '../../../../protocol/schemas/operation.ts';
+import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
+import type { RealHost } from '../../../../test/framework/real-host.ts';
+import { waitFor } from '../../../../test/framework/wait.ts';
+
+const DEADLINE_MS = 180_000;
+const GROUP = '/v1/groups/bench';
+const DEFAULT_SPEC = { image: 'shoal-test:1', memoryBytes: 32 * 2 ** 20 };
+
+/** Manages the benchmark's apps through the API of h1. Each method waits for its operation to succeed. */
+export class Apps {
+  readonly #host: RealHost;
+
+  private constructor(host: RealHost) {
+    this.#host = host;
+  }
+
+  static async create(cluster: RealCluster): Promise<Apps> {
+    const apps = new Apps(cluster.host(1));
+    await apps.#send('PUT', GROUP, {});
+    return apps;
+  }
+
+  deploy(app: string, replicas: number, spec: object = {}): Promise<void> {
+    const body = { spec: { ...DEFAULT_SPEC, ...spec }, replicas };
+    return this.#operate('POST', `${GROUP}/apps/${app}/deployments`, body);
+  }
+
+  scale(app: string, replicas: number): Promise<void> {
+    return this.#operate('PATCH', `${GROUP}/apps/${app}/deployments/default`, { replicas });
+  }
+
+  remove(app: string): Promise<void> {
+    return this.#operate('DELETE', `${GROUP}/apps/${app}`);
+  }
+
+  drain(host: RealHost): Promise<void> {
+    return this.#operate('POST', `/v1/hosts/${host.name}/drain`, {});
+  }
+
+  /** Serves the app's port 80 as `APP.test`. */
+  async route(app: string): Promise<void> {
+    await this.#send('POST', `${GROUP}/apps/${app}/routes`, { host: `${app}.test`, targetPort: 80 });
+  }
+
+  async #operate(method: string, path: string, body?: object): Promise<void> {
+    const { id } = await this.#send<Operation>(method, path, body);
+    const hasEnded = async () => {
+      const operation = await this.#send<Operation>('GET', `/v1/operations/${id}`);
+      return operation.state !== 'running' && operation;
+    };
+    const { kind, state, problem } = await waitFor(`operation ${id} to end`, hasEnded, DEADLINE_MS);
+    if (state !== 'succeeded') throw new Error(`${kind} ${state}: ${problem?.detail}`);
+  }
+
+  async #send<T>(method: string, path: string, body?: object): Promise<T> {
+    const response = await this.#host.api<T>(method, path, body === undefined ? {} : { body });
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`);
+    return response.body;
+  }
+}
+
+/** Keeps connections open, because the tunnel to a host starts a process for each one. */
+const agent = new Agent({ keepAlive: true });
+
+/** Returns the status of a GET for `APP.test` from a host's ingress. */
+export async function statusOf(host: RealHost, app: string): Promise<number | undefined> {
+  const socketPath = await host.tunnel(80);
+  return new Promise((resolve, reject) => {
+    const options = { socketPath, agent, headers: { host: `${app}.test` } };
+    get(options, (response) => response.resume().on('end', () => resolve(response.statusCode))).on('error', reject);
+  });
+}
+
+export async function waitForStatus(cluster: RealCluster, app: string, status: number): Promise<void> {
+  for (const host of cluster.hosts)
+    await waitFor(`${host.name} to return ${status} for ${app}`, async () => (await statusOf(host, app)) === status);
+}

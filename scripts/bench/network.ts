@@ -1,0 +1,42 @@
+import { RealCluster } from '../../test/framework/real-cluster.ts';
+import { waitUntilAllAlive } from './lib/agent-process.ts';
+import { Apps } from './lib/network/apps.ts';
+import { measureIngress } from './lib/network/ingress.ts';
+import { measureMemory } from './lib/network/memory.ts';
+import { measureRollout } from './lib/network/rollout.ts';
+import { measureRouting } from './lib/network/routing.ts';
+import { measureTunnel } from './lib/network/tunnel.ts';
+import { writeResults } from './lib/results.ts';
+
+/**
+ * Measures the container network and the ingress. BENCH_PARTS selects parts; each file in `lib/network` describes its method.
+ * The time to deploy replicas with the network turned on is measured by `deploy`.
+ */
+const HOSTS = 5;
+/** Memory comes first, because wireguard-go keeps the buffers that it allocates under load. */
+const CLUSTER_PARTS = {
+  memory: measureMemory,
+  routing: measureRouting,
+  tunnel: measureTunnel,
+  rollout: measureRollout,
+};
+const ALL_PARTS = ['ingress', ...Object.keys(CLUSTER_PARTS)];
+
+const parts = process.env.BENCH_PARTS?.split(',') ?? ALL_PARTS;
+if (!parts.every((part) => ALL_PARTS.includes(part))) throw new Error(`BENCH_PARTS accepts ${ALL_PARTS.join(', ')}`);
+
+const results: Record<string, object> = {};
+if (parts.includes('ingress')) results.ingress = await measureIngress();
+
+const selected = Object.entries(CLUSTER_PARTS).filter(([name]) => parts.includes(name));
+if (selected.length > 0) {
+  const cluster = await RealCluster.up({ purpose: 'n', hosts: HOSTS, memory: '4g', cpu: '8' });
+  try {
+    await waitUntilAllAlive(cluster.hosts);
+    const apps = await Apps.create(cluster);
+    for (const [name, measure] of selected) results[name] = await measure(cluster, apps);
+  } finally {
+    await cluster.down();
+  }
+}
+writeResults('network', { hosts: HOSTS, ...results });
