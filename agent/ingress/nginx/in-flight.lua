@@ -8,9 +8,10 @@ local own = {}
 local in_flight = {}
 
 function in_flight.add(address, change)
-  local count = (own[address] or 0) + change
-  own[address] = count > 0 and count or nil
-  shared:set(ngx.worker.pid() .. " " .. address, own[address])
+  local entry = own[address] or { key = ngx.worker.pid() .. " " .. address, count = 0 }
+  entry.count = entry.count + change
+  own[address] = entry.count > 0 and entry or nil
+  shared:set(entry.key, entry.count > 0 and entry.count or nil)
 end
 
 --- Returns the counts of all workers by address.

@@ -10,6 +10,7 @@ local router = require("router")
 local state = require("state")
 
 local var = ngx.var
+local ACME_PATH = "/.well-known/acme-challenge/"
 local MAX_ATTEMPTS = 3
 local NGX_BUSY = -3 -- "no live upstreams": the client gets 502
 
@@ -24,10 +25,10 @@ local function send(status, body, content_type)
 end
 
 --- Returns the named location that must serve this request, if `location /` cannot.
-local function special_location(route)
+local function special_location(route, length)
   local is_http2 = ngx.req.http_version() == 2
   if is_http2 and ((var.content_type or "") .. ";"):find("^application/grpc[+;]") then return "@grpc" end
-  local is_length_unknown = var.http_transfer_encoding or (is_http2 and not var.http_content_length)
+  local is_length_unknown = not length and (is_http2 or var.http_transfer_encoding)
   return is_length_unknown and route.maxBodyBytes > 0 and body_limit.location(route.maxBodyBytes)
 end
 
@@ -50,8 +51,8 @@ local function end_attempt(ctx)
   ctx.endpoint = nil
 end
 
-local function forward(ctx, route, path)
-  if route.maxBodyBytes > 0 and (tonumber(var.http_content_length) or 0) > route.maxBodyBytes then return ngx.exit(413) end
+local function forward(ctx, route, path, length)
+  if length and route.maxBodyBytes > 0 and tonumber(length) > route.maxBodyBytes then return ngx.exit(413) end
   if route.stripsPrefix and route.prefix ~= "" then
     -- nginx escapes the path again, so it may contain any byte.
     ngx.req.set_uri(path == route.prefix and "/" or path:sub(#route.prefix + 1), false, true)
@@ -72,7 +73,8 @@ function request.route()
   local routes, is_named
   if port == "80" or port == "443" then
     -- Stateless HTTP-01 (RFC 8555, section 8.3): the response depends only on the token and the mesh's account key.
-    local token = current.acme_thumbprint and path:match("^/%.well%-known/acme%-challenge/([%w_-]+)$")
+    local is_challenge = current.acme_thumbprint and path:sub(1, #ACME_PATH) == ACME_PATH
+    local token = is_challenge and path:match("^[%w_-]+$", #ACME_PATH + 1)
     if token then return send(200, token .. "." .. current.acme_thumbprint) end
     routes = router.by_name(current.index.names, var.host)
     is_named = routes ~= nil
@@ -83,16 +85,17 @@ function request.route()
   local route = router.by_path(routes, path)
   if not route then return send(404, "404 Not Found: no route matches this name and path.\n") end
 
+  local length = var.http_content_length
+  local location = special_location(route, length)
   -- A named location starts with an empty ngx.ctx and calls this function again.
-  local location = not ngx.req.is_internal() and special_location(route)
-  if location then return ngx.exec(location) end
+  if location and not ngx.req.is_internal() then return ngx.exec(location) end
 
   local ctx = ngx.ctx
   ctx.route, ctx.state = route, current
   if route.redirectsToHttps and is_named and port == "80" then
     return ngx.redirect("https://" .. var.host .. var.request_uri, 308)
   end
-  return forward(ctx, route, path)
+  return forward(ctx, route, path, length)
 end
 
 --- Replaces the endpoint that has just failed. It uses the latest state, so a retry never goes to a withdrawn endpoint.
