@@ -41,7 +41,13 @@ it('passes the options on, and resolves a fallback app to its endpoints', () => 
   add(world, 'shop', 'a.test/api:80', { options });
   expect(proxyOf(world).routes).toMatchObject([
     {
-      ...{ host: 'a.test', pathPrefix: '/api', stripsPrefix: true, isSticky: true, redirectsToHttps: false },
+      ...{
+        host: 'a.test',
+        pathPrefix: '/api',
+        stripsPrefix: true,
+        stickyKey: expect.any(String),
+        redirectsToHttps: false,
+      },
       breaker: { failures: 2, openMs: 10_000 },
       backend: { port: 80, endpoints: [] },
       fallback: { backend: { port: 81, endpoints: [endpoint], canaryMatch: blog.canaryMatch } },
