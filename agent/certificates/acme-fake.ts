@@ -11,6 +11,8 @@ export class FakeAcme implements Acme {
   /** Every order that was attempted. */
   readonly orders: AcmeOrder[] = [];
   isDown = false;
+  /** How far its clock is ahead of the simulator's. */
+  skewMs = 0;
   lifetimeMs = 90 * 86_400_000;
   /** Decides whether the challenge for a name succeeds. */
   passesChallenge: (name: string) => boolean = () => true;
@@ -28,7 +30,7 @@ export class FakeAcme implements Acme {
       return { ok: false, reason: msg('certificates.acme-unreachable', { directory, reason: 'ECONNREFUSED' }) };
     }
     if (!isValid) return { ok: false, reason: msg('certificates.challenge-failed', { name, reason: 'status 404' }) };
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#clock.nowMs() + this.skewMs;
     const validity = { notBeforeMs: nowMs, notAfterMs: nowMs + this.lifetimeMs };
     return { ok: true, certificate: fakeCertificate(name, 'Fake ACME', validity) };
   }
