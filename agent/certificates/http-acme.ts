@@ -33,7 +33,10 @@ export const httpAcme: Acme = {
       const { directory } = order;
       if (signal.aborted) return { ok: false, reason: msg('certificates.acme-timeout', { directory }) };
       const reason = messageOfError(error);
-      if (error instanceof ShoalError) return { ok: false, reason };
+      if (error instanceof ShoalError) {
+        const invalid = error.fieldErrors[0]?.detail;
+        return { ok: false, reason: invalid ? msg('certificates.acme-unusable', { reason: invalid }) : reason };
+      }
       return { ok: false, reason: msg('certificates.acme-refused', { reason }), ...http.retryAfter() };
     }
   },

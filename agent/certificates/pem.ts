@@ -109,6 +109,6 @@ function issuerOf({ issuer = '' }: X509Certificate): string {
 }
 
 const invalid = (pointer: string, detail: Message): ShoalError =>
-  new ShoalError('invalid-request', msg('certificates.invalid', { reason: detail }), {
+  new ShoalError('invalid-request', msg('certificates.invalid'), {
     fieldErrors: [{ pointer, detail }],
   });

@@ -21,7 +21,7 @@ export const certificates = {
   'certificates.field-required': 'is required',
   'certificates.not-ready': 'This member has not synced its certificates yet. Try again in a few seconds.',
   // Validation of a certificate and its key
-  'certificates.invalid': 'Cannot use the certificate: {reason}.',
+  'certificates.invalid': 'Cannot use the certificate.',
   'certificates.not-a-certificate': 'expected one or more certificates in PEM format',
   'certificates.not-a-key': 'expected a private key in PEM format, without a passphrase',
   'certificates.key-unsupported': 'the key must be RSA with {min} to {max} bits, or ECDSA with P-256, P-384 or P-521',
@@ -34,6 +34,7 @@ export const certificates = {
   'certificates.acme-unreachable': 'Cannot reach the ACME server at {directory}: {reason}',
   'certificates.acme-timeout': 'The ACME server at {directory} did not complete the order in time.',
   'certificates.acme-refused': 'The ACME server refused the order: {reason}',
+  'certificates.acme-unusable': 'The ACME server returned an unusable certificate: {reason}.',
   'certificates.acme-wrong-name': 'The ACME server returned a certificate for other names: {names}.',
   'certificates.no-http-challenge': 'The ACME server does not offer the HTTP-01 challenge, which Shoal requires.',
   'certificates.challenge-failed':

@@ -19,7 +19,7 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.field-required': '为必填项',
   'certificates.not-ready': '此成员尚未同步证书。请几秒后重试。',
   // Validation of a certificate and its key
-  'certificates.invalid': '无法使用该证书：{reason}。',
+  'certificates.invalid': '无法使用该证书。',
   'certificates.not-a-certificate': '应为一个或多个 PEM 格式的证书',
   'certificates.not-a-key': '应为不带密码的 PEM 格式私钥',
   'certificates.key-unsupported': '私钥必须是 {min} 至 {max} 位的 RSA，或使用 P-256、P-384、P-521 的 ECDSA',
@@ -32,6 +32,7 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.acme-unreachable': '无法连接 ACME 服务器 {directory}：{reason}',
   'certificates.acme-timeout': 'ACME 服务器 {directory} 未能按时完成订单。',
   'certificates.acme-refused': 'ACME 服务器拒绝了订单：{reason}',
+  'certificates.acme-unusable': 'ACME 服务器返回了无法使用的证书：{reason}。',
   'certificates.acme-wrong-name': 'ACME 服务器返回了其他名称的证书：{names}。',
   'certificates.no-http-challenge': 'ACME 服务器不提供 Shoal 所需的 HTTP-01 验证。',
   'certificates.challenge-failed':
