@@ -33,6 +33,12 @@ export class FakeDisk extends FakeStore {
       .join('\n');
   }
 
+  /** Returns all values on the disk as one text, to search it for secrets. */
+  async text(): Promise<string> {
+    const entries = await Array.fromAsync(this.entries(''));
+    return Buffer.concat(entries.map(([, value]) => value)).toString();
+  }
+
   protected override keep(key: string, value: Uint8Array): Uint8Array {
     const hash = createHash('sha256').update(value).digest('base64');
     this.#hashes.set(key, hash);

@@ -8,32 +8,35 @@ import { decode, encode } from 'dns-packet';
 import { x509Signer } from '../../../agent/certificates/x509-signer.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-/** Starts Debian's ACME test server, with a DNS server that resolves every name to loopback. It needs a private network namespace. */
-export async function startPebble(folder: string) {
+/**
+ * Starts Debian's ACME test server on `address`, with a DNS server that resolves every name to `target`. It uses fixed ports, so it
+ * needs a private network namespace.
+ */
+export async function startPebble(folder: string, address = '127.0.0.1', target = address) {
   const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 3_600_000 };
   const authority = await x509Signer.createAuthority('Test CA', validity);
-  const tls = await x509Signer.issue(authority, '127.0.0.1', validity);
+  const tls = await x509Signer.issue(authority, address, validity);
   const [config, certificate, privateKey] = [join(folder, 'pebble.json'), join(folder, 'cert'), join(folder, 'key')];
   await writeFile(certificate, tls.certPem);
   await writeFile(privateKey, tls.keyPem);
-  const settings = { listenAddress: '127.0.0.1:14000', httpPort: 80, tlsPort: 443, certificate, privateKey };
+  const settings = { listenAddress: `${address}:14000`, httpPort: 80, tlsPort: 443, certificate, privateKey };
   await writeFile(config, JSON.stringify({ pebble: { ...settings, domainBlocklist: ['blocked.example'] } }));
 
   const dns = createSocket('udp4', (packet, sender) => {
     const { id, questions = [] } = decode(packet);
     const answers = questions
       .filter(({ type }) => type === 'A')
-      .map(({ name }) => ({ type: 'A' as const, name, data: '127.0.0.1' }));
+      .map(({ name }) => ({ type: 'A' as const, name, data: target }));
     dns.send(encode({ type: 'response', id, questions, answers }), sender.port, sender.address);
   });
-  await once(dns.bind(53, '127.0.0.1'), 'listening');
+  await once(dns.bind(8_053, '127.0.0.1'), 'listening');
 
   // Pebble rejects nonces and reuses authorizations at random unless it is told how often.
   const env = { ...process.env, PEBBLE_VA_NOSLEEP: '1', PEBBLE_WFE_NONCEREJECT: '0', PEBBLE_AUTHZREUSE: '100' };
-  const child = spawn('pebble', ['-config', config, '-dnsserver', '127.0.0.1:53'], { env, stdio: 'ignore' });
-  await waitFor('pebble to listen', () => once(connect(14_000, '127.0.0.1').unref(), 'connect'));
+  const child = spawn('pebble', ['-config', config, '-dnsserver', '127.0.0.1:8053'], { env, stdio: 'ignore' });
+  await waitFor('pebble to listen', () => once(connect(14_000, address).unref(), 'connect'));
   return {
-    directory: 'https://127.0.0.1:14000/dir',
+    directory: `https://${address}:14000/dir`,
     caPem: authority.certPem,
     tls: { cert: tls.certPem, key: tls.keyPem },
     [Symbol.dispose]() {

@@ -101,7 +101,8 @@ describe('an ACME certificate', () => {
       await served(mesh, 'shop.internal', by('Shoal CA'));
       const steward = mesh.stewardOf(stewardKeyOf(NAME));
       const first = certPemOn(mesh.host(1));
-      expect(JSON.stringify(mesh.host(1).disk.catalog)).not.toMatch(/private key/i);
+      expect(await mesh.host(1).disk.text()).toContain(first);
+      expect(await mesh.host(1).disk.text()).not.toMatch(/private key/i);
 
       mesh.kill(steward);
       skip(mesh, 59 * DAY_MS);

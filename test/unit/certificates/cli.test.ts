@@ -38,8 +38,8 @@ it('uploads, shows and removes a certificate, without ever revealing its key', a
   expect((await cli('cert ls')).stdout).toMatch(/shop +\*\.example\.com +uploaded +Shoal test CA +unused/);
   expect((await cli('cert show shop')).stdout).toContain(new Date(validity.notAfterMs).toISOString().slice(0, 19));
   expect((await cli('cert show shop --json')).stdout).not.toMatch(/key/i);
-  expect(JSON.stringify(disk.catalog)).toContain('BEGIN CERTIFICATE');
-  expect(JSON.stringify(disk.catalog)).not.toContain('PRIVATE KEY');
+  expect(await disk.text()).toContain('BEGIN CERTIFICATE');
+  expect(await disk.text()).not.toContain('PRIVATE KEY');
   const metrics = await api.inject({ url: '/metrics', headers: { authorization: 'Bearer shoal_token' } });
   expect(metrics.body).toContain('shoal_certificate_expiry_timestamp_seconds{name="shop",source="uploaded"}');
 

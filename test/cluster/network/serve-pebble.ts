@@ -1,0 +1,12 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { startPebble } from '../../conformance/acme/pebble.ts';
+
+// Runs pebble in a test host until standard input is closed. Arguments: its own address, and the address that names resolve to.
+
+await using folder = await mkdtempDisposable(join(tmpdir(), 'shoal-pebble-'));
+using pebble = await startPebble(folder.path, process.argv[2], process.argv[3]);
+process.stdout.write(`${JSON.stringify({ directory: pebble.directory, caPem: pebble.caPem })}\n`);
+await text(process.stdin);
