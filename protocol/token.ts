@@ -18,6 +18,8 @@ export interface JoinToken {
   readonly addresses: readonly string[];
   /** Milliseconds since the Unix epoch. */
   readonly expiresAtMs: number;
+  /** The range of the container network, so that a host can check its routes before it uses the token. */
+  readonly networkRange: string;
 }
 
 /** Encodes a token as the string that users copy: `shoal1.` followed by base64url. */
@@ -37,7 +39,7 @@ export function parseJoinToken(text: string): JoinToken {
   const encoded = trimmed.slice(PREFIX.length);
   if (encoded.length > TEXT_MAX || !/^[\w-]+$/.test(encoded)) throw invalid(msg('common.join-token-characters'));
   const token = decode(Buffer.from(encoded, 'base64url'));
-  const { meshId, tokenId, secret, addresses, expiresAtMs } = token;
+  const { meshId, tokenId, secret, addresses, expiresAtMs, networkRange } = token;
   const isComplete =
     /^[\w-]{1,64}$/.test(meshId) &&
     /^tk_[0-9A-HJKMNP-TV-Z]{26}$/.test(tokenId) &&
@@ -45,9 +47,17 @@ export function parseJoinToken(text: string): JoinToken {
     addresses.length > 0 &&
     addresses.length <= ADDRESSES_MAX &&
     addresses.every((address) => /^\/[\x21-\x7e]{1,255}\/p2p\/[1-9A-HJ-NP-Za-km-z]{20,80}$/.test(address)) &&
-    Number.isSafeInteger(expiresAtMs);
+    Number.isSafeInteger(expiresAtMs) &&
+    /^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/.test(networkRange);
   if (!isComplete) throw invalid(msg('common.join-token-incomplete'));
-  return { meshId: meshId as MeshId, tokenId, secret: new Uint8Array(secret), addresses: [...addresses], expiresAtMs };
+  return {
+    meshId: meshId as MeshId,
+    tokenId,
+    secret: new Uint8Array(secret),
+    addresses: [...addresses],
+    expiresAtMs,
+    networkRange,
+  };
 }
 
 function decode(bytes: Uint8Array) {

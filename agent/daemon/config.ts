@@ -4,7 +4,9 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { Labels } from '../../protocol/schemas/common.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/network.ts';
 import { parseBytes } from '../../protocol/units.ts';
+import { isUsableRange } from '../network/core/address-range.ts';
 import { DEFAULT_NETWORK_DIR } from '../network/service/control-protocol.ts';
 
 /** An IP address or host name, and a TCP port. */
@@ -44,6 +46,8 @@ export interface AgentConfig {
   readonly ingressDir: string;
   /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
+  /** The range of the container network. It is used only when a mesh is created. */
+  readonly networkRange: string;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
   readonly capacity: { readonly memoryBytes?: number; readonly cpuMilli?: number; readonly reserveBytes?: number };
   readonly labels: Readonly<Record<string, string>>;
@@ -71,7 +75,7 @@ const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
  */
 export function readConfig(
   variables: Environment,
-  flags: { dataDir?: string; name?: string; advertise?: string },
+  flags: { dataDir?: string; name?: string; advertise?: string; networkRange?: string },
 ): AgentConfig {
   const env: Environment = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''));
   return {
@@ -91,6 +95,7 @@ export function readConfig(
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
     ingressDir: env.SHOAL_INGRESS_DIR ?? '/run/shoal-ingress',
     advertise: flags.advertise ?? env.SHOAL_ADVERTISE,
+    networkRange: readNetworkRange(env, flags.networkRange),
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),
       ...present('cpuMilli', readCpu(env, 'SHOAL_CPU')),
@@ -208,6 +213,13 @@ function readLabels(value: string): Record<string, string> {
   const isValid = Check(Labels, labels) && Object.keys(labels).length <= STARTUP_LABELS_MAX;
   if (!isValid) throw invalidSetting('SHOAL_LABELS', value, msg('daemon.expected-labels', { max: STARTUP_LABELS_MAX }));
   return labels;
+}
+
+function readNetworkRange(env: Environment, flag: string | undefined): string {
+  const value = flag ?? env.SHOAL_NETWORK_RANGE ?? DEFAULT_NETWORK_RANGE;
+  if (isUsableRange(value)) return value;
+  const expected = msg('daemon.expected-network-range', { example: DEFAULT_NETWORK_RANGE });
+  throw invalidSetting(flag === undefined ? 'SHOAL_NETWORK_RANGE' : '--network-range', value, expected);
 }
 
 function readZone(value: string): string {

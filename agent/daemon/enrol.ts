@@ -9,7 +9,7 @@ import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { credentialRecords } from '../access/records.ts';
 import { MESH_KEY_BYTES } from '../catalog/secret-cipher.ts';
-import { memberRecords } from '../hosts/records.ts';
+import { memberRecords, networkSettingsRecord } from '../hosts/records.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
@@ -20,6 +20,8 @@ import { LevelStore } from '../mesh/level/level-store.ts';
 import { loadIdentity } from '../mesh/libp2p/identity.ts';
 import { dialJoin } from '../mesh/libp2p/join.ts';
 import { storeRecords } from '../mesh/mesh-disk.ts';
+import { findOverlappingRoute } from '../network/core/address-range.ts';
+import { readHostRoutes } from '../network/host-routes.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { dataFiles, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 
@@ -28,6 +30,8 @@ const JOIN_RETRY_MS = 30_000;
 
 /** Creates a mesh with this host as its first member. The mesh file is written last, so an interrupted run can be repeated. */
 export async function initMesh(config: AgentConfig): Promise<MeshId> {
+  const range = config.networkRange;
+  await checkHostRoutes(config, range, 'network.range-overlaps-at-init');
   await makePrivateDirectory(config.dataDir);
   const { hostId } = await loadIdentity(dataFiles.identity(config.dataDir));
   const meshId = randomBytes(10).toString('hex') as MeshId;
@@ -50,6 +54,7 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
     [
       { key: memberRecords.key(hostId), value: JSON.stringify(member) },
       { key: credentialRecords.key(admin.id), value: JSON.stringify(admin) },
+      { key: networkSettingsRecord.key(), value: JSON.stringify({ range }) },
     ],
     hostId,
     systemClock.nowMs(),
@@ -63,13 +68,15 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
 /**
  * Joins a mesh by presenting the token to one of the members listed in it.
  *
- * @throws ShoalError token-invalid, evicted, already-exists if the name is taken, host-unreachable if no member responds
+ * @throws ShoalError token-invalid, evicted, already-exists if the name is taken, conflict if a route of this host overlaps the
+ * container network, host-unreachable if no member responds
  */
 export async function joinMesh(config: AgentConfig, tokenText: string): Promise<MeshId> {
   const token = parseJoinToken(tokenText);
   if (token.expiresAtMs <= systemClock.nowMs()) throw new ShoalError('token-invalid', msg('daemon.token-expired'));
   const addresses = advertised(config);
   if (addresses.length === 0) throw new ShoalError('invalid-request', msg('daemon.advertise-required'));
+  await checkHostRoutes(config, token.networkRange, 'network.range-overlaps-at-join');
   await makePrivateDirectory(config.dataDir);
   const { privateKey } = await loadIdentity(dataFiles.identity(config.dataDir));
   const request = joinRequestCodec.encode({
@@ -98,6 +105,18 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
   if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
   await enrol(config, reply.meshId, reply.records);
   return reply.meshId;
+}
+
+/** Refuses a host that already routes part of the range, because the container network would cut it off from those addresses. */
+async function checkHostRoutes(
+  config: AgentConfig,
+  range: string,
+  code: 'network.range-overlaps-at-init' | 'network.range-overlaps-at-join',
+): Promise<void> {
+  if (config.network.tunnelPort === undefined) return;
+  const route = findOverlappingRoute(range, await readHostRoutes());
+  if (route !== undefined)
+    throw new ShoalError('conflict', msg(code, { range, route: route.destination, device: route.device }));
 }
 
 async function enrol(config: AgentConfig, meshId: MeshId, records: readonly CatalogRecord[]): Promise<void> {

@@ -20,6 +20,7 @@ import {
   evictionRecords,
   hostIntentRecords,
   memberRecords,
+  networkSettingsRecord,
   rebalanceRecord,
   tokenRecords,
 } from './records.ts';
@@ -31,7 +32,15 @@ import { tokenRoutes } from './routes/tokens.ts';
 import { TokenIssuer } from './token-issuer.ts';
 
 export const hostsModule = {
-  records: [memberRecords, evictionRecords, tokenRecords, hostIntentRecords, clusterRecords, rebalanceRecord],
+  records: [
+    networkSettingsRecord,
+    memberRecords,
+    evictionRecords,
+    tokenRecords,
+    hostIntentRecords,
+    clusterRecords,
+    rebalanceRecord,
+  ],
   commands: hostCommands,
   routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
 };

@@ -17,7 +17,7 @@ import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { isTokenValid } from './core/admission.ts';
 import type { MeshView } from './mesh-view.ts';
-import { evictionRecords, hostIntentRecords, memberRecords, tokenRecords } from './records.ts';
+import { evictionRecords, hostIntentRecords, memberRecords, networkSettingsRecord, tokenRecords } from './records.ts';
 
 export interface JoinServiceDeps {
   readonly meshId: MeshId;
@@ -75,8 +75,8 @@ export class JoinService {
   }
 
   /**
-   * Returns the records that a new member needs first, in order of importance: its own member record, the other members, credentials,
-   * host settings and evictions. Records that do not fit in the response arrive with the first catalog sync.
+   * Returns the records that a new member needs first, in order of importance: the network's range, its own member record, the other
+   * members, credentials, host settings and evictions. Records that do not fit in the response arrive with the first sync.
    */
   #initialRecords(joiner: HostId): CatalogRecord[] {
     const { catalog, view } = this.#deps;
@@ -84,7 +84,9 @@ export class JoinService {
     const others = [credentialRecords.prefix(), hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap(
       (prefix) => catalog.list(prefix),
     );
-    const records = [...members, ...others.map(({ key }) => key)].flatMap((key) => catalog.record(key) ?? []);
+    const records = [networkSettingsRecord.key(), ...members, ...others.map(({ key }) => key)].flatMap(
+      (key) => catalog.record(key) ?? [],
+    );
     let leftBytes = limits.joinBodyBytes / 2;
     return records.filter((record) => {
       leftBytes -= record.value.length + record.key.length + 256;

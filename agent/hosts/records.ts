@@ -5,6 +5,7 @@ import { HostIntent } from '../../protocol/schemas/host.ts';
 import { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { MemberRecord } from '../../protocol/schemas/member.ts';
 import { RebalanceRecord } from '../../protocol/schemas/move.ts';
+import { NetworkSettings } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Hosts that were admitted to the mesh. */
@@ -57,3 +58,6 @@ export const rebalanceRecord = defineRecordKind({
   schema: RebalanceRecord,
   topics: ['operations'],
 });
+
+/** The address range of the container network. A host needs it before it joins. It is written when the mesh is created and never changes. */
+export const networkSettingsRecord = defineRecordKind({ name: 'settings/network', schema: NetworkSettings });

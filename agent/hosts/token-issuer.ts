@@ -4,12 +4,13 @@ import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Token } from '../../protocol/schemas/join-token.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/network.ts';
 import { encodeJoinToken } from '../../protocol/token.ts';
 import type { CommandContext, CommandResult } from '../catalog/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandRunner } from '../catalog/command-runner.ts';
 import type { MeshView } from './mesh-view.ts';
-import { tokenRecords } from './records.ts';
+import { networkSettingsRecord, tokenRecords } from './records.ts';
 
 /** The maximum number of member addresses in a token. A joining host needs only one that responds. */
 const MAX_ADDRESSES = 8;
@@ -48,6 +49,7 @@ export class TokenIssuer {
       secret,
       addresses: this.#addresses(),
       expiresAtMs: Date.parse(record.expiresAt),
+      networkRange: catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE,
     });
     return { ...result, replayed: false, body: { ...record, token } };
   }

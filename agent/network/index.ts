@@ -17,14 +17,14 @@ import { LocalContainers } from './local-containers.ts';
 import { NetworkController } from './network-controller.ts';
 import { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
-import { networkRecords, networkSettingsRecord, serviceAddressRecords, subnetRecords } from './records.ts';
+import { networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
 import { SubnetClaims } from './subnet-claims.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 export const networkModule = {
-  records: [networkSettingsRecord, networkRecords, subnetRecords, serviceAddressRecords],
+  records: [networkRecords, subnetRecords, serviceAddressRecords],
   commands: networkCommands,
   routes: [networkRoutes, serviceRoutes],
 };

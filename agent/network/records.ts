@@ -1,9 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
-import { NetworkRecord, NetworkSettings, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
+import { NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
-
-/** The address range of the mesh. It is written when the mesh is created and never changes. */
-export const networkSettingsRecord = defineRecordKind({ name: 'settings/network', schema: NetworkSettings });
 
 /** Named networks. The default network of a group has no record. */
 export const networkRecords = defineRecordKind({

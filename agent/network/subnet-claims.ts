@@ -5,9 +5,10 @@ import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../protocol/schemas
 import type { Catalog } from '../catalog/catalog.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { chooseSubnet, winningClaims } from './core/address-plan.ts';
-import { networkSettingsRecord, subnetRecords } from './records.ts';
+import { subnetRecords } from './records.ts';
 
 export interface SubnetClaimsDeps {
   readonly hostId: HostId;

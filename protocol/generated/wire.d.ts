@@ -3730,6 +3730,9 @@ export namespace shoal {
             /** JoinToken expiresAtMs. */
             expiresAtMs: number;
 
+            /** JoinToken networkRange. */
+            networkRange: string;
+
             /**
              * Encodes the specified JoinToken message. Does not implicitly {@link shoal.join.JoinToken.verify|verify} messages.
              * @param message JoinToken message or plain object to encode
@@ -3768,6 +3771,9 @@ export namespace shoal {
 
                 /** JoinToken expiresAtMs */
                 expiresAtMs?: (number|null);
+
+                /** JoinToken networkRange */
+                networkRange?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5823,6 +5823,7 @@ export const shoal = $root.shoal = (() => {
             JoinToken.prototype.secret = $util.newBuffer([]);
             JoinToken.prototype.addresses = $util.emptyArray;
             JoinToken.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            JoinToken.prototype.networkRange = "";
 
             JoinToken.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5842,6 +5843,8 @@ export const shoal = $root.shoal = (() => {
                         writer.uint32(34).string(message.addresses[i]);
                 if (message.expiresAtMs != null && $Object.hasOwnProperty.call(message, "expiresAtMs") && (typeof message.expiresAtMs === "object" ? message.expiresAtMs.low || message.expiresAtMs.high : message.expiresAtMs !== 0))
                     writer.uint32(40).uint64(message.expiresAtMs);
+                if (message.networkRange != null && $Object.hasOwnProperty.call(message, "networkRange") && message.networkRange !== "")
+                    writer.uint32(50).string(message.networkRange);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5917,6 +5920,15 @@ export const shoal = $root.shoal = (() => {
                                 message.expiresAtMs = value;
                             else
                                 delete message.expiresAtMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.networkRange = value;
+                            else
+                                delete message.networkRange;
                             continue;
                         }
                     }

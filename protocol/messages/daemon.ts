@@ -29,4 +29,6 @@ export const daemon = {
   'daemon.expected-one-of': 'expected one of {values}',
   'daemon.expected-port': 'expected a port from 1 to 65535',
   'daemon.expected-port-range': 'expected a port range FROM-TO within 1-65535',
+  'daemon.expected-network-range':
+    'a routable IPv4 range from /8 to /24, written with its first address, such as {example}',
 } as const;

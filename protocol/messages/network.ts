@@ -53,4 +53,10 @@ export const network = {
   'network.check-dns-ok': 'The DNS server of {host} responds at {address}.',
   'network.check-dns-silent':
     'The DNS server of {host} does not respond at {address}, UDP port 53. On {host}, check that shoal-network runs, that no other program uses that port, and that the firewall accepts it on the interface {tunnel}.',
+  'network.routes-unreadable':
+    "This host's routes cannot be read: {reason}. Install iproute2, or set SHOAL_NETWORK=off to run without the container network.",
+  'network.range-overlaps-at-init':
+    "The container network's range {range} overlaps this host's route to {route} on {device}. Choose a range that none of your hosts use, with --network-range.",
+  'network.range-overlaps-at-join':
+    "The mesh's container network uses {range}, which overlaps this host's route to {route} on {device}. Remove that route, or set SHOAL_NETWORK=off to join without the container network. The token was not used.",
 } as const;

@@ -4,7 +4,7 @@ import { fakeSigner } from '../../agent/certificates/signer-fake.ts';
 import { assemble } from '../../agent/daemon/assemble.ts';
 import { retentionRules } from '../../agent/daemon/modules.ts';
 import { FakeEngine } from '../../agent/docker/engine-fake.ts';
-import { memberRecords } from '../../agent/hosts/records.ts';
+import { memberRecords, networkSettingsRecord } from '../../agent/hosts/records.ts';
 import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
@@ -23,7 +23,6 @@ import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
-import { networkSettingsRecord } from '../../agent/network/records.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';

@@ -10,7 +10,11 @@ const TOKEN_MAX_BYTES = 64 * 1024;
 
 /** The subcommands with their descriptions and flags, for help and completion. */
 const SUBCOMMANDS = [
-  ['init', 'Create a new mesh with this host as its first member', '[--name NAME] [--advertise ADDRESS]'],
+  [
+    'init',
+    'Create a new mesh with this host as its first member',
+    '[--name NAME] [--advertise ADDRESS] [--network-range CIDR]',
+  ],
   ['join', 'Join this host to an existing mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],
   ['run', 'Run the agent in the foreground', '[--advertise ADDRESS]'],
 ] as const;
@@ -19,6 +23,7 @@ const HELP = `Usage: shoal agent COMMAND [--data-dir DIR] [--name NAME] [--adver
 
 Commands:
   init                     Create a new mesh with this host as its first member
+    --network-range CIDR   Addresses for the container network, /8 to /24 (default: SHOAL_NETWORK_RANGE or 10.208.0.0/12)
   join --token-file FILE   Join this host to the mesh that issued the token ("-" reads it from stdin)
   run                      Run the agent in the foreground
 
@@ -32,6 +37,7 @@ const options = {
   'data-dir': { type: 'string' },
   name: { type: 'string' },
   advertise: { type: 'string' },
+  'network-range': { type: 'string' },
   'token-file': { type: 'string' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -68,12 +74,16 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
       io.out.write(`${HELP}\n`);
       return values.help === true ? exitCodes.ok : exitCodes.usage;
     }
+    const networkRange = values['network-range'];
+    if (networkRange !== undefined && subcommand !== 'init')
+      throw usageError('--network-range works only with "shoal agent init": the first host sets the range');
     // The daemon takes many times longer to load than the CLI, so only this command imports it.
     const daemon = await import('../../daemon/main.ts');
     const config = daemon.readConfig(io.env, {
       ...(values['data-dir'] === undefined ? {} : { dataDir: values['data-dir'] }),
       ...(values.name === undefined ? {} : { name: values.name }),
       ...(values.advertise === undefined ? {} : { advertise: values.advertise }),
+      ...(networkRange === undefined ? {} : { networkRange }),
     });
     if (subcommand === 'init') {
       const { meshId, adminTokenFile } = await daemon.initAgent(config);

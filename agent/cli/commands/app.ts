@@ -19,6 +19,7 @@ import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
+import { serviceFields } from './network.ts';
 
 interface SettingFlags extends RolloutFlags {
   readonly description?: string;
@@ -120,7 +121,8 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const app = await api.call('getApp', { params: name });
   const containers = await api.list('listContainers', { query: name });
   const urls = (await api.list('listRoutes', { query: name })).flatMap((route) => route.urls);
-  if (session.options.json === true) return session.json({ ...app, urls, containers });
+  const { item: service } = await api.find('getService', { params: name });
+  if (session.options.json === true) return session.json({ ...app, urls, service, containers });
   const loss = app.onHostLoss;
   const isDegraded = app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
   const [warning] = isDegraded
@@ -133,6 +135,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ...urls.map((url) => ['url', url] as const),
     ['deployments', deploymentsText(app, containers) || 'none'],
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
+    ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],
     ['on host loss', loss && onHostLoss(loss)],
     ['rollout policy', app.rollout && formatPolicy(app.rollout)],

@@ -11,6 +11,7 @@ import type { Session } from '../session.ts';
 import { formatAge, formatBytes, formatCpu, printable } from '../view/format.ts';
 import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
+import { formatAttachments } from './network.ts';
 import { addUsage } from './usage.ts';
 
 interface FilterFlags {
@@ -57,6 +58,11 @@ function addContainer(program: Command, handle: Handle): void {
 const ports = (container: Container): string =>
   container.ports.map((port) => `${port.host}:${port.container}/${port.protocol}`).join(' ');
 
+function networksOf({ networkMode, networks, address }: Container): string | undefined {
+  if (networks !== undefined) return formatAttachments(networks);
+  return networkMode ?? (address === undefined ? undefined : 'default');
+}
+
 /** Returns the health of a running container that has a health check, and otherwise its phase. */
 function stateOf(container: Container): string {
   if (staleReason(container) !== undefined) return 'unknown';
@@ -80,6 +86,7 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'HOST', cell: (container) => container.hostName },
     { title: 'STATE', cell: stateOf, isState: true },
     { title: 'VERSION', cell: (container) => `v${container.version}` },
+    { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
     { title: 'PORTS', cell: ports },
     { title: 'MEMORY', cell: (container) => formatBytes(container.memoryBytes), isNumber: true },
     {
@@ -132,6 +139,9 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['reason', reason === undefined ? undefined : `${reason.code}: ${reason.detail}`],
     ['memory', formatBytes(container.memoryBytes)],
     ['cpu', container.cpuMilli === 0 ? undefined : formatCpu(container.cpuMilli)],
+    ['address', container.address],
+    ['lan address', container.lanAddress],
+    ['networks', networksOf(container)],
     ['ports', ports(container)],
     ['created', container.createdAt],
     ['started', container.startedAt],

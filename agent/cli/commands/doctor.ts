@@ -30,7 +30,7 @@ export const doctorCommands: CommandModule = { add: addDoctor };
 function addDoctor(program: Command, handle: Handle): void {
   const doctor = program
     .command('doctor')
-    .description('Diagnose the connection to the mesh, its hosts and the local Docker engine');
+    .description('Diagnose the connection to the mesh, its hosts, the container network and the local Docker engine');
   doctor.option(
     '--configure-engine',
     "Configure the local Docker engine so that 'docker pull' goes through the mesh (requires root)",
@@ -192,6 +192,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
         next: `shoal host show ${host.name}`,
       })),
       ...(await api.list('listImageUsage')).flatMap(storageChecks),
+      ...(await api.call('checkNetwork')).checks.map(({ ok, detail }) => ({ ok, what: detail })),
       ...ingressChecks(await api.call('getIngress')),
     ];
   } catch (error) {

@@ -21,6 +21,7 @@ import { logForwardCommands } from './log-forward.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
 import { namespaceCommands } from './namespace.ts';
+import { networkCommands } from './network.ts';
 import { operationCommands } from './operation.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
@@ -49,6 +50,7 @@ export const commandModules: readonly CommandModule[] = [
   appCommands,
   versionCommands,
   groupCommands,
+  networkCommands,
   certificateCommands,
   operationCommands,
   eventCommands,

@@ -1,4 +1,5 @@
 import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
+import { serviceNamesOf } from '../../../protocol/service-names.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { NetworkContainer, NetworkService, NetworkState } from './network-state.ts';
 
@@ -28,10 +29,6 @@ type Match = Entry & { readonly prefix?: string };
 
 const keyOf = ({ group, app }: { readonly group: string; readonly app: string }): string => `${group}/${app}`;
 
-/** Returns the names of a service that work for every container that shares a network with it. */
-const namesOf = ({ group, app }: Pick<NetworkService, 'group' | 'app'>) =>
-  ({ short: app, qualified: `${app}.${group}`, internal: `${app}.${group}.internal` }) as const;
-
 /** Resolves the names of services for the clients on one host. Build one for each state. */
 export class NameResolver {
   readonly #gateway: string;
@@ -56,7 +53,7 @@ export class NameResolver {
     this.#replicas = Map.groupBy(preferred, keyOf);
 
     for (const service of services) {
-      const names = namesOf(service);
+      const names = serviceNamesOf(service);
       const networks = service.networks.map(({ name }) => name);
       for (const form of ['short', 'qualified', 'internal'] as const)
         this.#add(names[form], { service, networks, form });

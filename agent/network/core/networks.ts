@@ -12,7 +12,8 @@ import {
 } from '../../../protocol/schemas/network.ts';
 import { appRecords, groupRecords } from '../../apps/records.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { networkRecords, networkSettingsRecord } from '../records.ts';
+import { networkSettingsRecord } from '../../hosts/records.ts';
+import { networkRecords } from '../records.ts';
 import { deployedAttachments, qualifiedName } from './desired-state.ts';
 
 /** These have a meaning of their own after `--network`, in Shoal or in Docker. */

@@ -49,4 +49,10 @@ export const network: Record<keyof typeof english, string> = {
   'network.check-dns-ok': '{host} 的 DNS 服务器在 {address} 正常响应。',
   'network.check-dns-silent':
     '{host} 的 DNS 服务器在 {address} 的 UDP 端口 53 无响应。请在 {host} 上检查 shoal-network 是否在运行、该端口是否被其他程序占用，以及防火墙是否在接口 {tunnel} 上放行该端口。',
+  'network.routes-unreadable':
+    '无法读取此主机的路由：{reason}。请安装 iproute2，或设置 SHOAL_NETWORK=off 以在没有容器网络的情况下运行。',
+  'network.range-overlaps-at-init':
+    '容器网络的地址范围 {range} 与此主机在 {device} 上到 {route} 的路由重叠。请用 --network-range 选择一个所有主机都未使用的范围。',
+  'network.range-overlaps-at-join':
+    '网格的容器网络使用 {range}，它与此主机在 {device} 上到 {route} 的路由重叠。请删除该路由，或设置 SHOAL_NETWORK=off 以在没有容器网络的情况下加入。令牌尚未使用。',
 };
