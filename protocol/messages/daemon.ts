@@ -30,5 +30,5 @@ export const daemon = {
   'daemon.expected-port': 'expected a port from 1 to 65535',
   'daemon.expected-port-range': 'expected a port range FROM-TO within 1-65535',
   'daemon.expected-network-range':
-    'a routable IPv4 range from /8 to /24, written with its first address, such as {example}',
+    'expected a routable IPv4 range from /8 to /24, written with its first address, such as {example}',
 } as const;

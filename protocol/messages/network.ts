@@ -59,4 +59,6 @@ export const network = {
     "The container network's range {range} overlaps this host's route to {route} on {device}. Choose a range that none of your hosts use, with --network-range.",
   'network.range-overlaps-at-join':
     "The mesh's container network uses {range}, which overlaps this host's route to {route} on {device}. Remove that route, or set SHOAL_NETWORK=off to join without the container network. The token was not used.",
+  'network.check-mtu-unknown':
+    'The MTU to {host} could not be checked, because ping cannot run on this host. Install iputils-ping.',
 } as const;

@@ -72,7 +72,12 @@ export const formatAttachments = (attachments: readonly NetworkAttachment[]): st
 export const serviceFields = (service: Service) =>
   [
     ['service address', service.address],
-    ['dns names', service.networks.length === 0 ? undefined : Object.values(serviceNamesOf(service)).join(' ')],
+    [
+      'dns names',
+      service.networks.length + service.endpoints.length === 0
+        ? undefined
+        : Object.values(serviceNamesOf(service)).join(' '),
+    ],
     ['networks', formatAttachments(service.networks)],
     [
       'endpoints',

@@ -55,6 +55,9 @@ export class NameResolver {
     for (const service of services) {
       const names = serviceNamesOf(service);
       const networks = service.networks.map(({ name }) => name);
+      // An app in host mode is on no network, but its group can reach it.
+      if (this.#replicas.get(keyOf(service))?.some(({ isHostMode }) => isHostMode))
+        networks.push(`${service.group}/default`);
       for (const form of ['short', 'qualified', 'internal'] as const)
         this.#add(names[form], { service, networks, form });
       for (const { name, aliases = [] } of service.networks)

@@ -34,14 +34,17 @@ export function dnsCheck(host: string, subnet: string, { servesDns }: ProbeResul
 /** Explains a full probe of a peer. If the tunnel is down, the checks that depend on it are left out. */
 export function peerChecks(state: NetworkState, peer: Peer, host: string, probe: ProbeResult): NetworkCheck[] {
   if (!probe.isReachable) return [checkOf('tunnel', host, false, whyUnreachable(state, peer, host, probe))];
-  const { mtu } = state;
   return [
     checkOf('tunnel', host, true, msg('network.check-tunnel-ok', { host })),
-    probe.passesFullPackets === true
-      ? checkOf('mtu', host, true, msg('network.check-mtu-ok', { host, mtu }))
-      : checkOf('mtu', host, false, msg('network.check-mtu-too-large', { host, mtu })),
+    mtuCheck(host, state.mtu, probe),
     dnsCheck(host, peer.subnet, probe),
   ];
+}
+
+function mtuCheck(host: string, mtu: number, { passesFullPackets }: ProbeResult): NetworkCheck {
+  if (passesFullPackets === undefined) return checkOf('mtu', host, false, msg('network.check-mtu-unknown', { host }));
+  const code = passesFullPackets ? 'network.check-mtu-ok' : 'network.check-mtu-too-large';
+  return checkOf('mtu', host, passesFullPackets, msg(code, { host, mtu }));
 }
 
 function whyUnreachable({ port }: NetworkState, peer: Peer, host: string, { handshakeAgeS }: ProbeResult): Message {

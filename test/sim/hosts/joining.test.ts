@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { memberRecords } from '../../../agent/hosts/records.ts';
+import { memberRecords, networkSettingsRecord } from '../../../agent/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -34,5 +34,15 @@ it('a joining host receives its own record and those of current members, however
     expect(await join(mesh, first, token)).toEqual(
       expect.arrayContaining([memberRecords.key(first), memberRecords.key(mesh.host(1).id)]),
     );
+  });
+});
+
+it("a joining host learns the network's range from the token, and receives its record", async () => {
+  await onMesh({ hosts: 1, networkRange: '10.9.0.0/16' }, async (mesh) => {
+    const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: 1 });
+    const { token } = body as CreatedToken;
+    const [first] = newcomers as [HostId];
+    expect(parseJoinToken(token).networkRange).toBe('10.9.0.0/16');
+    expect(await join(mesh, first, token)).toContain(networkSettingsRecord.key());
   });
 });

@@ -8,6 +8,7 @@ const token: JoinToken = {
   secret: Uint8Array.from({ length: 32 }, (_, index) => index * 8),
   addresses: ['/ip4/10.0.0.1/tcp/7421/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5'],
   expiresAtMs: 1_900_000_000_000,
+  networkRange: '10.208.0.0/12',
 };
 const text = encodeJoinToken(token);
 
@@ -24,6 +25,7 @@ describe('a join token', () => {
     ['truncated', text.slice(0, -20)],
     ['broken over two lines', `${text.slice(0, 40)}\n${text.slice(40)}`],
     ['too long', `shoal1.${'A'.repeat(10_000)}`],
+    ['without a network range', encodeJoinToken({ ...token, networkRange: '' })],
     ['without addresses', encodeJoinToken({ ...token, addresses: [] })],
     ['without a host id in its address', encodeJoinToken({ ...token, addresses: ['/ip4/10.0.0.1/tcp/7421'] })],
     ['made with a short secret', encodeJoinToken({ ...token, secret: new Uint8Array(31) })],

@@ -26,5 +26,5 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.expected-one-of': '应为以下之一：{values}',
   'daemon.expected-port': '应为 1 到 65535 之间的端口',
   'daemon.expected-port-range': '应为 1-65535 之内的端口范围 FROM-TO',
-  'daemon.expected-network-range': '/8 到 /24 的可路由 IPv4 范围，以其第一个地址表示，例如 {example}',
+  'daemon.expected-network-range': '应为 /8 到 /24 的可路由 IPv4 范围，以其第一个地址表示，例如 {example}',
 };

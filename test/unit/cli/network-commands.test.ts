@@ -1,0 +1,70 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+
+let api: FakeApi;
+beforeEach(async () => {
+  api = await FakeApi.start();
+});
+afterEach(() => api.stop());
+
+const run = (line: string) => shoal(api.url, line.split(' '));
+const CREATE_LAN = 'network create lan -d macvlan --parent eth0 --subnet 192.168.1.0/24 --ip-range 192.168.1.192/27';
+const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.192/27' };
+const shopDefault = { name: 'default', group: 'shop', apps: ['shop/db', 'shop/web'], createdAt: '' };
+
+test("network create takes Docker's flags", async () => {
+  api.json('POST /v1/networks', {}, 201);
+  await run('network create backend --internal');
+  await run(CREATE_LAN);
+  expect(api.asked('POST /v1/networks').map(({ body }) => body)).toEqual([
+    { name: 'backend', internal: true },
+    { name: 'lan', macvlan },
+  ]);
+});
+
+test.each([
+  'network create lan --subnet 192.168.1.0/24',
+  'network create lan -d macvlan --parent eth0',
+  'network rm shop/default --yes',
+  'agent join --network-range 10.0.0.0/8',
+  'agent init --network-range 10.0.0.0/30',
+])('%s is a usage error', async (line) => {
+  expect((await run(line)).exitCode).toBe(2);
+});
+
+test('an error in a macvlan field names its flag', async () => {
+  const errors = [{ pointer: '/macvlan/range', detail: 'outside' }];
+  api.problem('POST /v1/networks', 400, 'invalid-request', '/macvlan/range: outside', errors);
+  expect((await run(CREATE_LAN)).stderr).toContain('--ip-range: outside');
+});
+
+test("a group's default network is listed and shown as GROUP/default", async () => {
+  api.list('GET /v1/networks', [{ name: 'lan', macvlan, apps: [] }, shopDefault]);
+  api.json('GET /v1/networks/default', shopDefault);
+  expect((await run('network ls')).stdout).toMatch(/lan +macvlan +192\.168\.1\.192\/27 +0\nshop\/default +bridge +2/);
+  expect((await run('network show shop/default')).stdout).toMatch(/apps +shop\/db shop\/web/);
+  expect(api.asked('GET /v1/networks/default')[0]?.query.get('group')).toBe('shop');
+});
+
+test('app show tells how other containers reach the app', async () => {
+  api
+    .json('GET /v1/groups/shop/apps/db', { group: 'shop', name: 'db', deployments: [] })
+    .list('GET /v1/containers', []);
+  api.list('GET /v1/routes', []).json('GET /v1/groups/shop/apps/db/service', {
+    ...{ group: 'shop', app: 'db', address: '10.216.0.7', networks: [{ name: 'default', aliases: ['postgres'] }] },
+    endpoints: [{ address: '10.208.0.2' }, { address: '10.208.2.2', isCanary: true }],
+  });
+  const { stdout } = await run('app show shop/db');
+  expect(stdout).toMatch(/service address +10\.216\.0\.7\ndns names +db db\.shop db\.shop\.internal\n/);
+  expect(stdout).toMatch(/networks +default \(as postgres\)\nendpoints +10\.208\.0\.2, 10\.208\.2\.2 \(canary\)/);
+});
+
+test('doctor fails if a network check fails', async () => {
+  api.json('GET /readyz', {}).json('GET /v1/mesh', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []);
+  api.json('GET /v1/network-checks', { checks: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }] });
+  expect(await run('doctor')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('FAIL Allow UDP port 7423'),
+  });
+});
