@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
 
 const app = { group: 'team', app: 'web' };
 const on = (...names: string[]) => deployOf('web', 1, { networks: names.map((name) => ({ name })) });
@@ -37,7 +37,9 @@ it('a deploy, plan, version or rollback is refused unless all its networks can b
     await deployed(mesh, 1, both);
     await mesh.until('an endpoint', () => platform.service('team', 'web')?.endpoints.length === 1);
     expect(platform.service('team', 'web')?.address).toBe(mesh.host(1).dataplane.state?.services[0]?.address);
-    await deployed(mesh, 1, on('default'));
+    const leaving = await begin(mesh, 1, on('default'));
+    await expect(run({ kind: 'network.delete', network: 'backend' })).rejects.toMatchObject({ code: 'conflict' });
+    await mesh.finished(1, leaving);
     await run({ kind: 'network.delete', network: 'backend' });
     await expect(run({ kind: 'app.rollback', ...app, cluster: 'default' })).rejects.toMatchObject(unknown);
     await expect(run({ kind: 'app.deploy', ...app, cluster: 'default', version: 1 })).rejects.toMatchObject(unknown);

@@ -43,13 +43,11 @@ describe('creating a network', () => {
 });
 
 describe('deleting a network', () => {
-  it('is refused while a deployed app is on it, or is still being rolled out from it', () => {
+  it('is refused while a deployed app is on it', () => {
     const world = newWorld();
     world.do({ kind: 'network.create', network: 'backend' });
     world.do(deployOn('default', 'backend'));
     const refusal = { code: 'conflict', detail: expect.stringContaining('web/shop') };
-    expect(world.ask({ kind: 'network.delete', network: 'backend' })).toMatchObject(refusal);
-    world.do(deployOn('default'));
     expect(world.ask({ kind: 'network.delete', network: 'backend' })).toMatchObject(refusal);
     expect(listNetworks(world)).toMatchObject([
       { name: 'backend', apps: ['web/shop'] },
