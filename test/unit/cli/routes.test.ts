@@ -106,5 +106,6 @@ it('doctor fails for a port that another program uses', async () => {
     .list('GET /v1/hosts', [])
     .list('GET /v1/image-usage', [])
     .json('GET /v1/ingress', { hosts });
+  api.json('GET /v1/network-checks', { checks: [] });
   expect((await shoal(api.url, ['doctor'])).stdout).toContain('FAIL ingress on h2: Port 80 is in use');
 });
