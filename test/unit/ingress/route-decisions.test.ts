@@ -34,7 +34,8 @@ describe('adding a route', () => {
     ['tcp/3306', {}, 'port-used', '/port'],
   ])('refuses %s %j with %s', (text, more, code, pointer) => {
     const world = worldWithApps();
-    add(world, 'blog', 'blog.test/x:80', { default: true });
+    add(world, 'blog', 'blog.test/x:80');
+    add(world, 'blog', 'blog.test:80', { default: true });
     add(world, 'blog', 'tcp/6379');
     const verdict = world.ask({ ...put('shop', text, more), usedPorts: { 'tcp/3306': 'h2' } });
     expect(verdict).toMatchObject(refusal(code, pointer));
