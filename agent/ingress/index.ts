@@ -2,7 +2,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { appRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
-import type { CertificateSource } from '../certificates/certificate-source.ts';
+import type { CertificatesServices } from '../certificates/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
@@ -39,7 +39,8 @@ export type IngressModuleDeps = IngressAdapters &
   CatalogServices &
   EventsServices &
   HostsServices &
-  NetworkServices & { readonly hostId: HostId; readonly certificates: CertificateSource };
+  NetworkServices &
+  CertificatesServices & { readonly hostId: HostId };
 
 const MAINTENANCE_EVERY_MS = 10_000;
 

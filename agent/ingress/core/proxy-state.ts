@@ -49,7 +49,7 @@ export interface ProxyBackend {
   readonly canaryMatch?: CanaryMatch;
 }
 
-export interface FixedResponse {
+interface FixedResponse {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;

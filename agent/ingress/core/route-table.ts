@@ -10,7 +10,7 @@ import type { PortKey } from '../../placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
 
 /** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
-export interface Claim {
+interface Claim {
   /** For example `shop.example.com/api` or `tcp/5432`. */
   readonly what: string;
   /** The field of the request that asks for it. */
