@@ -12,7 +12,7 @@ const ETHERNET_MTU = 1_500;
 const MTU_MIN = 576;
 
 /** An entry of `ip -json -details address`. */
-export interface Link {
+interface Link {
   readonly ifname: string;
   readonly flags: readonly string[];
   readonly mtu: number;
@@ -25,7 +25,7 @@ export interface Link {
 }
 
 /** An entry of `ip -json -Numeric route`. */
-export interface Route {
+interface Route {
   readonly dst: string;
   readonly dev?: string;
   readonly protocol?: string;

@@ -9,7 +9,7 @@ const SESSION_LIFETIME_S = 180;
 /** 32 bytes in canonical base64. `wg` rejects the whole command for any other key. */
 const KEY = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
-export interface TunnelPeer {
+interface TunnelPeer {
   readonly endpoint: string;
   readonly allowedIps: string;
   readonly keepalive: string;
