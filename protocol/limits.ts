@@ -85,6 +85,8 @@ export const limits = {
   /** Containers that an auction can list as about to be removed. Any further ones count as staying. */
   leavingContainers: 2_000,
   containersPerHost: 1_000,
+  /** Published ports on one host. Each takes up to 80 bytes of its host record. */
+  portsPerHost: 4_096,
   /** Versions in a deployment's rollback history. */
   reachedVersions: 16,
   /** Containers that one operation moves or lists. */
@@ -146,7 +148,8 @@ export const limits = {
   // The spec of a version
   envEntries: 256,
   labels: 64,
-  ports: 64,
+  /** Published ports. Each port of a range counts. */
+  ports: 256,
   volumes: 32,
   constraints: 32,
   affinities: 16,

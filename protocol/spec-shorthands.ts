@@ -1,3 +1,5 @@
+import { parsePortMapping } from './port-mapping.ts';
+
 /** Maps each shorthand that users may write in a spec to its API field. */
 const shorthands = { memory: 'memoryBytes', cpu: 'cpuMilli', stopGrace: 'stopGraceMs' } as const;
 type Shorthand = keyof typeof shorthands;
@@ -9,8 +11,8 @@ export type ExpandedSpec =
 const isShorthand = (key: string): key is Shorthand => Object.hasOwn(shorthands, key);
 
 /**
- * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. All other
- * fields are left unchanged for the schema to validate.
+ * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. A network
+ * may be a name, and a port may be written like `8080:80`. All other fields are left unchanged for the schema to validate.
  *
  * @param read a parser for the value of each shorthand
  */
@@ -28,6 +30,10 @@ export function expandShorthands(
   if (Array.isArray(spec.networks))
     spec.networks = spec.networks.map((network: unknown) =>
       typeof network === 'string' ? { name: network } : network,
+    );
+  if (Array.isArray(spec.ports))
+    spec.ports = spec.ports.flatMap((port: unknown) =>
+      typeof port === 'object' ? [port] : (parsePortMapping(String(port)) ?? [port]),
     );
   return { ok: true, spec };
 }

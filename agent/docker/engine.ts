@@ -1,3 +1,12 @@
+/** A published port. */
+export interface EnginePort {
+  readonly container: number;
+  readonly host: number;
+  readonly protocol: 'tcp' | 'udp';
+  /** The IPv4 address of the host to which it is bound. Absent for all addresses. */
+  readonly address?: string;
+}
+
 /** A container as the engine reports it, normalized: labels and ports are sorted, sizes are in bytes and times in RFC 3339. */
 export interface EngineContainer {
   readonly engineId: string;
@@ -17,7 +26,7 @@ export interface EngineContainer {
   /** 0 when it has no limit. */
   readonly memoryBytes: number;
   readonly cpuMilli: number;
-  readonly ports: readonly { readonly container: number; readonly host: number; readonly protocol: 'tcp' | 'udp' }[];
+  readonly ports: readonly EnginePort[];
   readonly createdAt: string;
   /** Empty when it never started. */
   readonly startedAt: string;
@@ -78,7 +87,7 @@ export interface CreateContainer {
   readonly labels: Readonly<Record<string, string>>;
   readonly memoryBytes: number;
   readonly cpuMilli: number;
-  readonly ports: readonly { readonly container: number; readonly host: number; readonly protocol: 'tcp' | 'udp' }[];
+  readonly ports: readonly EnginePort[];
   readonly volumes: readonly { readonly name: string; readonly target: string; readonly readOnly: boolean }[];
   /** Host files to mount read-only, by absolute path. Each start mounts the file that is at that path at the time. */
   readonly files: readonly { readonly source: string; readonly target: string }[];

@@ -112,6 +112,7 @@ export class Bidder {
       // An operator's zone label overrides the configured zone.
       zone: labels.zone ?? identity.zone,
       portRange,
+      addresses: ports.some(({ address }) => address !== undefined) ? machine.addresses() : [],
       labels,
       isCordoned: this.#deps.isCordoned(),
       isEngineReady: this.#deps.isEngineReady(),

@@ -5,6 +5,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 /** A machine whose properties are set by the test. */
 export class FakeMachine implements Machine {
   readonly taken = new Set<PortKey>();
+  readonly ownAddresses: string[] = [];
   busyTasks = 1;
   inventory: HostInventory = {};
   readonly #facts: MachineFacts;
@@ -32,6 +33,10 @@ export class FakeMachine implements Machine {
 
   async takenPorts(): Promise<ReadonlySet<PortKey>> {
     return new Set(this.taken);
+  }
+
+  addresses(): readonly string[] {
+    return this.ownAddresses;
   }
 
   runnable(): number {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { cpus, release, totalmem } from 'node:os';
+import { cpus, networkInterfaces, release, totalmem } from 'node:os';
 import { readIfPresent } from '../lib/local-files.ts';
 import { distroOf, isVirtual } from '../lib/machine-files.ts';
 import type { PortKey } from '../placement/core/ports.ts';
@@ -14,7 +14,7 @@ const tables: readonly { readonly file: string; readonly protocol: Protocol }[] 
 ];
 
 /** Creates the Machine adapter for the local Linux host. */
-export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, runnable });
+export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, addresses, runnable });
 
 /** Loads `systeminformation` on first use, so that it does not delay the agent's start. */
 const readInventory: Machine['readInventory'] = async (section) =>
@@ -48,6 +48,9 @@ async function takenPorts(): Promise<ReadonlySet<PortKey>> {
   });
   return new Set((await Promise.all(read)).flat());
 }
+
+const addresses = (): readonly string[] =>
+  Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => address));
 
 /** Reads the first number of the fourth field of `0.20 0.18 0.12 1/80 11206`. A synchronous read is fine, because /proc needs no disk I/O. */
 function runnable(): number {

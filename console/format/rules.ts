@@ -1,3 +1,4 @@
+import { parsePortMapping, portRuns } from '../../protocol/port-mapping.ts';
 import type { Constraint } from '../../protocol/schemas/common.ts';
 import type { PublishedPort } from '../../protocol/schemas/host.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/version.ts';
@@ -79,23 +80,25 @@ export function parseVolume(line: string): Volume | undefined {
 export const writeVolume = ({ name, target, readOnly }: Volume): string =>
   `${name}:${target}${readOnly === true ? ':ro' : ''}`;
 
-/** Parses a port mapping: `80`, `8080:80` or `53/udp`. */
-export function parsePort(text: string): Port | undefined {
-  const match = /^(?:(\d{1,5}):)?(\d{1,5})(?:\/(tcp|udp))?$/.exec(text);
-  if (match === null) return undefined;
-  return {
-    ...(match[1] === undefined ? {} : { host: Number(match[1]) }),
-    container: Number(match[2]),
-    ...(match[3] === 'udp' ? { protocol: 'udp' as const } : {}),
-  };
-}
+/** Parses port mappings, such as `80, 127.0.0.1:8080:80, 5000-5010/udp`. The default protocol is left out. */
+export const parsePorts = (text: string): Port[] | undefined =>
+  eachLine(parsePortMapping)(text.replaceAll(/[\s,]+/g, '\n'))
+    ?.flat()
+    .map(({ protocol, ...port }) => (protocol === 'udp' ? { ...port, protocol } : port));
 
-export const writePort = ({ host, container, protocol }: Port): string =>
-  `${host === undefined ? '' : `${host}:`}${container}${protocol === 'udp' ? '/udp' : ''}`;
+export const writePorts = (ports: readonly Port[]): string =>
+  portRuns(ports)
+    .map(
+      ({ prefix, host, container, protocol }) =>
+        `${prefix}${host}${prefix + host === '' ? '' : ':'}${container}${protocol === 'udp' ? '/udp' : ''}`,
+    )
+    .join(', ');
 
 /** Formats a container's published ports, for example `20480→80/tcp`. */
 export const writePublished = (ports: readonly PublishedPort[]): string =>
-  ports.map(({ host, container, protocol }) => `${host}→${container}/${protocol}`).join(' ') || '–';
+  portRuns(ports)
+    .map(({ prefix, host, container, protocol }) => `${prefix}${host}→${container}/${protocol}`)
+    .join(' ') || '–';
 
 /** Parses environment variables, one `NAME=value` per line. */
 export function parseEnv(text: string): Record<string, string> | undefined {

@@ -104,6 +104,9 @@ export namespace shoal {
             /** PortSpec protocol. */
             protocol?: (string|null);
 
+            /** PortSpec address. */
+            address?: (string|null);
+
             /**
              * Encodes the specified PortSpec message. Does not implicitly {@link shoal.auction.PortSpec.verify|verify} messages.
              * @param message PortSpec message or plain object to encode
@@ -136,6 +139,9 @@ export namespace shoal {
 
                 /** PortSpec protocol */
                 protocol?: (string|null);
+
+                /** PortSpec address */
+                address?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1004,6 +1010,9 @@ export namespace shoal {
             /** PublishedPort protocol. */
             protocol: string;
 
+            /** PublishedPort address. */
+            address?: (string|null);
+
             /**
              * Encodes the specified PublishedPort message. Does not implicitly {@link shoal.auction.PublishedPort.verify|verify} messages.
              * @param message PublishedPort message or plain object to encode
@@ -1036,6 +1045,9 @@ export namespace shoal {
 
                 /** PublishedPort protocol */
                 protocol?: (string|null);
+
+                /** PublishedPort address */
+                address?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

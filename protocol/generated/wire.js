@@ -136,6 +136,7 @@ export const shoal = $root.shoal = (() => {
             PortSpec.prototype.container = 0;
             PortSpec.prototype.host = null;
             PortSpec.prototype.protocol = null;
+            PortSpec.prototype.address = null;
 
             let $oneOfFields;
 
@@ -148,6 +149,12 @@ export const shoal = $root.shoal = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PortSpec.prototype, "_protocol", {
                 get: $util.oneOfGetter($oneOfFields = ["protocol"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PortSpec.prototype, "_address", {
+                get: $util.oneOfGetter($oneOfFields = ["address"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -164,6 +171,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(16).uint32(message.host);
                 if (message.protocol != null && $Object.hasOwnProperty.call(message, "protocol"))
                     writer.uint32(26).string(message.protocol);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
+                    writer.uint32(34).string(message.address);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -218,6 +227,13 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.protocol = reader.stringVerify();
                             message._protocol = "protocol";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.address = reader.stringVerify();
+                            message._address = "address";
                             continue;
                         }
                     }
@@ -1691,6 +1707,15 @@ export const shoal = $root.shoal = (() => {
             PublishedPort.prototype.container = 0;
             PublishedPort.prototype.host = 0;
             PublishedPort.prototype.protocol = "";
+            PublishedPort.prototype.address = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PublishedPort.prototype, "_address", {
+                get: $util.oneOfGetter($oneOfFields = ["address"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PublishedPort.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1705,6 +1730,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(16).uint32(message.host);
                 if (message.protocol != null && $Object.hasOwnProperty.call(message, "protocol") && message.protocol !== "")
                     writer.uint32(26).string(message.protocol);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
+                    writer.uint32(34).string(message.address);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1763,6 +1790,13 @@ export const shoal = $root.shoal = (() => {
                                 message.protocol = value;
                             else
                                 delete message.protocol;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.address = reader.stringVerify();
+                            message._address = "address";
                             continue;
                         }
                     }

@@ -18,6 +18,8 @@ export const placement = {
   'placement.max-reservations': '{count} auctions hold reservations on this host, which is the limit',
   'placement.affinity': 'must run with {app}, which has no container on this host',
   'placement.anti-affinity': 'must not run with {app}, which has {count} {count|container|containers} on this host',
+  'placement.address-missing': 'has no interface with address {address}, on which a port is published',
+  'placement.too-many-ports': 'would exceed the limit of {max} published ports per host',
   'placement.no-free-port': 'no free port from {first} to {last}',
   'placement.port-once-per-host': 'port {port} can be published once per host',
   'placement.port-used-by-container': 'port {port} is taken by another container',

@@ -14,7 +14,7 @@ import {
 import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
 import { codedDetail } from './message.ts';
-import { containerNetworkFields } from './network.ts';
+import { containerNetworkFields, Ipv4 } from './network.ts';
 import { command, force, requestBody } from './request.ts';
 
 /** The lifecycle phase of a container on its host. */
@@ -37,6 +37,8 @@ export const PublishedPort = Type.Object({
   container: Type.Integer({ minimum: 1, maximum: 65_535 }),
   host: Type.Integer({ minimum: 1, maximum: 65_535 }),
   protocol: Type.Union([Type.Literal('tcp'), Type.Literal('udp')]),
+  /** Absent if the port is published on all addresses. */
+  address: Type.Optional(Ipv4),
 });
 export type PublishedPort = Type.Static<typeof PublishedPort>;
 

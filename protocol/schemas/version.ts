@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { Bytes, Constraint, CpuMilli, Description, Labels, memoryLimit, Name, signal, Timestamp } from './common.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
-import { networkSpecFields } from './network.ts';
+import { Ipv4, networkSpecFields } from './network.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
@@ -20,6 +20,9 @@ export const PortSpec = Type.Object(
   {
     container: port,
     host: Type.Optional(port),
+    address: Type.Optional(
+      Type.String({ ...Ipv4, description: 'The host address to publish on. Default: all addresses.' }),
+    ),
     protocol: Type.Optional(Type.Union([Type.Literal('tcp'), Type.Literal('udp')], { default: 'tcp' })),
   },
   closed,

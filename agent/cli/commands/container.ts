@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { portRuns } from '../../../protocol/port-mapping.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { CliError } from '../cli-error.ts';
 import { resolveContainerId } from '../client/resolve-container.ts';
@@ -56,7 +57,9 @@ function addContainer(program: Command, handle: Handle): void {
 }
 
 const ports = (container: Container): string =>
-  container.ports.map((port) => `${port.host}:${port.container}/${port.protocol}`).join(' ');
+  portRuns(container.ports)
+    .map((port) => `${port.prefix}${port.host}:${port.container}/${port.protocol}`)
+    .join(' ');
 
 function networksOf({ networkMode, networks, address }: Container): string | undefined {
   if (networks !== undefined) return formatAttachments(networks);

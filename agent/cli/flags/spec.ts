@@ -24,7 +24,10 @@ export function withSpecFlags(command: Command): Command {
     .addOption(option('-m, --memory <size>', 'Memory limit, such as 256m or 1.5g', parseMemory))
     .addOption(option('--cpu <cores>', 'CPU limit in cores, such as 0.5 or 500m', parseCpu))
     .addOption(
-      repeatable('-p, --publish <port>', 'Publish a port: [HOST:]CONTAINER[/udp]; HOST defaults to a free port'),
+      repeatable(
+        '-p, --publish <port>',
+        'Publish a port or range: [[IP:][HOST]:]CONTAINER[/udp]; HOST defaults to a free port',
+      ),
     )
     .addOption(
       repeatable(

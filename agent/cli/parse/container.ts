@@ -1,3 +1,5 @@
+import { limits } from '../../../protocol/limits.ts';
+import { parsePortMapping } from '../../../protocol/port-mapping.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Affinity, PortSpec, Spread, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { usageError } from '../cli-error.ts';
@@ -5,29 +7,14 @@ import { parseName, parsePair } from './values.ts';
 
 type VolumeSpec = NonNullable<VersionSpec['volumes']>[number];
 
-function port(text: string, whole: string): number {
-  const value = Number(text);
-  if (!/^\d{1,5}$/.test(text) || value < 1 || value > 65_535) {
-    throw usageError(`invalid port '${whole}': expected CONTAINER or HOST:CONTAINER, optionally followed by /udp`);
-  }
-  return value;
-}
-
-/** Parses `80`, `80/udp` or `8080:80/tcp`. Without a host port, the container's host picks a free one. */
-export function parsePort(text: string): PortSpec {
-  const [numbers = '', protocol = 'tcp', ...rest] = text.split('/');
-  if ((protocol !== 'tcp' && protocol !== 'udp') || rest.length > 0) {
-    throw usageError(`invalid port '${text}': the protocol must be tcp or udp`);
-  }
-  const parts = numbers.split(':');
-  if (parts.length > 2)
-    throw usageError(`invalid port '${text}': binding to an IP address is not supported; use HOST:CONTAINER`);
-  if (numbers.includes('-'))
-    throw usageError(`invalid port '${text}': ranges are not supported; use -p once for each port`);
-  const [first = '', second] = parts;
-  return second === undefined
-    ? { container: port(first, text), protocol }
-    : { host: port(first, text), container: port(second, text), protocol };
+/** Parses `80`, `53/udp`, `8080:80`, `127.0.0.1::80` or `8000-8010`. Without a host port, the container's host picks a free one. */
+export function parsePorts(text: string): readonly PortSpec[] {
+  const ports = parsePortMapping(text);
+  if (ports !== undefined) return ports;
+  throw usageError(
+    `invalid port '${text}': expected [[IPV4:][HOST]:]CONTAINER[/udp], with ports from 1 to 65535; ` +
+      `ranges must have the same length, at most ${limits.ports}`,
+  );
 }
 
 /** Parses `NAME:/path` or `NAME:/path:ro`. Host paths are rejected: they would silently tie the app to one host. */

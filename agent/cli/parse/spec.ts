@@ -6,7 +6,7 @@ import {
   parseConstraint,
   parseEnv,
   parseEnvFile,
-  parsePort,
+  parsePorts,
   parseSpread,
   parseVolume,
 } from './container.ts';
@@ -164,7 +164,7 @@ export function specFromFlags(
   if (flags.image !== undefined) spec.image = flags.image;
   if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
-  if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).map(forFlag('--publish', parsePort));
+  if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).flatMap(forFlag('--publish', parsePorts));
   if (isSet(flags.volume)) spec.volumes = (flags.volume ?? []).map(forFlag('--volume', parseVolume));
   if (isSet(flags.configFile)) {
     const added = (flags.configFile ?? []).map(

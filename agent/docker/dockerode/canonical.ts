@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import type Docker from 'dockerode';
 import { compareText, sortedByKey } from '../../lib/core/order.ts';
 import type { EngineContainer } from '../engine.ts';
@@ -53,7 +54,8 @@ export function canonicalFromList(line: Docker.ContainerInfo, seen: EngineContai
   if (seen !== undefined) return { ...seen, ...now };
   const createdAt = new Date(Created * 1_000).toISOString();
   const published = Ports.filter(({ PublicPort }) => PublicPort > 0).map(
-    ({ PrivatePort, PublicPort, Type }) => [`${PrivatePort}/${Type}`, [{ HostPort: String(PublicPort) }]] as const,
+    ({ IP, PrivatePort, PublicPort, Type }) =>
+      [`${PrivatePort}/${Type}`, [{ HostIp: IP, HostPort: String(PublicPort) }]] as const,
   );
   return {
     ...now,
@@ -86,10 +88,11 @@ function portsOf(bound: readonly (readonly [string, unknown])[]): Ports {
   for (const [key, bindings] of bound) {
     const [port, protocol] = key.split('/');
     if (protocol !== 'tcp' && protocol !== 'udp') continue;
-    for (const { HostPort: hostPort } of (bindings ?? []) as { HostPort?: string }[]) {
+    for (const { HostIp: ip = '', HostPort: hostPort } of (bindings ?? []) as Docker.PortBinding[]) {
+      const address = isIPv4(ip) && ip !== '0.0.0.0' ? { address: ip } : {};
       // A port published on both IPv4 and IPv6 has two bindings.
       if (Number(hostPort) > 0)
-        found.set(`${key}/${hostPort}`, { container: Number(port), host: Number(hostPort), protocol });
+        found.set(`${key}/${hostPort}`, { container: Number(port), host: Number(hostPort), protocol, ...address });
     }
   }
   return [...found.values()].sort(

@@ -76,11 +76,11 @@ const mount = (type: 'volume' | 'bind', source: string, target: string, isReadOn
 /** Rounds up to whole seconds, the unit of Docker's stop timeout. */
 export const seconds = (ms: number): number => Math.ceil(ms / 1_000);
 
-function portBindings(ports: CreateContainer['ports']): Record<string, { HostPort: string }[]> {
-  const bindings: Record<string, { HostPort: string }[]> = {};
-  for (const { container, host, protocol } of ports) {
+function portBindings(ports: CreateContainer['ports']): Record<string, Docker.PortBinding[]> {
+  const bindings: Record<string, Docker.PortBinding[]> = {};
+  for (const { container, host, protocol, address } of ports) {
     const key = `${container}/${protocol}`;
-    bindings[key] = [...(bindings[key] ?? []), { HostPort: String(host) }];
+    bindings[key] = [...(bindings[key] ?? []), { ...(address === undefined ? {} : { HostIp: address }), HostPort: String(host) }];
   }
   return bindings;
 }

@@ -1,4 +1,5 @@
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
@@ -6,7 +7,7 @@ import { match } from '../../hosts/core/constraints.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
 import { award, expire, type Ledger, portsInUse, RESERVATION_MS, type Reservation, totals } from './ledger.ts';
-import { choosePorts, fitsSpecs, type PortKey, type PortRange, portKey } from './ports.ts';
+import { choosePorts, fitsSpecs, missingAddress, type PortKey, type PortRange, portKey } from './ports.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
 import type { Ask, Bid, Requirement } from './types.ts';
 
@@ -27,6 +28,8 @@ export interface HostFacts {
   /** Ports that routes occupy on every host. */
   readonly routePorts?: ReadonlySet<PortKey>;
   readonly portRange: PortRange;
+  /** The IP addresses of the host's interfaces. */
+  readonly addresses: readonly string[];
   /** Whether the Docker engine already has the requested image. */
   readonly hasImage: boolean;
   /** Failures of the requested app on this host in the last five minutes. */
@@ -159,6 +162,8 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
   if (facts.networkProblem !== undefined) return never('network-unavailable', facts.networkProblem);
   if (facts.isCordoned) return never('cordoned', msg('placement.cordoned'));
+  const address = missingAddress(requirement.ports, facts.addresses);
+  if (address !== undefined) return never('constraint', msg('placement.address-missing', { address }));
   const matched = match(facts.labels, requirement.constraints);
   return matched.ok ? undefined : never('constraint', matched.detail);
 }
@@ -178,6 +183,15 @@ function choosePortsOfSlots(
   const isFirmlyTaken = (key: PortKey) =>
     own.has(key) || claimed.has(key) || facts.takenPorts.has(key) || facts.routePorts?.has(key) === true;
   while (slots.length < count) {
+    const published = claimed.size + own.size + ports.length;
+    if (ports.length > 0 && published + heldByOthers.size > limits.portsPerHost) {
+      const message = msg('placement.too-many-ports', { max: limits.portsPerHost });
+      const slotsUnheld = slots.length + Number(published <= limits.portsPerHost);
+      return {
+        slots,
+        ports: [{ rule: 'port-taken', slots: slots.length, slotsUnheld, message, numbers: { port: 0 } }],
+      };
+    }
     const choice = choosePorts(ports, (key) => isFirmlyTaken(key) || heldByOthers.has(key), facts.portRange, rng);
     if (!choice.ok) {
       const isFreeUnheld = choosePorts(ports, isFirmlyTaken, facts.portRange, rng).ok;

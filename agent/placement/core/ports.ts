@@ -1,7 +1,7 @@
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import type { PortSpec } from '../../../protocol/schemas/version.ts';
 
-/** Identifies a host port, for example `tcp/8080`. */
+/** Identifies a host port, for example `tcp/8080`. It has no address: a port that is used on any address counts as taken. */
 export type PortKey = `${'tcp' | 'udp'}/${number}`;
 
 /** The inclusive range from which automatic host ports are chosen. */
@@ -38,7 +38,12 @@ export function choosePorts(
     const host = spec.host ?? freePort(protocol, (key) => chosen.has(key) || isTaken(key), range, rng);
     if (host === undefined) return { ok: false, port: undefined };
     chosen.add(portKey({ host, protocol }));
-    ports.push({ container: spec.container, host, protocol });
+    ports.push({
+      container: spec.container,
+      host,
+      protocol,
+      ...(spec.address === undefined ? {} : { address: spec.address }),
+    });
   }
   return { ok: true, ports };
 }
@@ -48,9 +53,16 @@ export const fitsSpecs = (ports: readonly PublishedPort[], specs: readonly PortS
   ports.length === specs.length &&
   specs.every((spec, index) => {
     const port = ports[index];
-    if (port === undefined || port.container !== spec.container) return false;
+    if (port === undefined || port.container !== spec.container || port.address !== spec.address) return false;
     return port.protocol === (spec.protocol ?? 'tcp') && (spec.host === undefined || spec.host === port.host);
   });
+
+/** Returns an address of the specs that a host with these addresses cannot bind. Every host has the loopback range and `0.0.0.0`. */
+export const missingAddress = (specs: readonly PortSpec[], addresses: readonly string[]): string | undefined =>
+  specs.find(
+    ({ address }) =>
+      address !== undefined && address !== '0.0.0.0' && !address.startsWith('127.') && !addresses.includes(address),
+  )?.address;
 
 const fixedPorts = (specs: readonly PortSpec[]): PortKey[] =>
   specs.flatMap(({ host, protocol }) => (host === undefined ? [] : [portKey({ host, protocol: protocol ?? 'tcp' })]));

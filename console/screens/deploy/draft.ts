@@ -16,12 +16,12 @@ import {
   parseConstraint,
   parseEnv,
   parseInteger,
-  parsePort,
+  parsePorts,
   parseSpread,
   parseVolume,
   writeAffinity,
   writeConstraint,
-  writePort,
+  writePorts,
   writeSpread,
   writeVolume,
 } from '../../format/rules.ts';
@@ -87,7 +87,7 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: 
     replicas: text(replicas),
     memory: memoryBytes === undefined ? '' : writeBytes(memoryBytes),
     cpu: cpuMilli === undefined ? '' : writeCores(cpuMilli),
-    ports: ports.map(writePort).join(', '),
+    ports: writePorts(ports),
     env: Object.entries(env)
       .map((pair) => pair.join('='))
       .join('\n'),
@@ -185,10 +185,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     image: form.image.trim(),
     ...defined('memoryBytes', read('memory', parseBytes, before.memoryBytes)),
     ...defined('cpuMilli', read('cpu', parseCores, before.cpuMilli)),
-    ...defined(
-      'ports',
-      read('ports', (ports) => eachLine(parsePort)(ports.replaceAll(/[\s,]+/g, '\n')), before.ports),
-    ),
+    ...defined('ports', read('ports', parsePorts, before.ports)),
     ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), parseEnv), before.env)),
     ...defined('command', read('command', unlessSplit(before.command, lines), before.command)),
     ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),

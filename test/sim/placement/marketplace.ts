@@ -211,6 +211,7 @@ export function factsOf({ id, zone }: HostPlan): HostFacts {
     isEngineReady: true,
     unmanagedContainers: 0,
     takenPorts: new Set(),
+    addresses: [],
     portRange: { first: 20_000, last: 20_200 },
     hasImage: false,
     recentFailures: 0,

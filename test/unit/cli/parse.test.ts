@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { CliError } from '../../../agent/cli/cli-error.ts';
-import { parseConstraint, parseEnvFile, parsePort, parseVolume } from '../../../agent/cli/parse/container.ts';
+import { parseConstraint, parseEnvFile, parsePorts, parseVolume } from '../../../agent/cli/parse/container.ts';
 import { separateExecCommand } from '../../../agent/cli/parse/exec-args.ts';
 import { describesVersion, specFromFlags } from '../../../agent/cli/parse/spec.ts';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
@@ -50,9 +50,9 @@ const accepted: readonly [what: string, parse: (text: string) => unknown, text: 
   ['version', parseVersion, '3', 3],
   ['version as it is shown', parseVersion, 'v3', 3],
   ['app', parseApp, 'shop/web', { group: 'shop', app: 'web' }],
-  ['port', parsePort, '80', { container: 80, protocol: 'tcp' }],
-  ['port', parsePort, '53/udp', { container: 53, protocol: 'udp' }],
-  ['port', parsePort, '8080:80/tcp', { host: 8080, container: 80, protocol: 'tcp' }],
+  ['port', parsePorts, '80', [{ container: 80, protocol: 'tcp' }]],
+  ['port', parsePorts, '53/udp', [{ container: 53, protocol: 'udp' }]],
+  ['port', parsePorts, '8080:80/tcp', [{ host: 8080, container: 80, protocol: 'tcp' }]],
   ['volume', parseVolume, 'data:/var/lib', { name: 'data', target: '/var/lib' }],
   ['volume', parseVolume, 'data:/var/lib:ro', { name: 'data', target: '/var/lib', readOnly: true }],
   ['constraint', parseConstraint, 'zone==a', { label: 'zone', op: '==', values: ['a'] }],
@@ -73,11 +73,11 @@ const refused: readonly [what: string, parse: (text: string) => unknown, text: s
   ['an app without a group', parseApp, 'web'],
   ['an app with a path', parseApp, 'a/b/c'],
   ['an upper-case name', parseApp, 'Shop/web'],
-  ['port zero', parsePort, '0'],
-  ['a port too high', parsePort, '70000'],
-  ['a port on one address', parsePort, '127.0.0.1:80:80'],
-  ['a range of ports', parsePort, '80-90'],
-  ['an unknown protocol', parsePort, '80/sctp'],
+  ['port zero', parsePorts, '0'],
+  ['a port too high', parsePorts, '70000'],
+  ['a port on a host name', parsePorts, 'localhost:80:80'],
+  ['ranges of different lengths', parsePorts, '80-90:80'],
+  ['an unknown protocol', parsePorts, '80/sctp'],
   ['a host path', parseVolume, '/etc:/etc'],
   ['a volume without a path', parseVolume, 'data'],
   ['a relative path', parseVolume, 'data:var'],

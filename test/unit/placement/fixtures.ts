@@ -29,6 +29,7 @@ export const facts = (rest: Partial<HostFacts> = {}): HostFacts => ({
   isEngineReady: true,
   unmanagedContainers: 0,
   takenPorts: new Set(),
+  addresses: [],
   portRange: { first: 20_000, last: 20_009 },
   hasImage: false,
   recentFailures: 0,

@@ -19,6 +19,8 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.max-reservations': '已有 {count} 个竞价在此主机上持有预留，达到上限',
   'placement.affinity': '必须与 {app} 同机运行，但此主机上没有它的容器',
   'placement.anti-affinity': '不得与 {app} 同机运行，而此主机上有它的 {count} 个容器',
+  'placement.address-missing': '没有地址为 {address} 的网络接口，无法在该地址上发布端口',
+  'placement.too-many-ports': '将超过每台主机 {max} 个已发布端口的上限',
   'placement.no-free-port': '{first} 到 {last} 之间没有空闲端口',
   'placement.port-once-per-host': '端口 {port} 在每台主机上只能发布一次',
   'placement.port-used-by-container': '端口 {port} 已被其他容器占用',
