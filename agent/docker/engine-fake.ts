@@ -56,6 +56,7 @@ const KILLED = 137;
  * a container without a command runs forever. A health check passes if its command ends in `true` or `exit 0`.
  */
 export class FakeEngine implements Engine {
+  readonly networks = new Set<string>();
   readonly #clock: Clock;
   readonly #options: FakeEngineOptions;
   readonly #images: Set<string>;
@@ -201,7 +202,19 @@ export class FakeEngine implements Engine {
     });
   }
 
-  async ensureNetwork(): Promise<void> {}
+  async ensureNetwork({ name }: { readonly name: string }): Promise<void> {
+    this.networks.add(name);
+  }
+
+  async pruneNetworks(prefix: string, keep: readonly string[]): Promise<void> {
+    for (const name of this.networks) if (name.startsWith(prefix) && !keep.includes(name)) this.networks.delete(name);
+  }
+
+  async connect(): Promise<void> {}
+
+  async networkNamespaceOf(engineId: string): Promise<string | undefined> {
+    return this.#entries.get(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
+  }
 
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {

@@ -62,6 +62,11 @@ export interface EngineNetwork {
   readonly mtu: number;
 }
 
+/** A macvlan network, which puts containers on the LAN of a host interface. */
+export interface EngineLan extends Pick<EngineNetwork, 'name' | 'subnet' | 'gateway'> {
+  readonly parent: string;
+}
+
 /** A container's place on an {@link EngineNetwork}. Such a container loses NET_RAW, with which it could forge its address. */
 export interface EngineAttachment {
   readonly network: string;
@@ -209,11 +214,17 @@ export interface Engine {
    */
   removeImage(reference: string, signal: AbortSignal): Promise<void>;
   /**
-   * Creates a network if it does not exist, and recreates it if its subnet differs.
+   * Creates a network if it does not exist, and recreates it if its subnet, gateway or parent differs.
    *
-   * @throws ShoalError create-failed, or conflict if it has the wrong subnet and is still in use
+   * @throws ShoalError create-failed, or conflict if it differs and is still in use
    */
-  ensureNetwork(network: EngineNetwork, signal: AbortSignal): Promise<void>;
+  ensureNetwork(network: EngineNetwork | EngineLan, signal: AbortSignal): Promise<void>;
+  /** Removes the networks whose name starts with `prefix`, except those in `keep`. Throws if one of them is in use. */
+  pruneNetworks(prefix: string, keep: readonly string[], signal: AbortSignal): Promise<void>;
+  /** Adds a container to another network. Succeeds if it is already on it. @throws ShoalError create-failed */
+  connect(engineId: string, attachment: EngineAttachment, signal: AbortSignal): Promise<void>;
+  /** Returns the path of a container's network namespace, or undefined if it is not running. */
+  networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined>;
   /** Creates a container and returns its engine id. */
   create(container: CreateContainer, signal: AbortSignal): Promise<string>;
   start(engineId: string, signal: AbortSignal): Promise<void>;

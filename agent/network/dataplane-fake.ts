@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
 import type { NetworkState } from './core/network-state.ts';
-import type { Dataplane, DataplaneStatus, ProbeResult } from './dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
 
 /** A network service in memory. Like the real one, it outlives the agent. */
 export class FakeDataplane implements Dataplane {
@@ -13,6 +13,8 @@ export class FakeDataplane implements Dataplane {
   mtu = 1_420;
   /** Open connections, by container address. */
   readonly connections = new Map<string, number>();
+  /** The addresses of the containers that were given a route to the mesh. */
+  readonly routed = new Set<string>();
   readonly #publicKey: string;
   readonly #canReach: (subnet: string) => boolean;
 
@@ -48,6 +50,11 @@ export class FakeDataplane implements Dataplane {
     return depth === 'quick'
       ? { isReachable }
       : { isReachable, passesFullPackets: isReachable, servesDns: isReachable };
+  }
+
+  async routeToMesh({ address }: MeshRoute): Promise<void> {
+    this.#checkUp();
+    this.routed.add(address);
   }
 
   async countConnections(addresses: readonly string[]): Promise<number> {

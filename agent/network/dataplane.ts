@@ -26,6 +26,15 @@ export interface ProbeResult {
   readonly servesDns?: boolean;
 }
 
+/** A route inside a container that sends the mesh's range to its host. */
+export interface MeshRoute {
+  readonly namespacePath: string;
+  readonly range: string;
+  readonly gateway: string;
+  /** The container's address on the container network. */
+  readonly address: string;
+}
+
 /**
  * The network service of this host: WireGuard, nftables and DNS. It runs in its own process, keeps the last state that it was given,
  * and repairs the kernel's configuration when that is changed from outside.
@@ -40,6 +49,8 @@ export interface Dataplane {
   apply(state: NetworkState, signal: AbortSignal): Promise<void>;
   /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second. */
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult>;
+  /** Adds a route to a container whose default route leads elsewhere. Repeating it changes nothing. */
+  routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
 }

@@ -13,18 +13,23 @@ import { networkCommands } from './commands.ts';
 import { attachingCommands, checkAttachments } from './core/check-attachments.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
+import { LanContainers } from './lan-containers.ts';
+import { LanLeases } from './lan-leases.ts';
 import { LocalContainers } from './local-containers.ts';
 import { NetworkController } from './network-controller.ts';
 import { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
-import { networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
+import { lanLeaseRecords } from './records.ts';
+import { networkRecords } from './records.ts';
+import { serviceAddressRecords } from './records.ts';
+import { subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
 import { SubnetClaims } from './subnet-claims.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 export const networkModule = {
-  records: [networkRecords, subnetRecords, serviceAddressRecords],
+  records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords],
   commands: networkCommands,
   routes: [networkRoutes, serviceRoutes],
 };
@@ -55,7 +60,13 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     claims: new SubnetClaims(deps),
     attachedLocally: () => local.attached(),
   });
-  const local = new LocalContainers({ ...deps, controller, withdrawals: new Withdrawals({ ...deps, controller }) });
+  const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
+  const local = new LocalContainers({
+    ...deps,
+    controller,
+    lan,
+    withdrawals: new Withdrawals({ ...deps, controller }),
+  });
   const addressLoop = serviceAddressLoop(deps);
   const isOn = tunnelPort !== undefined;
 
@@ -65,12 +76,17 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
   const wake = (): void => controller.wake();
   catalog.onChange((keys) => {
+    if (keys.some((key) => lanLeaseRecords.owns(key) || networkRecords.owns(key))) lan.wake();
     if (keys.some((key) => appRecords.owns(key) || serviceAddressRecords.owns(key))) addressLoop.wake();
     if (keys.some((key) => [appRecords, versionRecords, ...networkModule.records].some((kind) => kind.owns(key))))
       wake();
   });
   hostChanges.record.on(wake);
   hostChanges.members.on(wake);
+  hostChanges.members.on(() => lan.wake());
+  hostChanges.record.on(({ hostId, containers }) => {
+    if (hostId === deps.hostId && containers.some(({ lanAddress }) => lanAddress !== undefined)) lan.wake();
+  });
   hostChanges.liveness.on(() => {
     addressLoop.wake();
     controller.livenessChanged();
@@ -86,10 +102,12 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     api: createNetworkApi(catalogView, network, new NetworkDiagnostics({ ...deps, controller, isOn })),
     start() {
       addressLoop.start();
+      lan.start();
       if (isOn) controller.start();
     },
     stop() {
       addressLoop.stop();
+      lan.stop();
       controller.stop();
     },
   };

@@ -9,6 +9,7 @@ import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/cont
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
 import type { AttachedContainer } from './core/desired-state.ts';
 import { BRIDGE, type NetworkState } from './core/network-state.ts';
+import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
 import type { Withdrawals } from './withdrawals.ts';
 
@@ -23,6 +24,7 @@ const exhausted = (subnet: string): Message =>
 export interface LocalContainersDeps {
   readonly engine: Pick<Engine, 'ensureNetwork'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
+  readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
 }
@@ -76,12 +78,15 @@ export class LocalContainers implements ContainerNetwork {
         this.#ensuring = undefined;
       });
     await this.#ensuring;
+    const lanAddress = await this.#deps.lan.attach(identity, signal);
+    if (lanAddress !== undefined) this.adopt(identity, { address, lanAddress });
     return { network: { network: DOCKER_NETWORK, address }, resolver };
   }
 
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {
     if (addresses.address === undefined) return;
     this.#leases.set(identity.containerId, { ...addresses, identity });
+    if (addresses.lanAddress !== undefined) this.#deps.lan.adopt(identity.containerId);
     this.#deps.controller.wake();
   }
 
@@ -90,9 +95,17 @@ export class LocalContainers implements ContainerNetwork {
     return addresses;
   }
 
-  async beforeStart({ containerId }: ContainerIdentity): Promise<void> {
+  async beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
+    const { containerId } = identity;
+    const { lanAddress } = this.addressesOf(containerId);
+    if (lanAddress !== undefined) await this.#deps.lan.connect(identity, engineId, lanAddress, signal);
     if (this.#leases.has(containerId))
       await this.#waitFor(({ containers }) => containers.some(({ id }) => id === containerId));
+  }
+
+  async afterStart({ containerId }: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
+    const { address, lanAddress } = this.addressesOf(containerId);
+    if (address !== undefined && lanAddress !== undefined) await this.#deps.lan.addRoute(engineId, address, signal);
   }
 
   async beforeStop({ containerId, group, app }: ContainerIdentity, graceMs: number): Promise<void> {
@@ -113,6 +126,7 @@ export class LocalContainers implements ContainerNetwork {
   }
 
   release(containerId: ContainerId): void {
+    this.#deps.lan.release(containerId);
     if (this.#leases.delete(containerId)) this.#deps.controller.wake();
   }
 

@@ -1,5 +1,9 @@
-import type { HostId } from '../../protocol/ids.ts';
-import { NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
+import { LanLeaseRecord } from '../../protocol/schemas/network.ts';
+import { NetworkRecord } from '../../protocol/schemas/network.ts';
+import { ServiceAddressRecord } from '../../protocol/schemas/network.ts';
+import { SubnetRecord } from '../../protocol/schemas/network.ts';
+import { type ContainerId } from '../../protocol/ids.ts';
+import { type HostId } from '../../protocol/ids.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Named networks. The default network of a group has no record. */
@@ -27,4 +31,12 @@ export const serviceAddressRecords = defineRecordKind({
   path: (group: string, app: string) => `${group}/${app}`,
   idOf: (claim) => [claim.group, claim.app] as const,
   topics: ['apps'],
+});
+
+/** The addresses that containers hold on macvlan networks. */
+export const lanLeaseRecords = defineRecordKind({
+  name: 'lan-leases',
+  schema: LanLeaseRecord,
+  path: (network: string, containerId: ContainerId) => `${network}/${containerId}`,
+  idOf: (lease) => [lease.network, lease.containerId] as const,
 });

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { NetworkState } from './core/network-state.ts';
-import type { Dataplane, DataplaneStatus, ProbeResult } from './dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
 import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
 
 const READ_TIMEOUT_MS = 5_000;
@@ -31,6 +31,10 @@ export class SocketDataplane implements Dataplane {
 
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult> {
     return this.#call({ method: 'probe', subnet, depth }, signal);
+  }
+
+  routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'routeToMesh', route }, signal, APPLY_TIMEOUT_MS);
   }
 
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number> {

@@ -20,7 +20,9 @@ export interface ContainerNetwork {
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void;
   addressesOf(containerId: ContainerId): ContainerAddresses;
   /** Resolves once this host's firewall knows the container. @throws ShoalError create-failed */
-  beforeStart(identity: ContainerIdentity, signal: AbortSignal): Promise<void>;
+  beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void>;
+  /** Sets up what needs the container's network namespace, which exists only while it runs. @throws ShoalError create-failed */
+  afterStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void>;
   /** Resolves once reachable hosts send the container no more traffic, and its requests have ended or `graceMs` has passed. */
   beforeStop(identity: ContainerIdentity, graceMs: number): Promise<void>;
   /** Frees the addresses of a container that no longer exists. */

@@ -133,8 +133,9 @@ export class Executor {
       const fields = { container: identity.containerId, files: written };
       log.warn(fields, 'restored missing or modified container files');
     }
-    await this.#deps.network()?.beforeStart(identity, signal);
+    await this.#deps.network()?.beforeStart(identity, engineId, signal);
     await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
+    await this.#deps.network()?.afterStart(identity, engineId, signal);
   }
 
   /**

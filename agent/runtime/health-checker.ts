@@ -6,6 +6,7 @@ import { Limiter } from '../lib/limiter.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
+import { decodeAddresses } from './labels.ts';
 import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
 /** Limit on concurrent checks. Further checks are queued. */
@@ -85,7 +86,8 @@ export class HealthChecker {
     const known = this.#addresses.get(engineId);
     if (known?.runMs === runMs) return known.address;
     const container = await this.#deps.engine.inspect(engineId, this.#stopped.signal);
-    const address = container?.address || LOOPBACK;
+    // A host cannot reach the macvlan address of its own container, so the address in the label comes first.
+    const address = (container && (decodeAddresses(container).address ?? container.address)) || LOOPBACK;
     this.#addresses.set(engineId, { runMs, address });
     return address;
   }

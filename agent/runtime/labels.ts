@@ -24,6 +24,8 @@ export const labelKeys = {
   spec: 'shoal.spec',
   /** Its address on the container network. Docker does not report the address of a stopped container. */
   address: 'shoal.address',
+  /** Its address on a macvlan network. */
+  lanAddress: 'shoal.lan-address',
 } as const;
 
 const RESERVED = 'shoal.';
@@ -73,7 +75,7 @@ const engineName = (group: string, app: string, replica: number, containerId: Co
 export function encodeLabels(
   identity: ContainerIdentity,
   meshId: MeshId,
-  { address }: ContainerAddresses = {},
+  { address, lanAddress }: ContainerAddresses = {},
 ): Record<string, string> {
   const own = Object.entries(identity.spec.labels ?? {}).filter(([key]) => !key.startsWith(RESERVED));
   return {
@@ -90,6 +92,7 @@ export function encodeLabels(
     [labelKeys.operation]: identity.operationId,
     [labelKeys.spec]: JSON.stringify(keptSpec(identity.spec)),
     ...(address === undefined ? {} : { [labelKeys.address]: address }),
+    ...(lanAddress === undefined ? {} : { [labelKeys.lanAddress]: lanAddress }),
   };
 }
 
@@ -159,8 +162,8 @@ export function decodeLabels(container: EngineContainer, meshId: MeshId): Contai
 
 /** Reads a managed container's addresses from its labels. */
 export function decodeAddresses({ labels }: EngineContainer): ContainerAddresses {
-  const address = labels[labelKeys.address];
-  return Check(Ipv4, address) ? { address } : {};
+  const [address, lanAddress] = [labels[labelKeys.address], labels[labelKeys.lanAddress]];
+  return { ...(Check(Ipv4, address) && { address }), ...(Check(Ipv4, lanAddress) && { lanAddress }) };
 }
 
 function parseSpec(text: string): ResolvedSpec | undefined {

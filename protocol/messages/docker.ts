@@ -5,6 +5,8 @@ export const docker = {
   'docker.event-stream-ended': 'Docker closed the event stream.',
   'docker.pull-stalled': 'The pull of {reference} timed out because it made no progress.',
   'docker.image-tagged': 'Cannot remove {reference} because the image also has a tag.',
+  'docker.parent-missing':
+    'This host has no interface {parent}, which the macvlan network needs. Add the interface, or keep the app off this host with a constraint.',
   'docker.mount-failed': 'cannot mount at {target}: {cause}',
   'docker.mount-not-a-directory':
     'cannot mount at {target}: not a directory. In the image, this path is a directory or one of its parents is a file. Choose another path.',

@@ -1,6 +1,14 @@
 /** English templates for the messages of `agent/network`. */
 export const network = {
   'network.starting': 'The container network is starting.',
+  'network.lan-exhausted':
+    'Network "{network}" has no free address in {range}. Remove containers from it, or recreate it with a larger range.',
+  'network.lan-slice-exhausted':
+    'Network "{network}" has no free address in the part of {range} that this host may use while other hosts are unreachable. Bring those hosts back, or remove them from the mesh.',
+  'network.lan-lease-failed': 'Could not get an address on network "{network}": {reason}',
+  'network.lan-route-failed': 'Could not route the container network into a macvlan container: {reason}',
+  'network.lan-address-conflict':
+    '{address} on network "{network}" was assigned twice during a partition. {container} has the newer lease and is replaced',
   'network.not-ready': 'The container network of this host is not ready. {reason}',
   'network.no-subnet-yet': 'This host cannot choose a subnet until it has synchronized with the mesh.',
   'network.subnets-exhausted': 'All host subnets in {range} are in use. Remove a host that you no longer need.',

@@ -140,6 +140,17 @@ export const ServiceAddressRecord = Type.Object({
 });
 export type ServiceAddressRecord = Type.Static<typeof ServiceAddressRecord>;
 
+/** A container's lease of an address on a macvlan network. */
+export const LanLeaseRecord = Type.Object({
+  network: Name,
+  containerId: ContainerIdSchema,
+  hostId: HostIdSchema,
+  address: Ipv4,
+  /** If two containers lease the same address, the older lease wins. */
+  claimedAt: Timestamp,
+});
+export type LanLeaseRecord = Type.Static<typeof LanLeaseRecord>;
+
 /** A ready replica that receives a service's traffic. */
 export const ServiceEndpoint = Type.Object(
   {

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CreateContainer, EngineNetwork } from '../engine.ts';
+import type { CreateContainer, EngineLan, EngineNetwork } from '../engine.ts';
 
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
@@ -54,17 +54,24 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
 }
 
 /** Builds the request for `POST /networks/create`. */
-export const networkOptions = ({ name, bridge, subnet, gateway, mtu }: EngineNetwork): Docker.NetworkCreateOptions => ({
-  Name: name,
-  CheckDuplicate: true,
-  IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
-  Options: {
-    'com.docker.network.bridge.name': bridge,
-    'com.docker.network.bridge.enable_icc': 'false',
-    'com.docker.network.bridge.enable_ip_masquerade': 'false',
-    'com.docker.network.driver.mtu': String(mtu),
-  },
-});
+export function networkOptions(network: EngineNetwork | EngineLan): Docker.NetworkCreateOptions {
+  const { name, subnet, gateway } = network;
+  const common = {
+    Name: name,
+    CheckDuplicate: true,
+    IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
+  };
+  if ('parent' in network) return { ...common, Driver: 'macvlan', Options: { parent: network.parent } };
+  return {
+    ...common,
+    Options: {
+      'com.docker.network.bridge.name': network.bridge,
+      'com.docker.network.bridge.enable_icc': 'false',
+      'com.docker.network.bridge.enable_ip_masquerade': 'false',
+      'com.docker.network.driver.mtu': String(network.mtu),
+    },
+  };
+}
 
 const mount = (type: 'volume' | 'bind', source: string, target: string, isReadOnly: boolean): Docker.MountSettings => ({
   Type: type,
@@ -80,7 +87,10 @@ function portBindings(ports: CreateContainer['ports']): Record<string, Docker.Po
   const bindings: Record<string, Docker.PortBinding[]> = {};
   for (const { container, host, protocol, address } of ports) {
     const key = `${container}/${protocol}`;
-    bindings[key] = [...(bindings[key] ?? []), { ...(address === undefined ? {} : { HostIp: address }), HostPort: String(host) }];
+    bindings[key] = [
+      ...(bindings[key] ?? []),
+      { ...(address === undefined ? {} : { HostIp: address }), HostPort: String(host) },
+    ];
   }
   return bindings;
 }

@@ -9,9 +9,11 @@ import { compareText } from '../../lib/core/order.ts';
 import {
   type CreateContainer,
   type Engine,
+  type EngineAttachment,
   type EngineContainer,
   type EngineEvent,
   type EngineImage,
+  type EngineLan,
   type EngineNetwork,
   type Exec,
   type ExecRequest,
@@ -223,17 +225,43 @@ export class DockerEngine implements Engine {
     }
   }
 
-  async ensureNetwork(wanted: EngineNetwork, signal: AbortSignal): Promise<void> {
+  async ensureNetwork(wanted: EngineNetwork | EngineLan, signal: AbortSignal): Promise<void> {
     const network = this.#docker.getNetwork(wanted.name);
     const found = await this.#read(signal, () => network.inspect()).catch((error: unknown) =>
       undefinedIf('not-found', error),
     );
-    if (found?.IPAM?.Config?.[0]?.Subnet === wanted.subnet) return;
+    const { Subnet, Gateway } = found?.IPAM?.Config?.[0] ?? {};
+    const parent = 'parent' in wanted ? wanted.parent : undefined;
+    if (Subnet === wanted.subnet && Gateway === wanted.gateway && found?.Options?.parent === parent) return;
     if (found !== undefined)
       await this.#call('change', WRITE_MS, signal, (abortSignal) => network.remove({ abortSignal }));
     await this.#call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createNetwork({ ...networkOptions(wanted), abortSignal }),
     );
+  }
+
+  async pruneNetworks(prefix: string, keep: readonly string[], signal: AbortSignal): Promise<void> {
+    const networks = await this.#read(signal, (abortSignal) => this.#docker.listNetworks({ abortSignal }));
+    for (const { Id } of networks.filter(({ Name }) => Name.startsWith(prefix) && !keep.includes(Name)))
+      await this.#call('change', WRITE_MS, signal, (abortSignal) =>
+        this.#docker.getNetwork(Id).remove({ abortSignal }),
+      );
+  }
+
+  async connect(engineId: string, { network, address }: EngineAttachment, signal: AbortSignal): Promise<void> {
+    const { NetworkSettings } = await this.#read(signal, (abortSignal) =>
+      this.#docker.getContainer(engineId).inspect({ abortSignal }),
+    );
+    if (NetworkSettings.Networks[network] !== undefined) return;
+    const options = { Container: engineId, EndpointConfig: { IPAMConfig: { IPv4Address: address } } };
+    await this.#call('start', WRITE_MS, signal, () => this.#docker.getNetwork(network).connect(options));
+  }
+
+  async networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined> {
+    const found = await this.#read(signal, (abortSignal) =>
+      this.#docker.getContainer(engineId).inspect({ abortSignal }),
+    ).catch((error: unknown) => undefinedIf('not-found', error));
+    return found?.State.Running ? found.NetworkSettings.SandboxKey : undefined;
   }
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {

@@ -70,7 +70,16 @@ function reasonOf({ json, message }: EngineErrorResponse): Message {
     typeof bodyMessage === 'string' && bodyMessage !== ''
       ? bodyMessage
       : message.replace(/^\(HTTP code \d+\) .*? - /, '');
-  return mountError(given) ?? verbatim(given.trim());
+  return mountError(given) ?? parentError(given) ?? verbatim(given.trim());
+}
+
+/** Docker takes an unknown parent interface for a VLAN that it should create, and reports that its name is invalid. */
+function parentError(text: string): Message | undefined {
+  const parent =
+    /(?:invalid subinterface vlan name|parent interface (?:was not found on the host|does not exist):) ([\w.-]+)/.exec(
+      text,
+    )?.[1];
+  return parent === undefined ? undefined : msg('docker.parent-missing', { parent });
 }
 
 /** Shortens runc's mount error, a paragraph full of host paths, to the mount target and the cause. */

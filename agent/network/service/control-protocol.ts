@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { NetworkState } from '../core/network-state.ts';
+import type { MeshRoute } from '../dataplane.ts';
 
 // The agent opens one connection per call, sends a request as JSON and closes its side. The service responds in the same way.
 // HTTP would add several megabytes to the service's memory.
@@ -15,6 +16,7 @@ export type ControlRequest =
   | { readonly method: 'status' | 'lastState' }
   | { readonly method: 'apply'; readonly state: NetworkState }
   | { readonly method: 'probe'; readonly subnet: string; readonly depth: 'quick' | 'full' }
+  | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
   | { readonly method: 'countConnections'; readonly addresses: readonly string[] };
 
 export type ControlResponse<T> = { readonly result: T } | { readonly error: Message };

@@ -15,13 +15,14 @@ import { renderResolvConf } from '../core/resolv-conf.ts';
 import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
-import type { Dataplane, DataplaneStatus, ProbeResult } from '../dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../dataplane.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
 import { DnsServer, probeDns } from './dns-server.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
 import { loadTable, readInterfaces, syncIptables, syncLinks, syncTable, usesLegacyIptables } from './kernel.ts';
 import { monitorKernel } from './kernel-monitor.ts';
 import { isReachable, passesPackets } from './probes.ts';
+import { run } from './run.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** How often everything is checked, for changes that the kernel does not announce. */
@@ -117,6 +118,11 @@ export class NetworkService implements Dataplane {
         if (this.#problem !== undefined) this.#repairs.wake();
       });
     });
+  }
+
+  async routeToMesh({ namespacePath, range, gateway, address }: MeshRoute): Promise<void> {
+    // The kernel refuses `src` in any namespace but the container's own, so a stale path cannot change other routes.
+    await run('nsenter', [`--net=${namespacePath}`, 'ip', 'route', 'replace', range, 'via', gateway, 'src', address]);
   }
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {

@@ -10,6 +10,7 @@ const reasons: ReadonlyMap<string, Message> = new Map([
   ['moved', msg('runtime.removal-moved')],
   ['stop-first', msg('runtime.removal-stop-first')],
   ['drain deadline', msg('runtime.removal-drain-deadline')],
+  ['address conflict', msg('runtime.removal-address-conflict')],
   ['subnet changed', msg('runtime.removal-subnet-changed')],
   ['the host was evicted from the mesh', msg('runtime.removal-evicted')],
 ]);

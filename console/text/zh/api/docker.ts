@@ -6,6 +6,7 @@ export const docker: Record<keyof typeof english, string> = {
   'docker.event-stream-ended': 'Docker 关闭了事件流。',
   'docker.pull-stalled': '拉取 {reference} 长时间没有进展，已超时。',
   'docker.image-tagged': '无法删除 {reference}：该镜像还有标签。',
+  'docker.parent-missing': '本主机没有 macvlan 网络所需的接口 {parent}。请添加该接口，或使用约束让应用避开本主机。',
   'docker.mount-failed': '无法挂载到 {target}：{cause}',
   'docker.mount-not-a-directory':
     '无法挂载到 {target}：不是目录。在镜像中，该路径是目录，或其上级路径是文件。请换一个路径。',

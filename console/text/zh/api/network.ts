@@ -2,6 +2,13 @@ import type { network as english } from '../../../../protocol/messages/network.t
 
 export const network: Record<keyof typeof english, string> = {
   'network.starting': '容器网络正在启动。',
+  'network.lan-exhausted': '网络“{network}”在 {range} 中没有空闲地址。请移除其中的容器，或使用更大的范围重新创建它。',
+  'network.lan-slice-exhausted':
+    '其他主机不可达期间，本主机只能使用 {range} 的一部分，网络“{network}”在这部分中没有空闲地址。请恢复这些主机，或将它们从网格中移除。',
+  'network.lan-lease-failed': '无法获取网络“{network}”上的地址：{reason}',
+  'network.lan-route-failed': '无法在 macvlan 容器中添加通往容器网络的路由：{reason}',
+  'network.lan-address-conflict':
+    '网络“{network}”上的 {address} 在网络分区期间被重复分配。{container} 的租约较新，将被替换',
   'network.not-ready': '此主机的容器网络尚未就绪。{reason}',
   'network.no-subnet-yet': '此主机与网格同步之后才能选择子网。',
   'network.subnets-exhausted': '{range} 中的主机子网已全部占用。请移除不再需要的主机。',
