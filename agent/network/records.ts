@@ -1,9 +1,5 @@
-import { LanLeaseRecord } from '../../protocol/schemas/network.ts';
-import { NetworkRecord } from '../../protocol/schemas/network.ts';
-import { ServiceAddressRecord } from '../../protocol/schemas/network.ts';
-import { SubnetRecord } from '../../protocol/schemas/network.ts';
-import { type ContainerId } from '../../protocol/ids.ts';
-import { type HostId } from '../../protocol/ids.ts';
+import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Named networks. The default network of a group has no record. */
@@ -35,7 +31,7 @@ export const serviceAddressRecords = defineRecordKind({
 
 /** The addresses that containers hold on macvlan networks. */
 export const lanLeaseRecords = defineRecordKind({
-  name: 'lan-leases',
+  name: 'leases',
   schema: LanLeaseRecord,
   path: (network: string, containerId: ContainerId) => `${network}/${containerId}`,
   idOf: (lease) => [lease.network, lease.containerId] as const,

@@ -61,7 +61,8 @@ describe('a macvlan network', () => {
       await mesh.advance(60_000);
       expect(await failureOf(mesh, 'db', 2)).toContain('unreachable');
 
-      await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(2).id });
+      await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(2).id, force: true });
+      await settledAt(mesh, 'db', 0);
       await deployed(mesh, 1, scaleOf('web', 4));
       expect(addressesOn([mesh.host(1)])).toEqual(all);
     });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from '../../../protocol/limits.ts';
-import { begin, deployed, deployOf, MiB, onMesh } from '../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
 
 describe('published ports', () => {
   it('go to the host that has their address, and keep it after the agent restarts', async () => {
@@ -16,15 +15,6 @@ describe('published ports', () => {
       await mesh.restart(2);
       await mesh.advance(2_000);
       expect(mesh.host(2).platform.containers({ app: 'db' })).toMatchObject([{ ports: [port] }]);
-    });
-  });
-
-  it('are limited per host, so that its record stays small enough', async () => {
-    await onMesh({ hosts: 1 }, async (mesh) => {
-      const ports = Array.from({ length: limits.ports }, (_, index) => ({ container: 8_000 + index }));
-      const tooMany = deployOf('web', limits.portsPerHost / limits.ports + 1, { ports, memoryBytes: 8 * MiB });
-      const refused = await mesh.finished(1, await begin(mesh, 1, tooMany));
-      expect(refused.problem?.detail).toContain('limit of 4096 published ports');
     });
   });
 });

@@ -191,6 +191,16 @@ describe('a host offers', () => {
     expect(Math.min(...tcp) >= 20_000 && Math.max(...tcp) <= 20_007).toBe(true);
   });
 
+  it('no more published ports than fit in a host record', () => {
+    const ports = Array.from({ length: 256 }, (_, index) => ({ container: 8_000 + index }));
+    const [needs, host] = [
+      requirement({ ports, memoryBytes: 8 * MiB }),
+      facts({ portRange: { first: 20_000, last: 29_999 } }),
+    ];
+    const offer = offered(newLedger(), { replicas: 20, needs, host });
+    expect(offer).toMatchObject({ slots: 16, limitedBy: { detail: expect.stringContaining('4096 published ports') } });
+  });
+
   it('the same reservation, larger and renewed, when its auction asks for more', () => {
     const ledger = newLedger();
     const first = offered(ledger, { replicas: 1 });
