@@ -14,7 +14,7 @@ import { waitFor } from '../../framework/wait.ts';
 import { Namespace } from './namespace.ts';
 
 const LAUNCHER = join(import.meta.dirname, '../../../bin/shoal-ingress');
-export const BACKEND_PORT = 8080;
+const BACKEND_PORT = 8080;
 export const NEVER = new AbortController().signal;
 
 export interface Backend {

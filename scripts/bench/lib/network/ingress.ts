@@ -16,7 +16,7 @@ import { startWrk } from './wrk.ts';
 // returns a short text on three addresses, share the first core. All use HTTP/1.1 with keep-alive and set the X-Forwarded headers.
 // Shoal has 100 routes with the default options. If the first core is the limit, `cpuMicrosPerRequest` is the better comparison.
 
-const SECONDS = isQuick ? 1 : 4;
+const SECONDS = isQuick ? 1 : 3;
 const ROUTES = 100;
 const BACKEND_PORT = 8080;
 const BACKENDS = ['127.0.1.1', '127.0.1.2', '127.0.1.3'];

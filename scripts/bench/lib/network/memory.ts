@@ -8,7 +8,7 @@ import { type Apps, waitForStatus } from './apps.ts';
 // The memory of the agent and the three services on idle hosts, in a mesh with 10 replicas and a route. The test hosts share one
 // copy of each program, which lowers their PSS. `pssAloneMib` is what a host on a machine of its own would show.
 
-const IDLE_MS = isQuick ? 2_000 : 30_000;
+const IDLE_MS = isQuick ? 2_000 : 20_000;
 const UNITS = ['agent', 'network', 'wireguard', 'ingress'];
 
 /** Adds up the private and shared memory of the processes, and the resident pages of each file that they map, counted once. */

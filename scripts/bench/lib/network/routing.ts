@@ -9,7 +9,7 @@ import { type Apps, statusOf, waitForStatus } from './apps.ts';
 // Scales an app from 0 replicas to 1, again and again. A sample runs from the time at which Docker declares the container healthy
 // until the ingress of the last host returns the app's response. With this few samples, p99 is the slowest one.
 
-const SAMPLES = isQuick ? 3 : 25;
+const SAMPLES = isQuick ? 3 : 20;
 const POLL_MS = 10;
 const DEADLINE_MS = 60_000;
 const APP = 'routed';
@@ -33,11 +33,11 @@ export async function measureRouting(cluster: RealCluster, apps: Apps) {
   await apps.deploy(APP, 1, { health: { command: ['true'], intervalMs: 500 } });
   await apps.route(APP);
   await waitForStatus(cluster, APP, 200);
-  await waitForIdle();
   const samplesMs: number[] = [];
   while (samplesMs.length < SAMPLES) {
     await apps.scale(APP, 0);
     await waitForStatus(cluster, APP, 503);
+    if (samplesMs.length === 0) await waitForIdle();
     const sinceMs = Date.now();
     const [routed] = await Promise.all([Promise.all(cluster.hosts.map(routedAtMs)), apps.scale(APP, 1)]);
     const [healthy] = (await Promise.all(cluster.hosts.map((host) => healthyAtMs(host, sinceMs)))).flat();

@@ -7,7 +7,7 @@ import type { Apps } from './apps.ts';
 // One TCP stream of iperf3 between two hosts: between two of Shoal's containers, and through a second WireGuard tunnel. That
 // tunnel ends in empty network namespaces, so its packets pass no bridge and none of Shoal's rules. The two take turns.
 
-const SECONDS = isQuick ? 1 : 4;
+const SECONDS = isQuick ? 1 : 3;
 const APP = 'stream';
 const BARE_PORT = 51_820;
 
