@@ -5,7 +5,7 @@ import { readConsoleFiles } from '../agent/daemon/console-files.ts';
 import { silentLog } from '../agent/lib/log.ts';
 import { openBrowser, openPage, signIn, type Theme } from '../test/framework/browser.ts';
 import { ADMIN_TOKEN } from '../test/framework/platform-fake.ts';
-import { addSampleData, rollOut } from '../test/framework/synthetic-data.ts';
+import { addSampleData, aRoute, rollOut } from '../test/framework/synthetic-data.ts';
 import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
 
 // Takes screenshots of every screen of the built console, in both themes and at four widths, against a synthetic mesh.
@@ -14,6 +14,8 @@ import { SyntheticMesh } from '../test/framework/synthetic-mesh.ts';
 const widths = [360, 768, 1_280, 2_200];
 const [target = join(dirname(import.meta.dirname), 'console-pictures'), ...chosen] = process.argv.slice(2);
 const platform = new SyntheticMesh({ hosts: 12, containersPerHost: 8, apps: 14 });
+addSampleData(platform);
+rollOut(platform, 'shop', 'api');
 const container = platform.allContainers[0]?.id ?? '';
 const screens: Readonly<Record<string, string>> = {
   overview: '#/overview',
@@ -40,6 +42,12 @@ const screens: Readonly<Record<string, string>> = {
   terminal: `#/containers/${container}/shell?session=sh_${'0'.repeat(26)}`,
   replay: `#/containers/${container}/shell?recording=sh_${'0'.repeat(26)}`,
   metrics: `#/containers/${container}/metrics?range=6h`,
+  'app-network': '#/apps/shop/web?tab=network',
+  routes: '#/network',
+  route: `#/${aRoute(platform)}`,
+  networks: '#/network?tab=networks',
+  certificates: '#/network?tab=certificates',
+  ingress: '#/network?tab=ingress',
   images: '#/images',
   namespaces: '#/images?tab=namespaces',
   registries: '#/images?tab=registries',
@@ -51,8 +59,6 @@ const screens: Readonly<Record<string, string>> = {
   access: '#/access',
 };
 
-addSampleData(platform);
-rollOut(platform, 'shop', 'api');
 const api = await createApi({ platform, log: silentLog, console: await readConsoleFiles() });
 const url = await api.listen({ host: '127.0.0.1', port: 0 });
 const browser = await openBrowser();

@@ -16,10 +16,12 @@ import type { HostQueries } from './host-queries.ts';
 export interface IngressReaderDeps {
   readonly catalog: CatalogView;
   readonly table: () => RouteTable;
-  readonly view: Pick<MeshView, 'hosts' | 'addressesOf' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'addressesOf' | 'nameOf'> & {
+    hosts(): readonly Pick<ReturnType<MeshView['hosts']>[number], 'hostId' | 'name' | 'status' | 'labels'>[];
+  };
   readonly network: Pick<NetworkHandle, 'services'>;
   readonly queries: HostQueries;
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'nowMs' | 'random'>;
 }
 
 /** Creates the API's view of the routes from the catalog, the services and the reports of the hosts. */

@@ -1,6 +1,7 @@
 import { parsePortMapping, portRuns } from '../../protocol/port-mapping.ts';
 import type { Constraint } from '../../protocol/schemas/common.ts';
 import type { PublishedPort } from '../../protocol/schemas/host.ts';
+import type { NetworkAttachment } from '../../protocol/schemas/network.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/version.ts';
 
 /** Parsers and formatters for spec fields, in the syntax of the CLI. Each parser returns undefined for invalid input. */
@@ -99,6 +100,14 @@ export const writePublished = (ports: readonly PublishedPort[]): string =>
   portRuns(ports)
     .map(({ prefix, host, container, protocol }) => `${prefix}${host}→${container}/${protocol}`)
     .join(' ') || '–';
+
+/** Parses a network's name, followed by the app's aliases on it: `backend db postgres`. The schema validates the names. */
+export function parseNetwork(line: string): NetworkAttachment {
+  const [name = '', ...aliases] = line.split(/[\s,]+/).filter((word) => word !== '');
+  return aliases.length === 0 ? { name } : { name, aliases };
+}
+
+export const writeNetwork = ({ name, aliases = [] }: NetworkAttachment): string => [name, ...aliases].join(' ');
 
 /** Parses environment variables, one `NAME=value` per line. */
 export function parseEnv(text: string): Record<string, string> | undefined {

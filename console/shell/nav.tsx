@@ -10,6 +10,7 @@ const screens = [
   'topology',
   'apps',
   'hosts',
+  'network',
   'images',
   'operations',
   'events',

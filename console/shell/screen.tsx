@@ -17,8 +17,10 @@ const EventsScreen = lazy(async () => (await import('../screens/events/events.ts
 const HostScreen = lazy(async () => (await import('../screens/hosts/host.tsx')).HostScreen);
 const ImageScreen = lazy(async () => (await import('../screens/images/image.tsx')).ImageScreen);
 const ImagesScreen = lazy(async () => (await import('../screens/images/images.tsx')).ImagesScreen);
+const NetworkScreen = lazy(async () => (await import('../screens/network/network.tsx')).NetworkScreen);
 const OperationScreen = lazy(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
+const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 
 /** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
@@ -43,6 +45,9 @@ export function Screen() {
           <DeployScreen />
         </IfAllowed>
       );
+    case 'network':
+      if (first === undefined || second === undefined || third === undefined) return <NetworkScreen />;
+      return <RouteScreen key={third} group={first} app={second} id={third} />;
     case 'images':
       if (first === undefined) return <ImagesScreen />;
       if (second === undefined) return <RepositoryScreen key={first} name={first} />;

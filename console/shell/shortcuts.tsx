@@ -20,6 +20,7 @@ const shortcuts: readonly Shortcut[] = [
   { key: 't', screen: 'topology', label: 'nav.topology' },
   { key: 'a', screen: 'apps', label: 'nav.apps' },
   { key: 'h', screen: 'hosts', label: 'nav.hosts' },
+  { key: 'n', screen: 'network', label: 'nav.network' },
   { key: 'i', screen: 'images', label: 'nav.images' },
   { key: 'p', screen: 'operations', label: 'nav.operations' },
   { key: 'e', screen: 'events', label: 'nav.events' },

@@ -8,7 +8,7 @@ const idOf = ({ id }: { readonly id: string }): string => id;
 const nameOf = ({ name }: { readonly name: string }): string => name;
 const containerTopics: readonly Topic[] = ['containers', 'hosts'];
 
-type AppName = { readonly group: string; readonly app: string };
+export type AppName = { readonly group: string; readonly app: string };
 
 export const useHosts = () => useSyncedList('listHosts', ['hosts', 'members']);
 
@@ -24,6 +24,10 @@ export const useApp = (params: AppName) => useItem('getApp', { params, topics: [
 
 export const useVersions = (params: AppName) =>
   useList('listVersions', { params, topics: ['apps'], keyOf: ({ number }) => String(number) });
+
+/** Loads the routes of one app or of all apps, without their traffic. */
+export const useRoutes = (app?: AppName) =>
+  useList('listRoutes', { query: { ...app }, topics: ['apps', 'members'], keyOf: idOf });
 
 export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
 

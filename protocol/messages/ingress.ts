@@ -3,6 +3,14 @@ export const ingress = {
   'ingress.syntax-invalid':
     '"{text}" is not a route. Write PORT, NAME:PORT, NAME/PATH:PORT, tcp/HOST_PORT:PORT or udp/HOST_PORT:PORT, where PORT is the port of the container.',
   'ingress.syntax-port': 'The route "{text}" has an invalid port. Use a number from 1 to 65535.',
+  'ingress.setting-size': '"{text}" is not a size. Use a value such as 100m, or none for no limit.',
+  'ingress.setting-duration': '"{text}" is not a duration. Use a value such as 30s, 5m or 1h30m.',
+  'ingress.setting-integer': '"{text}" is not an integer from {min} to {max}.',
+  'ingress.setting-fallback': '"{text}" is not a fallback. Write APP:PORT for an app in the same group, or none.',
+  'ingress.setting-two-fallbacks': 'A fallback is either an app or a fixed response. Remove one of them.',
+  'ingress.setting-boolean': 'Use true or false.',
+  'ingress.setting-unknown': 'Unknown setting. The settings are {fields*, }.',
+  'ingress.setting-route-missing': 'The field "route" is missing. Add it, as in "route: shop.example.com:8080".',
   'ingress.http-only': 'TCP and UDP routes do not support "{field}". Remove it, or use an HTTP route.',
   'ingress.not-on-internal':
     'An internal route is reached by the name of its app, so it does not support "{field}". Give only a port, such as 8080.',

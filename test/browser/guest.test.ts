@@ -6,7 +6,7 @@ import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { ADMIN_TOKEN, GUEST_TOKEN } from '../framework/platform-fake.ts';
-import { addSampleData, anOperation } from '../framework/synthetic-data.ts';
+import { addSampleData, anOperation, aRoute, rollOut } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
 
 /** Compares what a read-only guest sees with what an admin sees on the same screen. */
@@ -22,6 +22,7 @@ const errors: string[][] = [];
 beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
   addSampleData(mesh);
+  rollOut(mesh, 'media', 'web');
   api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
@@ -40,8 +41,8 @@ afterAll(async () => {
 });
 
 async function visit(page: Page, place: string): Promise<void> {
-  const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '' };
-  await page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (name) => ids[name as keyof typeof ids])}`);
+  const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '', ROUTE: aRoute(mesh) };
+  await page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER|ROUTE/, (name) => ids[name as keyof typeof ids])}`);
   await page.locator('main h1, main .empty').first().waitFor();
   await expect.poll(() => page.getByText('Loading', { exact: true }).count()).toBe(0);
 }
@@ -53,8 +54,19 @@ it.each([
   { place: 'apps', hides: ['Deploy an app'], keeps: [] },
   { place: 'apps?tab=groups', hides: ['New group', 'Edit', 'Delete'], keeps: [] },
   { place: 'apps?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
-  { place: 'apps/shop/web', hides: ['Settings', 'Scale', 'Delete app', 'Deploy a version'], keeps: [] },
+  { place: 'apps/shop/web', hides: ['Add route', 'Settings', 'Scale', 'Delete app', 'Deploy a version'], keeps: [] },
   { place: 'apps/shop/web?tab=versions', hides: ['Deploy'], keeps: [] },
+  { place: 'apps/shop/web?tab=network', hides: ['Add route', 'Edit', 'Delete'], keeps: [] },
+  { place: 'apps/media/web', hides: ['Change traffic', 'Continue', 'Abort'], keeps: [] },
+  { place: 'network', hides: ['Add route', 'Edit', 'Delete'], keeps: [] },
+  { place: 'ROUTE', hides: ['Edit', 'Delete'], keeps: [] },
+  { place: 'network?tab=networks', hides: ['New network', 'Delete'], keeps: [] },
+  {
+    place: 'network?tab=certificates',
+    hides: ['Upload a certificate', 'Delete', 'Edit', 'Disable ACME'],
+    keeps: ['Download the CA'],
+  },
+  { place: 'network?tab=ingress', hides: ['Edit'], keeps: [] },
   { place: 'hosts/h001', hides: ['Cordon', 'Drain', 'Edit'], keeps: [] },
   { place: 'hosts?tab=clusters', hides: ['New cluster', 'Edit', 'Delete'], keeps: [] },
   { place: 'hosts?tab=rebalance', hides: ['Rebalance'], keeps: [] },

@@ -1,24 +1,22 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
-import { openBrowser, openPage, signIn, type Theme } from '../framework/browser.ts';
+import { brokenRules, openBrowser, openPage, signIn, type Theme } from '../framework/browser.ts';
 import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
-import { addSampleData, anOperation } from '../framework/synthetic-data.ts';
+import { addSampleData, anOperation, aRoute } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const screens = [
   'overview',
   'topology',
   'topology?view=hosts',
   'apps',
   'apps/shop/web',
+  'apps/shop/web?tab=network',
   'apps/shop/web/logs',
   'apps/shop/web/metrics',
   'apps/shop/web?tab=versions',
@@ -42,6 +40,11 @@ const screens = [
   'containers/CONTAINER/events',
   'containers/CONTAINER/about',
   'events?kind=app.*&since=1h&actor=admin',
+  'network',
+  'network?tab=networks',
+  'network?tab=certificates',
+  'network?tab=ingress',
+  'ROUTE',
   'images',
   'images?tab=namespaces',
   'images?tab=registries',
@@ -55,11 +58,6 @@ const screens = [
   'access',
   'no-such-page',
 ];
-
-interface Violation {
-  readonly id: string;
-  readonly nodes: readonly { readonly html: string; readonly failureSummary?: string }[];
-}
 
 let mesh: SyntheticMesh;
 let api: Api;
@@ -83,8 +81,10 @@ async function openSignedIn(options: Parameters<typeof openPage>[1] = {}) {
   const opened = await openPage(browser, options);
   await signIn(opened.page, url, ADMIN_TOKEN);
   const visit = async (place: string): Promise<void> => {
-    const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '' };
-    await opened.page.goto(`${url}/#/${place.replace(/OPERATION|CONTAINER/, (name) => ids[name as keyof typeof ids])}`);
+    const ids = { OPERATION: anOperation(mesh), CONTAINER: mesh.allContainers[0]?.id ?? '', ROUTE: aRoute(mesh) };
+    await opened.page.goto(
+      `${url}/#/${place.replace(/OPERATION|CONTAINER|ROUTE/, (name) => ids[name as keyof typeof ids])}`,
+    );
     await opened.page.locator('main h1, main .empty, main .problem').first().waitFor();
     await expect.poll(() => opened.page.getByText('Loading', { exact: true }).count()).toBe(0);
   };
@@ -106,6 +106,11 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'hosts/h001', button: 'Drain', opens: 'dialog' },
     { at: 'hosts?tab=clusters', button: 'New cluster', opens: 'dialog' },
     { at: 'hosts?tab=rebalance', button: 'Rebalance', opens: 'dialog' },
+    { at: 'network', button: 'Add route', opens: 'dialog' },
+    { at: 'network?tab=networks', button: 'New network', opens: 'dialog' },
+    { at: 'network?tab=certificates', button: 'Upload a certificate', opens: 'dialog' },
+    { at: 'network?tab=certificates', button: 'Edit', opens: 'dialog' },
+    { at: 'network?tab=ingress', button: 'Edit', opens: 'dialog' },
     { at: 'images?tab=registries', button: 'Add a registry', opens: 'dialog' },
     { at: 'images?tab=upkeep', button: 'Pre-pull an image', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Settings', opens: 'dialog' },
@@ -115,15 +120,6 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'access', button: 'Create an API token', opens: 'dialog' },
     { at: 'access', button: 'Evict', opens: 'dialog' },
   ];
-
-/** Returns the page's WCAG 2.1 AA violations. */
-async function brokenRules(page: Page, where: string): Promise<readonly string[]> {
-  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe);
-  const { violations } = (await page.evaluate(
-    "axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] })",
-  )) as { violations: readonly Violation[] };
-  return violations.map(({ id, nodes }) => `${where}: ${id} ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
-}
 
 /** Returns the widths at which the page overflows the window. It leaves the window at the first width. */
 async function tooWide(page: Page, where: string, widths: readonly number[]): Promise<readonly string[]> {
@@ -165,6 +161,7 @@ it.each<Theme>(['light', 'dark'])(
       await visit(at);
       await page.getByRole('main').getByRole('button', { name: button }).first().click();
       await page.getByRole(opens).waitFor();
+      await page.getByRole(opens).getByText('Loading', { exact: true }).waitFor({ state: 'hidden' });
       broken.push(...(await brokenRules(page, `${at} ${button}`)));
       await page.keyboard.press('Escape');
       await page.getByRole(opens).waitFor({ state: 'hidden' });

@@ -3,6 +3,7 @@ import type { Descriptor } from '../../protocol/schemas/image.ts';
 import type { LogForward } from '../../protocol/schemas/log-forward.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
+import { addSampleNetwork } from './synthetic-network.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;
@@ -53,8 +54,9 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
   ];
 }
 
-/** Adds sample data for the other screens to a synthetic mesh: images, clusters, registries and planned work. */
+/** Adds sample data for the other screens to a synthetic mesh: images, clusters, registries, routes and planned work. */
 export function addSampleData(mesh: SyntheticMesh): void {
+  addSampleNetwork(mesh);
   for (const [at, { repository, tags }] of images.entries()) {
     for (const [index, tag] of tags.entries()) {
       const number = 100 * (at + 1) + index;
@@ -142,6 +144,12 @@ export function rollOut(mesh: SyntheticMesh, group: string, app: string): void {
     const isNew = container.replica < 2;
     mesh.allContainers[at] = { ...container, appUid: found.uid, ...(isNew ? { version, image, operationId } : {}) };
   }
+}
+
+/** Returns the place of a named route's screen. */
+export function aRoute(mesh: SyntheticMesh): string {
+  const [route] = mesh.ingress.routes({ group: 'shop' }).filter(({ host }) => host !== undefined);
+  return `network/${route?.group}/${route?.app}/${route?.id}`;
 }
 
 /** Returns the id of any operation, for the operation screen. */

@@ -12,6 +12,7 @@ import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
 import { encodeShellFrame } from '../../protocol/shell-frames.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import { FakePlatform } from './platform-fake.ts';
+import { syntheticCertificates, syntheticIngress } from './synthetic-network.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;
@@ -70,6 +71,8 @@ export interface SyntheticOptions {
 /** A deterministic fake mesh of any size behind the API, without agents. Use it to test rendering and its speed, not behaviour. */
 export class SyntheticMesh extends FakePlatform {
   override readonly hostName = 'h001';
+  override ingress: Platform['ingress'] = syntheticIngress(this);
+  override certificates: Platform['certificates'] = syntheticCertificates(this);
   #seed = 7;
 
   constructor({ hosts, containersPerHost, apps }: SyntheticOptions) {
@@ -93,7 +96,8 @@ export class SyntheticMesh extends FakePlatform {
         const key = `${app.group}/${app.app}`;
         const replica = replicas.get(key) ?? 0;
         replicas.set(key, replica + 1);
-        this.allContainers.push(this.#container(host, app, replica, startMs));
+        const address = `10.${208 + Math.floor(index / 256)}.${index % 256}.${slot + 2}`;
+        this.allContainers.push({ ...this.#container(host, app, replica, startMs), address });
       }
       const own = this.allContainers.filter(({ hostId }) => hostId === host.id);
       this.allHosts.push({

@@ -1,12 +1,13 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { RouteSettings } from '../../../protocol/route-settings.ts';
 import { formatRoute, parseRoute } from '../../../protocol/route-syntax.ts';
 import type { Route } from '../../../protocol/schemas/route.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
-import { type RouteSettings, routeRequest } from '../parse/route.ts';
+import { routeRequest } from '../parse/route.ts';
 import { parseApp, parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { routeColumns, routeLines, routeText } from '../view/routes.ts';

@@ -16,9 +16,12 @@ import { Badge } from '../../ui/status.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { LazyLogs } from '../logs/lazy-logs.tsx';
 import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
+import { AddRouteButton } from '../network/add-route-button.tsx';
+import { AppUrls } from '../network/app-urls.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
 import { DeploymentPanel } from './deployment-panel.tsx';
 
+const AppNetwork = lazy(async () => (await import('../network/app-network.tsx')).AppNetwork);
 const AppSettings = lazy(async () => (await import('./app-settings.tsx')).AppSettings);
 const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
@@ -29,9 +32,9 @@ interface AppScreenProps {
   readonly section?: string | undefined;
 }
 
-const tabs = ['replicas', 'logs', 'metrics', 'versions', 'operations', 'events'] as const;
+const tabs = ['replicas', 'network', 'logs', 'metrics', 'versions', 'operations', 'events'] as const;
 
-/** Shows one app, with tabs for its replicas, logs, metrics, versions, operations and events. */
+/** Shows one app, with tabs for its replicas, network, logs, metrics, versions, operations and events. */
 export function AppScreen({ group, app, section }: AppScreenProps) {
   const { value: found, problem } = useApp({ group, app });
   const { value: containers, problem: containersProblem } = useContainersOf({ group, app });
@@ -74,6 +77,7 @@ function AppView({ app, containers, section }: AppViewProps) {
         }
         actions={
           <>
+            <AddRouteButton app={name} />
             <IfAllowed permission="app.put">
               <button type="button" onClick={() => openDialog(() => <AppSettings app={app} />)}>
                 {t('appSettings.action')}
@@ -108,6 +112,7 @@ function AppView({ app, containers, section }: AppViewProps) {
         }
       />
       {app.description !== undefined && <p class="muted wrap">{app.description}</p>}
+      <AppUrls app={name} />
       <Tabs
         label={app.name}
         current={tab}
@@ -133,6 +138,7 @@ function AppView({ app, containers, section }: AppViewProps) {
           ))}
         </div>
       )}
+      {tab === 'network' && <AppNetwork app={name} containers={containers} />}
       {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}
       {tab === 'metrics' && <LazyAppMetrics containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}

@@ -10,6 +10,7 @@ import { Icon } from '../../ui/icon.tsx';
 import { openMenu } from '../../ui/menu.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { ContainerAddress } from '../containers/container-address.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
@@ -59,8 +60,13 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
       cell: ({ version, cluster }) => `v${version}${isOnHost && cluster !== 'default' ? ` · ${cluster}` : ''}`,
     },
     {
-      label: t('column.ports'),
-      cell: ({ ports }) => <span class="mono">{writePublished(ports)}</span>,
+      label: t('container.addressAndPorts'),
+      cell: (container) => (
+        <div>
+          <ContainerAddress container={container} />
+          {container.ports.length > 0 && <p class="mono muted">{writePublished(container.ports)}</p>}
+        </div>
+      ),
     },
     {
       label: t('column.size'),

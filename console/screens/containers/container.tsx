@@ -17,6 +17,7 @@ import { LazyLogs } from '../logs/lazy-logs.tsx';
 import { LazyContainerMetrics } from '../metrics/lazy-metrics.tsx';
 import { LazyShell } from '../terminal/lazy-shell.tsx';
 import { containerMenu } from '../topology/menus.tsx';
+import { ContainerAddress } from './container-address.tsx';
 
 interface ContainerScreenProps {
   readonly id: string;
@@ -61,6 +62,7 @@ function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
           <>
             <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>
             <span>v{version}</span>·<a href={linkTo(['hosts', hostId])}>{hostName}</a>
+            {container.address !== undefined && <span>· {container.address}</span>}
           </>
         }
         title={
@@ -115,6 +117,7 @@ function AboutContainer({ container }: { readonly container: Container }) {
       <Facts
         facts={[
           [t('column.image'), image],
+          [t('column.address'), <ContainerAddress key="address" container={container} />],
           [t('column.ports'), writePublished(ports)],
           [t('container.exitCode'), exitCode ?? '–'],
           [t('container.reason'), reason === undefined ? '–' : detailText(reason)],

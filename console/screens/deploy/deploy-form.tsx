@@ -1,11 +1,12 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 import { isSame } from '../../format/same.ts';
 import { linkTo } from '../../store/link.ts';
-import { useApps, useGroups } from '../../store/lists.ts';
+import { type AppName, useApps, useGroups } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
@@ -14,9 +15,10 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import type { Request } from './draft.ts';
 import { discardDraft, operationDraftKey, saveDraft } from './drafts.ts';
 import { PlanPanel } from './plan-panel.tsx';
+import { routeRequestsOf } from './route-entries.ts';
 import { SpecFields } from './spec-fields.tsx';
 import { useDraft } from './use-draft.ts';
-import { usePlan } from './use-plan.ts';
+import { planRoutes, usePlan } from './use-plan.ts';
 import { withApiErrors } from './validate.ts';
 
 interface DeployFormProps {
@@ -43,6 +45,8 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const [isBusy, setBusy] = useState(false);
   const [wasSubmitted, setSubmitted] = useState(false);
   const [problem, setProblem] = useState<Problem>();
+  /** The operation of a deploy that was accepted. The form stays open only if one of its routes was not added. */
+  const [accepted, setAccepted] = useState<string>();
   /** Counts submissions that failed validation. Each one moves the focus to the first invalid field. */
   const [failedSubmits, setFailedSubmits] = useState(0);
   const element = useRef<HTMLFormElement>(null);
@@ -52,8 +56,9 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const { value: apps = [] } = useApps();
   const { value: groups } = useGroups();
   const isNewGroup = groups !== undefined && !groups.some(({ name }) => name === group);
-  const body = bodyOf(request, given, version, hasOwnReplicas);
-  const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup);
+  const { routes: entries, ...body } = bodyOf(request, given, version, hasOwnReplicas);
+  const routeBody = { routes: isValid ? routeRequestsOf(entries) : [], spec: request.spec };
+  const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup, routeBody);
   const shownErrors = useMemo(() => withApiErrors(errors, planned.problem, detailText), [errors, planned.problem]);
 
   /** Runs the action if the form is valid, then navigates to the link that it returns. */
@@ -65,6 +70,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     }
     setBusy(true);
     setProblem(undefined);
+    setAccepted(undefined);
     try {
       goTo(await work());
     } catch (error) {
@@ -76,19 +82,14 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const submit = (event: Event): void => {
     event.preventDefault();
     void act(async () => {
-      if (isNewGroup) await call('putGroup', { params: { group } });
-      try {
-        const { id } = await call('deploy', { params: { group, app }, body });
-        discardDraft(draftKey);
-        saveDraft(operationDraftKey(id), typed);
-        return linkTo(['operations', id]);
-      } catch (error) {
-        // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
-        const { status } = problemOf(error);
-        if (isNewGroup && status >= 400 && status < 500)
-          await call('deleteGroup', { params: { group } }).catch(() => undefined);
-        throw error;
-      }
+      const params = { group, app };
+      await planRoutes(params, routeBody);
+      const id = await deploy(params, body, isNewGroup);
+      saveDraft(operationDraftKey(id), typed);
+      setAccepted(id);
+      for (const route of routeBody.routes) await call('addRoute', { params, body: route });
+      discardDraft(draftKey);
+      return linkTo(['operations', id]);
     });
   };
   const keep = (spec: VersionSpec): void =>
@@ -212,6 +213,11 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
             unparsed={unparsed}
             wasSubmitted={wasSubmitted || view === 'yaml'}
           />
+          {problem !== undefined && accepted !== undefined && (
+            <p class="note" role="status">
+              {t('deploy.routeFailed')} <a href={linkTo(['operations', accepted])}>{t('deploy.viewOperation')}</a>
+            </p>
+          )}
           {problem !== undefined && <ProblemBox problem={problem} />}
           <button type="submit" class="primary" disabled={isBusy}>
             {isBusy ? t('state.working') : t('deploy.action')}
@@ -225,6 +231,21 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
       </div>
     </form>
   );
+}
+
+/** Starts a deployment, and returns the id of its operation. */
+async function deploy(params: AppName, body: ApiBody<'deploy'>, isNewGroup: boolean): Promise<string> {
+  const { group } = params;
+  if (isNewGroup) await call('putGroup', { params: { group } });
+  try {
+    return (await call('deploy', { params, body })).id;
+  } catch (error) {
+    // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
+    const { status } = problemOf(error);
+    if (isNewGroup && status >= 400 && status < 500)
+      await call('deleteGroup', { params: { group } }).catch(() => undefined);
+    throw error;
+  }
 }
 
 /**

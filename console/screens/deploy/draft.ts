@@ -1,4 +1,5 @@
 import type Type from 'typebox';
+import type { RouteEntry } from '../../../protocol/route-settings.ts';
 import type { DeployRequest } from '../../../protocol/schemas/app.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
@@ -17,6 +18,8 @@ import {
   parseEnv,
   parseInteger,
   parsePorts,
+  parseNetwork,
+  writeNetwork,
   parseSpread,
   parseVolume,
   writeAffinity,
@@ -25,10 +28,12 @@ import {
   writeSpread,
   writeVolume,
 } from '../../format/rules.ts';
+import { parseMatch, parsePercent, writeMatch } from '../../format/traffic.ts';
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
+import { parseRouteLines, writeRouteLines } from './route-entries.ts';
 
-/** The body of a deployment request, possibly incomplete. Properties that have no form field are preserved. */
-export type Request = Type.Static<typeof DeployRequest>;
+/** The body of a deployment request, possibly incomplete, and the routes to add. Properties that have no form field are preserved. */
+export type Request = Type.Static<typeof DeployRequest> & { readonly routes?: readonly RouteEntry[] };
 type Policy = NonNullable<Request['rollout']>;
 
 /** The raw values of the form's fields. */
@@ -39,6 +44,9 @@ export interface Form {
   readonly memory: string;
   readonly cpu: string;
   readonly ports: string;
+  readonly routes: string;
+  readonly networkMode: '' | 'host' | 'none';
+  readonly networks: string;
   readonly env: string;
   readonly command: string;
   readonly volumes: string;
@@ -59,6 +67,9 @@ export interface Form {
   readonly healthStart: string;
   readonly strategy: '' | 'rolling' | 'blue-green';
   readonly canary: string;
+  readonly canaryWeight: string;
+  readonly canaryHeader: string;
+  readonly canaryCookie: string;
   readonly hold: '' | 'hold';
   readonly batch: string;
   readonly maxUnavailable: string;
@@ -77,7 +88,7 @@ export type UnparsedFields = ReadonlySet<Field>;
 const text = (value: number | undefined): string => (value === undefined ? '' : String(value));
 const time = (ms: number | undefined): string => (ms === undefined ? '' : writeDuration(ms));
 
-export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: Request): Form {
+export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic, hold, routes }: Request): Form {
   const { image = '', memoryBytes, cpuMilli, ports = [], env = {}, command = [], files = [], health } = spec ?? {};
   const kind =
     health === undefined ? 'image' : health.none ? 'none' : health.http ? 'http' : health.tcp ? 'tcp' : 'command';
@@ -88,6 +99,9 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: 
     memory: memoryBytes === undefined ? '' : writeBytes(memoryBytes),
     cpu: cpuMilli === undefined ? '' : writeCores(cpuMilli),
     ports: writePorts(ports),
+    routes: writeRouteLines(routes),
+    networkMode: spec?.networkMode ?? '',
+    networks: (spec?.networks ?? []).map(writeNetwork).join('\n'),
     env: Object.entries(env)
       .map((pair) => pair.join('='))
       .join('\n'),
@@ -110,6 +124,9 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, hold }: 
     healthStart: time(health?.startPeriodMs),
     strategy: rollout.strategy ?? '',
     canary: text(canary?.count),
+    canaryWeight: text(traffic?.weight),
+    canaryHeader: writeMatch(traffic?.header),
+    canaryCookie: writeMatch(traffic?.cookie),
     hold: hold === true ? 'hold' : '',
     batch: text(rollout.batch),
     maxUnavailable: text(rollout.maxUnavailable),
@@ -144,17 +161,20 @@ export function requestOf(
     if (value === undefined) unparsed.add(field);
     return value ?? kept;
   };
-  const { canary, rollout: _r, replicas: _n, cluster: _c, hold: _h, spec = {}, ...rest } = before;
+  const { canary, rollout: _r, replicas: _n, cluster: _c, hold: _h, traffic: _t, routes, spec = {}, ...rest } = before;
   const count = read('canary', parseInteger);
   const policy = policyOf(form, read);
+  const traffic = trafficOf(read, before.traffic);
   const request = {
     ...rest,
     ...(form.cluster === 'default' ? {} : { cluster: form.cluster }),
     ...defined('replicas', read('replicas', parseInteger)),
     ...(canary?.replicas === undefined ? defined('canary', count === undefined ? undefined : { count }) : { canary }),
+    ...(Object.keys(traffic).length === 0 ? {} : { traffic }),
     ...(form.hold === '' || form.strategy !== 'blue-green' ? {} : { hold: true }),
     ...(Object.keys(policy).length === 0 ? {} : { rollout: policy }),
     spec: specOf(form, spec as VersionSpec, read),
+    ...defined('routes', read('routes', (typed) => parseRouteLines(typed, routes))),
   };
   return { request, unparsed };
 }
@@ -173,10 +193,16 @@ const policyOf = (form: Form, read: Read): Policy => ({
   ...defined('onFailure', form.onFailure || undefined),
 });
 
+const trafficOf = (read: Read, before: Request['traffic']) => ({
+  ...defined('weight', read('canaryWeight', parsePercent)),
+  ...defined('header', read('canaryHeader', parseMatch, before?.header)),
+  ...defined('cookie', read('canaryCookie', parseMatch, before?.cookie)),
+});
+
 /** The spec properties that the form writes. All others are preserved. */
 const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
-  ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health'] as const),
+  ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
 ];
 
 function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
@@ -186,6 +212,8 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('memoryBytes', read('memory', parseBytes, before.memoryBytes)),
     ...defined('cpuMilli', read('cpu', parseCores, before.cpuMilli)),
     ...defined('ports', read('ports', parsePorts, before.ports)),
+    ...defined('networkMode', form.networkMode || undefined),
+    ...defined('networks', read('networks', eachLine(parseNetwork), before.networks)),
     ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), parseEnv), before.env)),
     ...defined('command', read('command', unlessSplit(before.command, lines), before.command)),
     ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),

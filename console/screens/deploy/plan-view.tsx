@@ -3,12 +3,13 @@ import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../pr
 import { apiText, t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
+import { mainUrl } from '../network/display.ts';
 import type { PlanResult } from './use-plan.ts';
 
 const HOSTS_MAX = 30;
 
 /** Shows a deployment plan: where replicas would run and why other hosts refuse them, or the error for the whole request. */
-export function PlanView({ planned: { plan, isStale, problem } }: { readonly planned: PlanResult }) {
+export function PlanView({ planned: { plan, routes, isStale, problem } }: { readonly planned: PlanResult }) {
   if (problem !== undefined) return <ProblemBox problem={problem} />;
   if (plan === undefined) return <p class="muted">{t('state.loading')}</p>;
   return (
@@ -16,6 +17,11 @@ export function PlanView({ planned: { plan, isStale, problem } }: { readonly pla
       <Verdict plan={plan} />
       {plan.rollout !== undefined && <RolloutOrder rollout={plan.rollout} to={plan.version} />}
       {plan.removals.length > 0 && <p>{t('plan.removes', { count: plan.removals.length })}</p>}
+      {routes.map((route) => (
+        <p key={route.id} class="wrap">
+          {t('plan.route', { url: mainUrl(route) ?? '–' })}
+        </p>
+      ))}
       {plan.auctions.map((auction) => (
         <Placements key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />
       ))}

@@ -14,7 +14,7 @@ export function RolloutFields(props: FieldsProps) {
       summary={describe(form)}
       hasError={hasError(
         ...(['canary', 'batch', 'maxUnavailable', 'maxSurge', 'minHealthy'] as const),
-        ...(['healthyDeadline', 'progressDeadline'] as const),
+        ...(['healthyDeadline', 'progressDeadline', 'canaryWeight', 'canaryHeader', 'canaryCookie'] as const),
       )}
     >
       <div class="form-grid">
@@ -28,6 +28,9 @@ export function RolloutFields(props: FieldsProps) {
             { value: 'hold', label: t('deploy.hold.yes') },
           ])}
         {input('canary', 'deploy.canary', 'deploy.canaryHint')}
+        {input('canaryWeight', 'traffic.weight', 'traffic.weightHint')}
+        {input('canaryHeader', 'traffic.header', 'traffic.matchHint')}
+        {input('canaryCookie', 'traffic.cookie', 'traffic.matchHint')}
       </div>
     </Collapsible>
   );

@@ -6,6 +6,7 @@ import type { Form } from './draft.ts';
 import { FilesFields } from './files-fields.tsx';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 import { HealthFields } from './health-fields.tsx';
+import { NetworkFields } from './network-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
 
@@ -36,6 +37,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
           {input('ports', 'column.ports', 'deploy.portsHint', '8080:80')}
         </div>
       </Panel>
+      <NetworkFields {...props} app={app} />
       <HealthFields {...props} />
       <Collapsible
         title={t('deploy.environment')}

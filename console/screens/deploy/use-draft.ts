@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import { language, t } from '../../text/text.ts';
+import { detailText, language, t } from '../../text/text.ts';
 import { describeSchemaError } from './describe-schema-error.ts';
 import { formOf, type Request, requestOf, type UnparsedFields } from './draft.ts';
 import { type Draft, findDraft, saveDraft } from './drafts.ts';
@@ -39,7 +39,7 @@ export function useDraft({ draftKey, group, app, request: given }: DraftOptions)
       : { request: base, unparsed: noUnparsedFields, yamlError: parsed.detail };
   }, [view, form, base, yaml]);
   const errors = useMemo(
-    () => validate(draft.group, draft.app, request, describeSchemaError),
+    () => validate(draft.group, draft.app, request, describeSchemaError, detailText),
     [draft.group, draft.app, request, language.value],
   );
   const isOwnYaml = view === 'yaml' && yaml !== written;

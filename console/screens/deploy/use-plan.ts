@@ -2,8 +2,10 @@ import { useEffect, useState } from 'preact/hooks';
 import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
+import type { Route } from '../../../protocol/schemas/route.ts';
 import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
+import type { AppName } from '../../store/lists.ts';
 
 /** The debounce delay of the plan request. */
 const PAUSE_MS = 300;
@@ -12,6 +14,8 @@ const PAUSE_MS = 300;
 export interface PlanResult {
   /** The latest plan. While `isStale` is set, it belongs to an earlier request. */
   readonly plan: DeploymentPlan | undefined;
+  /** The routes as they would be added. */
+  readonly routes: readonly Route[];
   readonly isStale: boolean;
   /** The reason why the API would reject the current request. */
   readonly problem: Problem | undefined;
@@ -20,29 +24,39 @@ export interface PlanResult {
 interface PlanResponse {
   readonly requestKey: string;
   readonly plan?: DeploymentPlan | undefined;
+  readonly routes?: readonly Route[];
   readonly problem?: Problem;
+}
+
+/** Validates routes before their app is deployed, and returns them as they would be added. @throws ApiProblem */
+export async function planRoutes(
+  app: AppName,
+  body: ApiBody<'planRoutes'>,
+  signal?: AbortSignal,
+): Promise<readonly Route[]> {
+  return body.routes.length === 0 ? [] : (await call('planRoutes', { params: app, body, signal })).routes;
 }
 
 /** Requests the plan shortly after the body last changed. Responses to earlier requests are discarded. */
 export function usePlan(
-  app: { readonly group: string; readonly app: string },
+  app: AppName,
   body: ApiBody<'planDeployment'> | undefined,
   withGroup = false,
+  routeBody: ApiBody<'planRoutes'> = { routes: [] },
 ): PlanResult {
   const [response, setResponse] = useState<PlanResponse>();
-  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, withGroup });
+  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, withGroup, routeBody });
   useEffect(() => {
     if (requestKey === undefined) return;
     const controller = new AbortController();
     const timer = setTimeout(() => {
-      call('planDeployment', {
-        params: app,
-        query: { withGroup: withGroup || undefined },
-        body,
-        signal: controller.signal,
-      })
-        .then((plan) => controller.signal.aborted || setResponse({ requestKey, plan }))
-        .catch((error: unknown) => controller.signal.aborted || setResponse({ requestKey, problem: problemOf(error) }));
+      const { signal } = controller;
+      Promise.all([
+        call('planDeployment', { params: app, query: { withGroup: withGroup || undefined }, body, signal }),
+        planRoutes(app, routeBody, signal),
+      ])
+        .then(([plan, routes]) => signal.aborted || setResponse({ requestKey, plan, routes }))
+        .catch((error: unknown) => signal.aborted || setResponse({ requestKey, problem: problemOf(error) }));
     }, PAUSE_MS);
     return () => {
       clearTimeout(timer);
@@ -50,5 +64,10 @@ export function usePlan(
     };
   }, [requestKey]);
   const isStale = response?.requestKey !== requestKey;
-  return { plan: response?.plan, isStale, problem: isStale ? undefined : response?.problem };
+  return {
+    plan: response?.plan,
+    routes: response?.routes ?? [],
+    isStale,
+    problem: isStale ? undefined : response?.problem,
+  };
 }

@@ -1,5 +1,7 @@
+import Type from 'typebox';
 import { Errors } from 'typebox/value';
-import type { Detail } from '../../../protocol/messages/message.ts';
+import { type Detail, toDetail } from '../../../protocol/messages/message.ts';
+import { readRouteEntry } from '../../../protocol/route-settings.ts';
 import { DeployRequest } from '../../../protocol/schemas/app.ts';
 import { Name, type Problem } from '../../../protocol/schemas/common.ts';
 
@@ -7,6 +9,17 @@ import { Name, type Problem } from '../../../protocol/schemas/common.ts';
 export type FieldErrors = ReadonlyMap<string, string>;
 
 const ERRORS_MAX = 20;
+
+/** Routes are sent separately, and `readRouteEntry` validates each of them. */
+const RequestWithRoutes = Type.Object(
+  { ...DeployRequest.properties, routes: Type.Optional(Type.Array(Type.Unknown())) },
+  { additionalProperties: false },
+);
+
+const routesOf = (request: unknown): readonly unknown[] =>
+  typeof request === 'object' && request !== null && 'routes' in request && Array.isArray(request.routes)
+    ? request.routes
+    : [];
 
 type SchemaError = ReturnType<typeof Errors>[number];
 
@@ -16,6 +29,7 @@ export function validate(
   app: string,
   request: unknown,
   describe: (error: SchemaError) => string = ({ message }) => message,
+  textOf: (error: Detail) => string = ({ detail }) => detail,
 ): FieldErrors {
   const found = new Map<string, string>();
   const add = (pointer: string, text: string): void => {
@@ -23,9 +37,13 @@ export function validate(
   };
   for (const error of Errors(Name, group)) add('/group', describe(error));
   for (const error of Errors(Name, app)) add('/app', describe(error));
-  for (const error of Errors(DeployRequest, request)) {
+  for (const error of Errors(RequestWithRoutes, request)) {
     // Each unknown field is also reported by an error of its own.
     if (error.keyword !== 'additionalProperties') add(error.instancePath, describe(error));
+  }
+  for (const [index, read] of routesOf(request).map(readRouteEntry).entries()) {
+    for (const { setting, message } of read.ok ? [] : read.errors)
+      add(`/routes/${index}${setting === undefined ? '' : `/${setting}`}`, textOf(toDetail(message)));
   }
   return found;
 }

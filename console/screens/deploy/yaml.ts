@@ -19,7 +19,7 @@ const readers = {
   stopGrace: orAsWritten(parseDurationOrSeconds),
 };
 
-/** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas` and `cluster`. */
+/** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas`, `cluster` and `routes`. */
 export function parseYaml(text: string, describe: (error: YamlSyntaxError) => string = ({ why }) => why): Parsed {
   let document: unknown;
   try {
@@ -28,8 +28,8 @@ export function parseYaml(text: string, describe: (error: YamlSyntaxError) => st
     return { ok: false, detail: error instanceof YAMLError ? describe(errorOf(error)) : String(error) };
   }
   if (!isMapping(document)) return { ok: true, value: document };
-  const { replicas, cluster, ...fields } = document;
-  const request = 'spec' in document ? document : { replicas, cluster, spec: fields };
+  const { replicas, cluster, routes, ...fields } = document;
+  const request = 'spec' in document ? document : { replicas, cluster, spec: fields, routes };
   if (!isMapping(request.spec)) return { ok: true, value: request };
   const read = expandShorthands(request.spec, readers);
   return read.ok ? { ok: true, value: { ...request, spec: read.spec } } : read;

@@ -1,14 +1,16 @@
-import type { OperationId } from '../../../protocol/ids.ts';
+import { newVersionPercent } from '../../../protocol/rollout-phase.ts';
 import type { RolloutAction } from '../../../protocol/schemas/app.ts';
 import type { RolloutView } from '../../../protocol/schemas/rollout.ts';
 import { call } from '../../api/client.ts';
 import type { Tone } from '../../format/tone.ts';
+import { writeMatch } from '../../format/traffic.ts';
 import { apiText, detailText, t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Badge } from '../../ui/status.tsx';
+import { type RolloutProps, TrafficDialog } from './traffic-dialog.tsx';
 
 const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
   rolling: 'busy',
@@ -17,16 +19,9 @@ const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
   reverting: 'bad',
 };
 
-interface RolloutPanelProps {
-  readonly group: string;
-  readonly app: string;
-  readonly cluster: string;
-  readonly operationId: OperationId;
-  readonly rollout: RolloutView;
-}
-
-/** Shows a rollout's phase and progress, with buttons to pause, resume, continue or abort it. */
-export function RolloutPanel({ group, app, cluster, operationId, rollout }: RolloutPanelProps) {
+/** Shows a rollout's phase, progress and traffic, with buttons to control them. */
+export function RolloutPanel(props: RolloutProps) {
+  const { group, app, cluster, operationId, rollout } = props;
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
   const actions: readonly RolloutAction[] =
     phase === 'holding'
@@ -54,6 +49,13 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
       actions={
         <>
           <Badge tone={tones[phase]}>{t(`rollout.phase.${phase}`)}</Badge>
+          {rollout.holdAt !== undefined && (
+            <IfAllowed permission="app.rollout">
+              <button type="button" onClick={() => openDialog(() => <TrafficDialog {...props} />)}>
+                {t('traffic.change')}
+              </button>
+            </IfAllowed>
+          )}
           {actions.map((action) => (
             <IfAllowed key={action} permission="app.rollout">
               <button type="button" class={action === 'abort' ? 'danger' : undefined} onClick={() => ask(action)}>
@@ -74,9 +76,19 @@ export function RolloutPanel({ group, app, cluster, operationId, rollout }: Roll
             [t('rollout.batch'), batch],
             [t('rollout.open'), open],
             [t('rollout.proven'), proven],
+            ...trafficFacts(rollout),
           ]}
         />
       </div>
     </Panel>
   );
+}
+
+function trafficFacts(rollout: RolloutView): readonly (readonly [string, string])[] {
+  const percent = newVersionPercent(rollout);
+  const matches = (['header', 'cookie'] as const)
+    .filter((kind) => rollout.traffic?.[kind] !== undefined)
+    .map((kind) => [t(`traffic.${kind}`), writeMatch(rollout.traffic?.[kind])] as const);
+  const share = percent === undefined ? t('traffic.equal') : `${percent}%`;
+  return [[t('traffic.title', { to: rollout.to }), share], ...matches];
 }

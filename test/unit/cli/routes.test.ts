@@ -96,16 +96,12 @@ it('a spec file lists routes in short form or with settings', async () => {
     spec: { image: 'a' },
     routes: [{ targetPort: 8080 }, { host: 'a.test', targetPort: 80, options: { sticky: true, maxBodyBytes: 1_024 } }],
   });
-  await expect(parse('[{route: 80, stiky: true}]')).rejects.toThrow("app.yaml: routes[0]: unknown field 'stiky'");
+  await expect(parse('[{route: 80, stiky: true}]')).rejects.toThrow('app.yaml: routes[0]: stiky: Unknown setting');
 });
 
 it('doctor fails for a port that another program uses', async () => {
   const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
-  api
-    .json('GET /v1', {})
-    .list('GET /v1/hosts', [])
-    .list('GET /v1/image-usage', [])
-    .json('GET /v1/ingress', { hosts });
+  api.json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []).json('GET /v1/ingress', { hosts });
   api.json('GET /v1/network-checks', { checks: [] });
   expect((await shoal(api.url, ['doctor'])).stdout).toContain('FAIL ingress on h2: Port 80 is in use');
 });

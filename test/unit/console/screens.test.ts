@@ -121,6 +121,8 @@ describe('the deploy form', () => {
     cluster: 'edge',
     replicas: 3,
     canary: { count: 1 },
+    traffic: { weight: 0, header: { name: 'X-Canary', value: 'a=b' }, cookie: { name: 'beta' } },
+    routes: ['tcp/5432:5432', { route: 8080, internal: true }, 8080],
     hold: true,
     ifRunning: 'refuse',
     rollout: {
@@ -140,7 +142,9 @@ describe('the deploy form', () => {
       ports: [
         { container: 80, host: 8080 },
         { container: 53, protocol: 'udp' },
+        { container: 5432, host: 5432, address: '127.0.0.1' },
       ],
+      networks: [{ name: 'default' }, { name: 'backend', aliases: ['db', 'db.example'] }],
       env: { A: '1', B: 'x=y' },
       command: ['serve', '--all'],
       volumes: [
@@ -206,6 +210,15 @@ describe('the deploy form', () => {
     expect([typed.request.spec?.env, [...typed.unparsed]]).toEqual([env, ['env']]);
   });
 
+  it('keeps the other entries when a port, a network or a route is added', () => {
+    const form = formOf(request);
+    const edits = { ports: `${form.ports}, 9`, networks: `${form.networks}\nlan a, b`, routes: `a.test:1\n${form.routes}` };
+    const { spec, routes } = requestOf({ ...form, ...edits }, request).request;
+    expect(spec?.ports).toEqual([...(request.spec?.ports ?? []), { container: 9 }]);
+    expect(spec?.networks).toEqual([...(request.spec?.networks ?? []), { name: 'lan', aliases: ['a', 'b'] }]);
+    expect(routes).toEqual(['a.test:1', ...(request.routes ?? [])]);
+  });
+
   it('round-trips through YAML', () => {
     const parsed = parseYaml(writeYaml(request));
     expect(parsed).toEqual({ ok: true, value: request });
@@ -226,6 +239,9 @@ describe('the deploy form', () => {
     ['an invalid size', 'image: a\nmemory: lots', '/spec/memoryBytes'],
     ['an unknown field', 'image: a\ntypo: 1', '/spec/typo'],
     ['a scalar instead of a list', 'spec: { image: a, ports: 80 }', '/spec/ports'],
+    ['an invalid route', 'image: a\nroutes: [80, shop.example.com]', '/routes/1'],
+    ['an invalid route setting', 'image: a\nroutes: [{ route: 80, maxBody: big }]', '/routes/0/maxBody'],
+    ['a route without a list', 'image: a\nroutes: 80', '/routes'],
     ['a list', '- image: a', ''],
   ])('reports %s in YAML, which disables the form view', (_name, text, at) => {
     const parsed = parseYaml(text);
@@ -242,6 +258,7 @@ describe('the deploy form', () => {
     ['an invalid constraint', { constraints: 'zone==a\nzone=b' }, ['constraints']],
     ['an unknown affinity rule', { affinity: 'near=db' }, ['affinity']],
     ['a zero weight', { spread: 'zone:a=0' }, ['spread']],
+    ['a canary weight above 100', { canaryWeight: '101' }, ['canaryWeight']],
     ['an invalid duration', { minHealthy: 'soon' }, ['minHealthy']],
   ])('marks %s', (_name, change, fields) => {
     expect([...requestOf({ ...formOf(request), ...change }, request).unparsed]).toEqual(fields);

@@ -4,6 +4,14 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.syntax-invalid':
     '“{text}”不是有效的路由。请写成 PORT、NAME:PORT、NAME/PATH:PORT、tcp/HOST_PORT:PORT 或 udp/HOST_PORT:PORT，其中 PORT 是容器端口。',
   'ingress.syntax-port': '路由“{text}”的端口无效。请使用 1 到 65535 之间的数字。',
+  'ingress.setting-size': '“{text}”不是有效的大小。请使用 100m 这样的值，或用 none 表示不限制。',
+  'ingress.setting-duration': '“{text}”不是有效的时长。请使用 30s、5m 或 1h30m 这样的值。',
+  'ingress.setting-integer': '“{text}”不是 {min} 到 {max} 之间的整数。',
+  'ingress.setting-fallback': '“{text}”不是有效的回退目标。请写成 APP:PORT（同组的应用）或 none。',
+  'ingress.setting-two-fallbacks': '回退目标只能是应用或固定响应之一。请删除其中一个。',
+  'ingress.setting-boolean': '请使用 true 或 false。',
+  'ingress.setting-unknown': '未知的设置。可用的设置有 {fields*、}。',
+  'ingress.setting-route-missing': '缺少“route”字段。请添加该字段，例如“route: shop.example.com:8080”。',
   'ingress.http-only': 'TCP 和 UDP 路由不支持“{field}”。请删除该项，或改用 HTTP 路由。',
   'ingress.not-on-internal': '内部路由通过应用名称访问，因此不支持“{field}”。请只指定端口，例如 8080。',
   'ingress.http-port':

@@ -1,0 +1,116 @@
+import { useState } from 'preact/hooks';
+import type { ApiBody } from '../../../protocol/api-client.ts';
+import type { AcmeSettings } from '../../../protocol/schemas/certificate.ts';
+import { call } from '../../api/client.ts';
+import { refresh, useItem } from '../../store/resource.ts';
+import { t } from '../../text/text.ts';
+import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { Badge } from '../../ui/status.tsx';
+import { TextField } from '../../ui/text-field.tsx';
+
+async function save(body: ApiBody<'setAcme'>): Promise<void> {
+  await call('setAcme', { body });
+  refresh('getAcme');
+  refresh('listCertificates');
+}
+
+const DisableDialog = () => (
+  <ConfirmDialog
+    title={t('acme.disable')}
+    action={t('acme.disable')}
+    description={t('acme.disableDescription')}
+    onSubmit={() => save({ isEnabled: false })}
+  />
+);
+
+/** Shows the ACME settings, with buttons to enable, edit and disable ACME. */
+export function AcmePanel() {
+  const result = useItem('getAcme', { topics: ['apps'] });
+  return (
+    <ResourceView of={result}>
+      {(acme) => (
+        <Panel
+          title={t('certificate.source.acme')}
+          actions={
+            <>
+              <Badge tone={acme.isEnabled ? 'ok' : 'idle'}>
+                {t(acme.isEnabled ? 'acme.enabled' : 'acme.disabled')}
+              </Badge>
+              <IfAllowed permission="acme.set">
+                <button type="button" onClick={() => openDialog(() => <AcmeDialog acme={acme} />)}>
+                  {t(acme.isEnabled ? 'action.edit' : 'acme.enable')}
+                </button>
+                {acme.isEnabled && (
+                  <button type="button" class="danger" onClick={() => openDialog(DisableDialog)}>
+                    {t('acme.disable')}
+                  </button>
+                )}
+              </IfAllowed>
+            </>
+          }
+        >
+          <div class="stack">
+            <p class="muted">{t('acme.description')}</p>
+            {acme.isEnabled && (
+              <Facts
+                facts={[
+                  [t('acme.email'), acme.email],
+                  [t('acme.directory'), acme.directory],
+                ]}
+              />
+            )}
+          </div>
+        </Panel>
+      )}
+    </ResourceView>
+  );
+}
+
+function AcmeDialog({ acme }: { readonly acme: AcmeSettings }) {
+  const [email, setEmail] = useState(acme.email ?? '');
+  const [directory, setDirectory] = useState(acme.directory);
+  const [caPem, setCaPem] = useState(acme.caPem ?? '');
+  const isEmail = /^[^@\s]+@[^@\s]+$/.test(email.trim());
+  const isDirectory = /^https:\/\/\S+$/.test(directory.trim());
+  // The API removes a stored CA only when the directory changes.
+  const isCaKept = acme.caPem !== undefined && caPem.trim() === '' && directory.trim() === acme.directory;
+  return (
+    <ActionDialog
+      title={t(acme.isEnabled ? 'acme.edit' : 'acme.enable')}
+      action={t(acme.isEnabled ? 'action.save' : 'acme.enable')}
+      canSubmit={isEmail && isDirectory}
+      onSubmit={() =>
+        save({
+          ...{ isEnabled: true, email: email.trim(), directory: directory.trim() },
+          ...(caPem.trim() === '' ? {} : { caPem }),
+        })
+      }
+    >
+      <TextField
+        label={t('acme.email')}
+        error={email === '' || isEmail ? undefined : t('form.invalid')}
+        placeholder="ops@example.com"
+        value={email}
+        onText={setEmail}
+      />
+      <TextField
+        label={t('acme.directory')}
+        error={isDirectory ? undefined : t('acme.directoryError')}
+        value={directory}
+        onText={setDirectory}
+      />
+      <TextField
+        label={t('acme.ca')}
+        hint={t(isCaKept ? 'acme.caKept' : 'acme.caHint')}
+        rows={3}
+        value={caPem}
+        onText={setCaPem}
+      />
+      <p class="note">{t('acme.terms')}</p>
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,52 @@
+import type { Container } from '../../../protocol/schemas/host.ts';
+import type { Service } from '../../../protocol/schemas/network.ts';
+import type { AppName } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
+import { t } from '../../text/text.ts';
+import { Labels } from '../../ui/labels.tsx';
+import { Facts, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { dnsNames } from './display.ts';
+import { EndpointsPanel } from './endpoints-panel.tsx';
+import { RoutesPanel } from './routes-panel.tsx';
+
+/** Shows how to reach an app: its service address, DNS names, routes and endpoints. */
+export function AppNetwork({ app, containers }: { readonly app: AppName; readonly containers: readonly Container[] }) {
+  const result = useItem('getService', { params: app, topics: ['apps', 'containers', 'hosts'] });
+  const hostNames = new Map(containers.map(({ hostId, hostName }) => [hostId, hostName]));
+  return (
+    <ResourceView of={result}>
+      {(service) => (
+        <div class="stack">
+          <ServicePanel service={service} />
+          <RoutesPanel app={app} />
+          <EndpointsPanel
+            endpoints={service.endpoints.map((one) => ({ ...one, hostName: hostNames.get(one.hostId) ?? one.hostId }))}
+          />
+        </div>
+      )}
+    </ResourceView>
+  );
+}
+
+function ServicePanel({ service }: { readonly service: Service }) {
+  const { app, address, networks } = service;
+  return (
+    <Panel title={t('service.one')}>
+      {networks.length === 0 ? (
+        <p class="muted">{t('service.noNetwork')}</p>
+      ) : (
+        <div class="stack">
+          <Facts
+            facts={[
+              [t('service.address'), address === undefined ? t('service.noAddress') : <code>{address}</code>],
+              [t('service.names'), <Labels key="names" labels={dnsNames(service)} />],
+              [t('network.tab.networks'), networks.map(({ name }) => name).join(', ')],
+            ]}
+          />
+          <p class="muted small wrap">{t('service.namesHint', { app })}</p>
+        </div>
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,71 @@
+import { formatRoute } from '../../../protocol/route-syntax.ts';
+import type { Route } from '../../../protocol/schemas/route.ts';
+import { linkTo } from '../../store/link.ts';
+import type { AppName } from '../../store/lists.ts';
+import { useList } from '../../store/resource.ts';
+import { t } from '../../text/text.ts';
+import { Empty, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { AddRouteButton } from './add-route-button.tsx';
+import { formatLatency, formatRate, mainUrl, POLL_MS } from './display.ts';
+import { RouteActions } from './route-actions.tsx';
+import { MissingHosts, RouteStatus } from './route-status.tsx';
+import { RouteUrl } from './route-url.tsx';
+
+const idOf = ({ id }: Route): string => id;
+
+/** Lists the routes of one app, or of all apps, with their traffic. */
+export function RoutesPanel({ app }: { readonly app?: AppName }) {
+  const result = useList('listRoutes', { query: { ...app, stats: true }, pollMs: POLL_MS, keyOf: idOf });
+  const isOfMesh = app === undefined;
+  return (
+    <ResourceView of={result}>
+      {(routes) => (
+        <div class="stack">
+          <MissingHosts routes={routes} />
+          <Panel title={t('network.tab.routes')} isFlush actions={isOfMesh && <AddRouteButton />}>
+            {routes.length === 0 ? (
+              <Empty title={t('route.none')}>{t('route.noneDescription')}</Empty>
+            ) : (
+              <Table caption={t('network.tab.routes')} columns={columns(isOfMesh)} items={routes} keyOf={idOf} />
+            )}
+          </Panel>
+        </div>
+      )}
+    </ResourceView>
+  );
+}
+
+const appColumn = (): Column<Route> => ({
+  label: t('app.one'),
+  cell: ({ group, app }) => <a href={linkTo(['apps', group, app], { tab: 'network' })}>{`${group}/${app}`}</a>,
+});
+
+const columns = (hasApp: boolean): readonly Column<Route>[] => [
+  {
+    label: t('route.one'),
+    cell: (route) => (
+      <span>
+        <a class="wrap" href={linkTo(['network', route.group, route.app, route.id])}>
+          {formatRoute(route)}
+        </a>
+        {route.internal === true && <span class="muted small"> {t('network.internal')}</span>}
+        {route.default === true && <span class="muted small"> {t('route.isDefault')}</span>}
+      </span>
+    ),
+  },
+  {
+    label: t('route.url'),
+    cell: (route) => {
+      const url = mainUrl(route);
+      return url === undefined ? '–' : <RouteUrl route={route} url={url} />;
+    },
+  },
+  ...(hasApp ? [appColumn()] : []),
+  { label: t('endpoint.many'), cell: (route) => <RouteStatus route={route} /> },
+  { label: t('route.requests'), isNumber: true, cell: ({ stats }) => formatRate(stats?.requestsPerSecond) },
+  { label: t('route.errors'), isNumber: true, cell: ({ stats }) => formatRate(stats?.errorsPerSecond) },
+  { label: t('route.p99'), isNumber: true, cell: ({ stats }) => formatLatency(stats?.latencyMs?.p99) },
+  { label: t('column.actions'), isActions: true, cell: (route) => <RouteActions route={route} /> },
+];

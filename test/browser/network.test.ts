@@ -1,0 +1,251 @@
+import { readFile } from 'node:fs/promises';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { x509Signer } from '../../agent/certificates/x509-signer.ts';
+import { createApi } from '../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import type { Api } from '../../agent/http/typed.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import { brokenRules, openBrowser, openPage, signIn } from '../framework/browser.ts';
+import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
+import { addSampleData } from '../framework/synthetic-data.ts';
+import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
+import { SYNTHETIC_CA_PEM } from '../framework/synthetic-network.ts';
+
+let mesh: SyntheticMesh;
+let api: Api;
+let browser: Browser;
+let url: string;
+let page: Page;
+let errors: string[];
+
+beforeAll(async () => {
+  mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
+  addSampleData(mesh);
+  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  url = await api.listen({ host: '127.0.0.1', port: 0 });
+  browser = await openBrowser();
+  ({ page, errors } = await openPage(browser));
+  await signIn(page, url, ADMIN_TOKEN);
+});
+
+afterAll(async () => {
+  await browser?.close();
+  await api?.close();
+});
+
+const visit = (place: string) => page.goto(`${url}/#/${place}`);
+const dialog = () => page.getByRole('dialog');
+const row = (text: string) => page.getByRole('row').filter({ hasText: text });
+const button = (name: string, within = page.getByRole('main')) => within.getByRole('button', { name, exact: true });
+const field = (label: string) => page.getByLabel(label, { exact: true }).and(page.locator('input, textarea, select'));
+const routeOf = (host: string) => mesh.ingress.routes({}).find((route) => route.host === host);
+
+/** Checks the open dialog's accessibility, submits it, and waits until it has closed. */
+async function submit(action: string): Promise<void> {
+  expect(await brokenRules(page, action)).toEqual([]);
+  await button(action, dialog()).click();
+  await dialog().waitFor({ state: 'hidden' });
+}
+
+async function deleteRow(text: string): Promise<void> {
+  await button('Delete', row(text)).click();
+  await button('Delete', dialog()).click();
+  await row(text).waitFor({ state: 'detached' });
+}
+
+it('lists routes with their traffic and breakers, and links only the URLs that a browser can open', async () => {
+  await visit('network');
+  const shop = row('shop.example.com:8080');
+  expect(await shop.innerText()).toMatch(/shop\/web\s+breaker open on 1 of 5\s+125\.0\s+0\.25\s+\d+ ms/);
+  const links = await page.locator('main a[target="_blank"]').allInnerTexts();
+  expect(links.sort()).toEqual([
+    expect.stringMatching(/^http:\/\/10\.0\.0\.1:3\d{4}$/),
+    'https://pay.example.com/api',
+    'https://shop.example.com',
+  ]);
+  await shop.getByRole('link', { name: 'shop.example.com:8080' }).click();
+  expect(await row('#0').innerText()).toMatch(/h001\s+10\.208\.0\.2\s+v1\s+20%\s+open/);
+});
+
+it("shows an app's URLs, service address and names, and the addresses of its containers", async () => {
+  await visit('apps/shop/web');
+  await page.getByRole('list', { name: 'URLs' }).getByRole('link', { name: 'https://shop.example.com' }).waitFor();
+  await row('10.208.0.2').getByRole('link').first().click();
+  await page.locator('.crumbs').getByText('10.208.0.2').waitFor();
+  await visit('apps/shop/web?tab=network');
+  const service = await page.getByRole('region', { name: 'Service' }).innerText();
+  expect(service).toContain(mesh.service('shop', 'web')?.address);
+  expect(service).toContain('web.shop.internal');
+});
+
+it('adds, edits and deletes a route, and keeps a concurrent change', async () => {
+  await visit('network');
+  await button('Add route').click();
+  await dialog().getByLabel('App', { exact: true }).selectOption('media/web');
+  await field('Route').fill('shop.example.com');
+  await dialog().getByText('is not a route').waitFor();
+  await field('Route').fill('shop.example.com:80');
+  await button('Add route', dialog()).click();
+  await dialog().getByRole('alert').getByText('shop/web').first().waitFor();
+  await field('Route').fill('tv.example.com:80');
+  await dialog().getByRole('heading', { name: 'Circuit breaker' }).click();
+  await field('Fallback').selectOption('response');
+  await field('Response body').fill('Back soon');
+  await submit('Add route');
+
+  await button('Edit', row('tv.example.com')).click();
+  const route = { group: 'media', app: 'web', host: 'tv.example.com', targetPort: 80 };
+  mesh.world.do({ kind: 'route.put', ...route, options: { timeoutMs: 7_000 } });
+  await dialog().getByLabel('Keep each client').check();
+  await submit('Save');
+  const fallback = { status: 503, body: 'Back soon' };
+  expect(routeOf(route.host)).toMatchObject({ ...route, options: { sticky: true, timeoutMs: 7_000, fallback } });
+  await deleteRow(route.host);
+  expect(routeOf(route.host)).toBeUndefined();
+});
+
+it('creates internal and macvlan networks, and deletes one', async () => {
+  await visit('network?tab=networks');
+  await row('shop/default').getByRole('link', { name: 'shop/web' }).waitFor();
+  await button('New network').click();
+  await field('Name').fill('private');
+  await field('Type').selectOption('internal');
+  await submit('Create');
+  await row('private').getByText('Internal').waitFor();
+  await button('New network').click();
+  await field('Name').fill('lab');
+  await field('Type').selectOption('macvlan');
+  await field('Host interface').fill('eth2');
+  await field('Subnet').fill('192.168.7.0/24');
+  await field('Address range').fill('192.168.7.128/25');
+  await submit('Create');
+  await row('lab').getByText('Macvlan on eth2 · 192.168.7.128/25 of 192.168.7.0/24').waitFor();
+  await deleteRow('private');
+});
+
+it('warns about certificates, uploads and deletes one, and downloads the CA', async () => {
+  await visit('network?tab=certificates');
+  await row('Uploaded').getByText('soon, in 9d').waitFor();
+  await row('pay.example.com').getByText('likely firewall problem').waitFor();
+
+  const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
+  const authority = await x509Signer.createAuthority('Test CA', validity);
+  const { certPem, keyPem } = await x509Signer.issue(authority, 'own.example.com', validity);
+  const file = (pem: string) => ({ name: 'file.pem', mimeType: 'text/plain', buffer: Buffer.from(pem) });
+  await button('Upload a certificate').click();
+  await field('Name').fill('own');
+  await field('Certificate file').setInputFiles(file(certPem));
+  await field('Private key file').setInputFiles(file(authority.keyPem));
+  await button('Upload', dialog()).click();
+  await dialog().getByRole('alert').waitFor();
+  await field('Private key file').setInputFiles(file(keyPem));
+  await submit('Upload');
+  await deleteRow('own.example.com');
+
+  const [download] = await Promise.all([page.waitForEvent('download'), button('Download the CA').click()]);
+  expect(await readFile(await download.path(), 'utf8')).toBe(SYNTHETIC_CA_PEM);
+});
+
+it('disables and enables ACME', async () => {
+  await visit('network?tab=certificates');
+  await button('Disable ACME').click();
+  await submit('Disable ACME');
+  await button('Enable ACME').click();
+  await field('Email address').fill('web@example.com');
+  await submit('Enable ACME');
+  await page.getByRole('region', { name: 'ACME' }).getByText('web@example.com').waitFor();
+});
+
+it("shows each host's proxy, and sets the domain and the selector", async () => {
+  await visit('network?tab=ingress');
+  expect(await row('h003').innerText()).toMatch(/failed\s+Port 80 is in use/);
+  await button('Edit').click();
+  await field('Domain').fill('apps.example.com');
+  await field('Host selector').fill('role==edge');
+  await submit('Save');
+  await page.getByText('No host matches the selector').waitFor();
+  await visit('apps/shop/web');
+  await page.getByRole('link', { name: 'https://web-shop.apps.example.com' }).waitFor();
+});
+
+async function startDeploy(app: string): Promise<void> {
+  await visit('deploy');
+  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=app]').fill(app);
+}
+
+it('validates routes with the plan, and adds them after the deploy', async () => {
+  await startDeploy('blog');
+  await field('Image').fill('nginx');
+  await field('Ports').fill('127.0.0.1:9000:9000');
+  await page.getByRole('heading', { name: 'Routes and networks' }).click();
+  await field('Networks').fill('default\nbackend news');
+  await field('Routes to add').fill('shop.example.com:80');
+  await expect.poll(() => field('Routes to add').getAttribute('aria-invalid')).toBe('true');
+  await button('Deploy').click();
+  await expect.poll(() => page.getByRole('alert').count()).toBe(2);
+  expect(mesh.app('shop', 'blog')).toBeUndefined();
+
+  await field('Routes to add').fill('blog.example.com:80');
+  await page.getByText('Route: https://blog.example.com').waitFor();
+  await button('Deploy').click();
+  await page.waitForURL(/operations/);
+  expect(routeOf('blog.example.com')).toMatchObject({ app: 'blog', targetPort: 80 });
+  expect(mesh.versions('shop', 'blog')[0]?.spec).toMatchObject({
+    networks: [{ name: 'default' }, { name: 'backend', aliases: ['news'] }],
+    ports: [{ address: '127.0.0.1', host: 9000, container: 9000 }],
+  });
+});
+
+it("reads a spec file's routes as YAML, and reports one that is refused after the deploy", async () => {
+  await startDeploy('wiki');
+  await button('YAML').click();
+  const routes = 'routes: [{ route: "wiki.example.com:80", maxBody: 1m }, "late.example.com:80"]';
+  await page.getByRole('textbox', { name: 'YAML' }).fill(`image: nginx\nmemory: 64m\nnetworks: [backend]\n${routes}`);
+  await button('Form').click();
+  // Another user takes the second name between the plan and the deploy.
+  await page.route(
+    '**/deployments',
+    (request) => {
+      mesh.world.do({ kind: 'route.put', group: 'pay', app: 'web', host: 'late.example.com', targetPort: 80 });
+      return request.continue();
+    },
+    { times: 1 },
+  );
+  await button('Deploy').click();
+  await page.getByText('The deployment was accepted, but a route was not added').waitFor();
+  expect(routeOf('wiki.example.com')?.options?.maxBodyBytes).toBe(1024 ** 2);
+  await page.getByRole('link', { name: 'View the deployment' }).click();
+  await page.waitForURL(/operations/);
+});
+
+it("deploys a canary with its traffic, and changes that in the rollout's panel", async () => {
+  await visit('deploy?group=pay&app=web');
+  await field('Image').fill('nginx:2');
+  await page.getByRole('heading', { name: 'Rollout' }).click();
+  await field('Canaries').fill('1');
+  await field('Canary traffic (%)').fill('5');
+  await field('Canary header').fill('X-Canary=1');
+  await button('Deploy').click();
+  const panel = page.getByRole('region', { name: 'Rollout: v1 to v2' });
+  expect(await panel.innerText()).toMatch(/Traffic to v2\s+5%\s+Canary header\s+X-Canary=1/);
+
+  await button('Change traffic').click();
+  await field('Canary traffic (%)').fill('50');
+  await field('Canary cookie').fill('beta');
+  await submit('Save');
+  mesh.change('apps');
+  await expect.poll(() => panel.innerText()).toMatch(/50%\s+Canary header\s+X-Canary=1\s+Canary cookie\s+beta/);
+});
+
+it('shows the screens and the route errors in Chinese', async () => {
+  await page.evaluate("localStorage.setItem('shoal-language', 'zh')");
+  await visit('network');
+  await page.reload();
+  await button('添加路由').click();
+  await dialog().getByRole('textbox', { name: '路由' }).fill('shop');
+  await dialog().getByText('不是有效的路由').waitFor();
+});
+
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));
