@@ -55,4 +55,3 @@ export async function brokenRules(page: Page, where: string): Promise<readonly s
   )) as { violations: readonly Violation[] };
   return violations.map(({ id, nodes }) => `${where}: ${id} ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
 }
-

@@ -17,13 +17,13 @@ import {
   parseConstraint,
   parseEnv,
   parseInteger,
-  parsePorts,
   parseNetwork,
-  writeNetwork,
+  parsePorts,
   parseSpread,
   parseVolume,
   writeAffinity,
   writeConstraint,
+  writeNetwork,
   writePorts,
   writeSpread,
   writeVolume,
@@ -174,7 +174,10 @@ export function requestOf(
     ...(form.hold === '' || form.strategy !== 'blue-green' ? {} : { hold: true }),
     ...(Object.keys(policy).length === 0 ? {} : { rollout: policy }),
     spec: specOf(form, spec as VersionSpec, read),
-    ...defined('routes', read('routes', (typed) => parseRouteLines(typed, routes))),
+    ...defined(
+      'routes',
+      read('routes', (typed) => parseRouteLines(typed, routes)),
+    ),
   };
   return { request, unparsed };
 }

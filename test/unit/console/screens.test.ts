@@ -212,7 +212,11 @@ describe('the deploy form', () => {
 
   it('keeps the other entries when a port, a network or a route is added', () => {
     const form = formOf(request);
-    const edits = { ports: `${form.ports}, 9`, networks: `${form.networks}\nlan a, b`, routes: `a.test:1\n${form.routes}` };
+    const edits = {
+      ports: `${form.ports}, 9`,
+      networks: `${form.networks}\nlan a, b`,
+      routes: `a.test:1\n${form.routes}`,
+    };
     const { spec, routes } = requestOf({ ...form, ...edits }, request).request;
     expect(spec?.ports).toEqual([...(request.spec?.ports ?? []), { container: 9 }]);
     expect(spec?.networks).toEqual([...(request.spec?.networks ?? []), { name: 'lan', aliases: ['a', 'b'] }]);
