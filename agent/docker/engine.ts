@@ -1,5 +1,5 @@
 /** A published port. */
-export interface EnginePort {
+interface EnginePort {
   readonly container: number;
   readonly host: number;
   readonly protocol: 'tcp' | 'udp';
@@ -74,7 +74,7 @@ export interface EngineAttachment {
 }
 
 /** The DNS server that a container uses instead of Docker's. */
-export interface EngineResolver {
+interface EngineResolver {
   readonly address: string;
   /** The host file to mount as `/etc/resolv.conf`. Docker's own resolver would reveal the names of all containers on the bridge. */
   readonly resolvConfPath: string;

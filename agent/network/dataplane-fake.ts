@@ -52,6 +52,11 @@ export class FakeDataplane implements Dataplane {
       : { isReachable, passesFullPackets: isReachable, servesDns: isReachable };
   }
 
+  async expectRoute(address: string): Promise<void> {
+    this.#checkUp();
+    this.routed.delete(address);
+  }
+
   async routeToMesh({ address }: MeshRoute): Promise<void> {
     this.#checkUp();
     this.routed.add(address);

@@ -49,6 +49,8 @@ export interface Dataplane {
   apply(state: NetworkState, signal: AbortSignal): Promise<void>;
   /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second. */
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult>;
+  /** Delays DNS responses to a container until `routeToMesh`, so that it does not connect to another app too early. */
+  expectRoute(address: string, signal: AbortSignal): Promise<void>;
   /** Adds a route to a container whose default route leads elsewhere. Repeating it changes nothing. */
   routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */

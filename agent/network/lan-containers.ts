@@ -11,7 +11,7 @@ import type { Clock } from '../lib/clock.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
-import type { ContainerIdentity } from '../runtime/core/container.ts';
+import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
 import { lanGatewayOf } from './core/lan-addresses.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { LanLeases } from './lan-leases.ts';
@@ -27,7 +27,7 @@ const WAITING_MAX = 1_000;
 export interface LanContainersDeps {
   readonly hostId: HostId;
   readonly engine: Pick<Engine, 'ensureNetwork' | 'pruneNetworks' | 'connect' | 'networkNamespaceOf'>;
-  readonly dataplane: Pick<Dataplane, 'routeToMesh'>;
+  readonly dataplane: Pick<Dataplane, 'expectRoute' | 'routeToMesh'>;
   readonly controller: Pick<NetworkController, 'applied' | 'waitFor'>;
   readonly leases: LanLeases;
   readonly catalog: Catalog;
@@ -97,8 +97,13 @@ export class LanContainers {
   }
 
   /** Adds the LAN interface to a container that is about to start. Docker 20.10 accepts only one network in a create request. */
-  async connect(identity: ContainerIdentity, engineId: string, address: string, signal: AbortSignal): Promise<void> {
-    const { engine } = this.#deps;
+  async connect(
+    identity: ContainerIdentity,
+    engineId: string,
+    { address, lanAddress }: Required<ContainerAddresses>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { engine, dataplane } = this.#deps;
     const lan = this.#lanOf(identity);
     if (lan === undefined) return;
     const name = DOCKER_PREFIX + lan.name;
@@ -106,7 +111,8 @@ export class LanContainers {
     await this.#engineChanges.run('', () =>
       engine.ensureNetwork({ name, parent, subnet, gateway: lanGatewayOf(lan.macvlan) }, signal),
     );
-    await engine.connect(engineId, { network: name, address }, signal);
+    await engine.connect(engineId, { network: name, address: lanAddress }, signal);
+    await dataplane.expectRoute(address, signal);
   }
 
   /** Routes the mesh's range through the host, because the container's default route leads to the LAN. @throws ShoalError create-failed */

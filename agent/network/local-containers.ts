@@ -97,8 +97,9 @@ export class LocalContainers implements ContainerNetwork {
 
   async beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
     const { containerId } = identity;
-    const { lanAddress } = this.addressesOf(containerId);
-    if (lanAddress !== undefined) await this.#deps.lan.connect(identity, engineId, lanAddress, signal);
+    const { address, lanAddress } = this.addressesOf(containerId);
+    if (address !== undefined && lanAddress !== undefined)
+      await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
     if (this.#leases.has(containerId))
       await this.#waitFor(({ containers }) => containers.some(({ id }) => id === containerId));
   }

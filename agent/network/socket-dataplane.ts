@@ -33,6 +33,10 @@ export class SocketDataplane implements Dataplane {
     return this.#call({ method: 'probe', subnet, depth }, signal);
   }
 
+  expectRoute(address: string, signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'expectRoute', address }, signal);
+  }
+
   routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void> {
     return this.#call({ method: 'routeToMesh', route }, signal, APPLY_TIMEOUT_MS);
   }

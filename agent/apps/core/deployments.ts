@@ -172,9 +172,9 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
     ]);
   }
   if (change.options?.traffic !== undefined && change.options.canary === undefined && change.options.hold !== true) {
-    return refuse('invalid-request', msg('apps.traffic-needs-hold'), [
-      { pointer: '/traffic', detail: msg('apps.field-traffic-needs-hold') },
-    ]);
+    const detail = msg('apps.field-traffic-needs-hold');
+    const fieldErrors = Object.keys(change.options.traffic).map((key) => ({ pointer: `/traffic/${key}`, detail }));
+    return refuse('invalid-request', msg('apps.traffic-needs-hold'), fieldErrors);
   }
   const refused = start && (refusePolicy(start.policy) ?? validateHolds(start));
   if (refused !== undefined) return refused;

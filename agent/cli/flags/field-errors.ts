@@ -30,6 +30,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['traffic/cookie', 'canaryCookie'],
   ['traffic/header', 'canaryHeader'],
   ['url', 'to'],
+  ['traffic/weight', 'canaryWeight'],
   ['volumes', 'volume'],
 ]);
 

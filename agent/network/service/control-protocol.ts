@@ -16,6 +16,7 @@ export type ControlRequest =
   | { readonly method: 'status' | 'lastState' }
   | { readonly method: 'apply'; readonly state: NetworkState }
   | { readonly method: 'probe'; readonly subnet: string; readonly depth: 'quick' | 'full' }
+  | { readonly method: 'expectRoute'; readonly address: string }
   | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
   | { readonly method: 'countConnections'; readonly addresses: readonly string[] };
 

@@ -41,6 +41,8 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.apply(request.state, signal);
     case 'probe':
       return dataplane.probe(request.subnet, request.depth, signal);
+    case 'expectRoute':
+      return dataplane.expectRoute(request.address, signal);
     case 'routeToMesh':
       return dataplane.routeToMesh(request.route, signal);
     case 'countConnections':

@@ -20,10 +20,12 @@ import {
 } from './dns-message.ts';
 
 export const dnsLimits = {
-  /** Forwarded queries that wait for a response. */
+  /** Queries that are held, or forwarded and waiting for a response. */
   forwards: { perClient: 128, total: 1_024 },
   connections: { perClient: 32, total: 256 },
 } as const;
+/** How long a hold lasts if it is never released. */
+const HOLD_MS = 30_000;
 const TCP_IDLE_MS = 10_000;
 const PROBE_TIMEOUT_MS = 1_000;
 const PROBE_ATTEMPTS = 2;
@@ -41,6 +43,7 @@ export class DnsServer {
   readonly #forwards = new Quota(dnsLimits.forwards);
   readonly #connections = new Quota(dnsLimits.connections);
   readonly #sockets = new Set<Socket>();
+  readonly #holds = new Map<string, { readonly released: Promise<void>; readonly release: () => void }>();
   #resolver: NameResolver | undefined;
   #listener: { readonly gateway: string; readonly udp: UdpSocket; readonly tcp: Server } | undefined;
 
@@ -65,6 +68,19 @@ export class DnsServer {
       await this.stop();
       throw error;
     }
+  }
+
+  /** Delays the responses to a client until `release`, because it cannot reach the addresses in them yet. */
+  hold(client: string): void {
+    this.release(client);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(() => this.release(client), HOLD_MS).unref();
+    this.#holds.set(client, { released: promise.then(() => clearTimeout(timer)), release: resolve });
+  }
+
+  release(client: string): void {
+    this.#holds.get(client)?.release();
+    this.#holds.delete(client);
   }
 
   async stop(): Promise<void> {
@@ -113,6 +129,10 @@ export class DnsServer {
   async #respond(bytes: Buffer, client: string, transport: Transport, gateway: string): Promise<Buffer | undefined> {
     const query = parseQuery(bytes);
     if (query === undefined || this.#resolver === undefined) return undefined;
+    const hold = this.#holds.get(client);
+    // A query beyond the quota is dropped.
+    if (hold !== undefined && !(await this.#forwards.run(client, () => hold.released.then(() => true))))
+      return undefined;
     const resolution = this.#resolver.resolve(client, query.question.name);
     switch (resolution.kind) {
       case 'found':

@@ -120,9 +120,14 @@ export class NetworkService implements Dataplane {
     });
   }
 
+  async expectRoute(address: string): Promise<void> {
+    this.#dns.hold(address);
+  }
+
   async routeToMesh({ namespacePath, range, gateway, address }: MeshRoute): Promise<void> {
     // The kernel refuses `src` in any namespace but the container's own, so a stale path cannot change other routes.
     await run('nsenter', [`--net=${namespacePath}`, 'ip', 'route', 'replace', range, 'via', gateway, 'src', address]);
+    this.#dns.release(address);
   }
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {

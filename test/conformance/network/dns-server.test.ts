@@ -71,6 +71,19 @@ describe('DnsServer', () => {
     await expect(resolverAt(WEB).resolve4('7.db')).rejects.toMatchObject({ code: 'ENOTFOUND' });
   });
 
+  it('holds the queries of one client until it is released', async () => {
+    const { server } = await startServer(state, NO_SERVER);
+    server.hold(WEB);
+    const socket = await udpSocketAt(WEB);
+    let isReleased = false;
+    const wasReleased = once(socket, 'message').then(() => isReleased);
+    await new Promise((sent) => socket.send(encodeQuery('db'), 53, GATEWAY, sent));
+    await resolverAt(GATEWAY).resolve4('db.shop.internal');
+    isReleased = true;
+    server.release(WEB);
+    expect(await wasReleased).toBe(true);
+  });
+
   it('fills a truncated UDP response, and serves the full list over TCP', async () => {
     await startServer(state, NO_SERVER);
     const socket = await udpSocketAt(WEB);
