@@ -64,7 +64,7 @@ it('lists routes with their traffic and breakers, and links only the URLs that a
     'https://pay.example.com/api',
     'https://shop.example.com',
   ]);
-  await shop.getByRole('link', { name: 'shop.example.com:8080' }).click();
+  await shop.getByRole('link', { name: 'Details' }).click();
   expect(await row('#0').innerText()).toMatch(/h001\s+10\.208\.0\.2\s+v1\s+20%\s+open/);
 });
 
@@ -196,6 +196,17 @@ it('validates routes with the plan, and adds them after the deploy', async () =>
     networks: [{ name: 'default' }, { name: 'backend', aliases: ['news'] }],
     ports: [{ address: '127.0.0.1', host: 9000, container: 9000 }],
   });
+});
+
+it('adds a route through the deploy form without creating a version', async () => {
+  await visit('deploy?group=data&app=web');
+  await page.getByRole('heading', { name: 'Routes and networks' }).click();
+  await page.getByText('Existing routes are kept: tcp/5432:5432').waitFor();
+  await field('Routes to add').fill('data.example.com:80');
+  await page.getByText('The replicas stay as they are').waitFor();
+  await button('Deploy').click();
+  await page.waitForURL(/operations\/op_/);
+  expect([mesh.ingress.routes({ group: 'data' }).length, mesh.versions('data', 'web').length]).toEqual([2, 1]);
 });
 
 it("reads a spec file's routes as YAML, and reports one that is refused after the deploy", async () => {

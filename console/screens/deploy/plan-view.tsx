@@ -14,7 +14,7 @@ export function PlanView({ planned: { plan, routes, isStale, problem } }: { read
   if (plan === undefined) return <p class="muted">{t('state.loading')}</p>;
   return (
     <div class="stack-tight" aria-busy={isStale}>
-      <Verdict plan={plan} />
+      <Verdict plan={plan} hasRoutes={routes.length > 0} />
       {plan.rollout !== undefined && <RolloutOrder rollout={plan.rollout} to={plan.version} />}
       {plan.removals.length > 0 && <p>{t('plan.removes', { count: plan.removals.length })}</p>}
       {routes.map((route) => (
@@ -29,20 +29,20 @@ export function PlanView({ planned: { plan, routes, isStale, problem } }: { read
   );
 }
 
-function Verdict({ plan }: { readonly plan: DeploymentPlan }) {
+function Verdict({ plan, hasRoutes }: { readonly plan: DeploymentPlan; readonly hasRoutes: boolean }) {
   return (
     <>
-      <Status tone={plan.fits ? 'ok' : 'bad'}>{verdictOf(plan)}</Status>
+      <Status tone={plan.fits ? 'ok' : 'bad'}>{verdictOf(plan, hasRoutes)}</Status>
       {plan.joins !== undefined && <p class="note">{t('plan.joins')}</p>}
       {plan.supersedes !== undefined && <p class="note">{t('plan.supersedes')}</p>}
     </>
   );
 }
 
-function verdictOf({ fits, auctions, removals, rollout }: DeploymentPlan): string {
+function verdictOf({ fits, auctions, removals, rollout }: DeploymentPlan, hasRoutes: boolean): string {
   if (rollout !== undefined) return t(fits ? 'plan.canRoll' : 'plan.cannotRoll');
   const more = auctions.reduce((sum, { wanted }) => sum + wanted.length, 0);
-  if (more === 0) return t(removals.length === 0 ? 'plan.nothing' : 'plan.fewer');
+  if (more === 0) return t(removals.length > 0 ? 'plan.fewer' : hasRoutes ? 'plan.onlyRoutes' : 'plan.nothing');
   const total = auctions.reduce((sum, { offers }) => sum + offers.reduce((slots, offer) => slots + offer.slots, 0), 0);
   return fits ? t('plan.fits', { more }) : t('plan.tooMany', { more, total });
 }

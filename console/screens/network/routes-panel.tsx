@@ -37,31 +37,30 @@ export function RoutesPanel({ app }: { readonly app?: AppName }) {
   );
 }
 
+/** Shows a route's URL, above a link to the route's own screen. */
+function RouteCell({ route }: { readonly route: Route }) {
+  const url = mainUrl(route);
+  return (
+    <div>
+      {url !== undefined && <RouteUrl route={route} url={url} />}
+      <p class="muted small wrap">
+        {formatRoute(route)} · {route.internal === true && `${t('network.internal')} · `}
+        {route.default === true && `${t('route.isDefault')} · `}
+        <a href={linkTo(['network', route.group, route.app, route.id])}>
+          {t('column.detail')}
+        </a>
+      </p>
+    </div>
+  );
+}
+
 const appColumn = (): Column<Route> => ({
   label: t('app.one'),
   cell: ({ group, app }) => <a href={linkTo(['apps', group, app], { tab: 'network' })}>{`${group}/${app}`}</a>,
 });
 
 const columns = (hasApp: boolean): readonly Column<Route>[] => [
-  {
-    label: t('route.one'),
-    cell: (route) => (
-      <span>
-        <a class="wrap" href={linkTo(['network', route.group, route.app, route.id])}>
-          {formatRoute(route)}
-        </a>
-        {route.internal === true && <span class="muted small"> {t('network.internal')}</span>}
-        {route.default === true && <span class="muted small"> {t('route.isDefault')}</span>}
-      </span>
-    ),
-  },
-  {
-    label: t('route.url'),
-    cell: (route) => {
-      const url = mainUrl(route);
-      return url === undefined ? '–' : <RouteUrl route={route} url={url} />;
-    },
-  },
+  { label: t('route.one'), cell: (route) => <RouteCell route={route} /> },
   ...(hasApp ? [appColumn()] : []),
   { label: t('endpoint.many'), cell: (route) => <RouteStatus route={route} /> },
   { label: t('route.requests'), isNumber: true, cell: ({ stats }) => formatRate(stats?.requestsPerSecond) },
