@@ -112,7 +112,11 @@ function HttpFields({ draft, errors, isNew, onChange }: HttpFieldsProps) {
       </div>
       <Collapsible
         title={t('route.limits')}
-        summary={t('route.limitsSummary', { body: draft.maxBody, connect: draft.connectTimeout, idle: draft.idleTimeout })}
+        summary={t('route.limitsSummary', {
+          body: draft.maxBody,
+          connect: draft.connectTimeout,
+          idle: draft.idleTimeout,
+        })}
         hasError={hasError('maxBody', 'connectTimeout', 'idleTimeout')}
       >
         <div class="form-grid">

@@ -46,9 +46,7 @@ function RouteCell({ route }: { readonly route: Route }) {
       <p class="muted small wrap">
         {formatRoute(route)} · {route.internal === true && `${t('network.internal')} · `}
         {route.default === true && `${t('route.isDefault')} · `}
-        <a href={linkTo(['network', route.group, route.app, route.id])}>
-          {t('column.detail')}
-        </a>
+        <a href={linkTo(['network', route.group, route.app, route.id])}>{t('column.detail')}</a>
       </p>
     </div>
   );
