@@ -26,7 +26,7 @@ export type RouteSettings = Readonly<Partial<Record<SwitchSetting, boolean> & Re
 export type RouteEntry = string | number | { readonly route: string | number; readonly [setting: string]: unknown };
 
 /** An invalid value. `setting` is absent if the error is in the route itself. */
-export interface RouteError {
+interface RouteError {
   readonly setting?: string;
   readonly message: Message;
 }

@@ -75,7 +75,7 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
 });
 
 /** Gives every app a service address, and its ready containers as endpoints. */
-export function addServices(mesh: SyntheticMesh): void {
+function addServices(mesh: SyntheticMesh): void {
   for (const [index, { item }] of mesh.apps().entries()) {
     const { group, name: app, uid: appUid, createdAt: claimedAt } = item;
     const address = `10.216.${Math.floor(index / 250)}.${(index % 250) + 1}`;
