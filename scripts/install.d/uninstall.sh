@@ -33,7 +33,7 @@ purge() {
     # shellcheck disable=SC2086
     docker -H "unix://$(engine_socket)" rm -f $ids >/dev/null
   fi
-  for network in $(docker -H "unix://$(engine_socket)" network ls --format '{{.Name}}' --filter 'name=^shoal$' 2>/dev/null); do
+  for network in $(docker -H "unix://$(engine_socket)" network ls --format '{{.Name}}' 2>/dev/null | grep -xE 'shoal|lan\.shoal\..+'); do
     if change "remove the Docker network $network"; then quietly docker -H "unix://$(engine_socket)" network rm "$network"; fi
   done
   purge_network
