@@ -3,7 +3,7 @@ import { address, cidr, integer, isAddress } from './literals.ts';
 import { BRIDGE, type NetworkState, TUNNEL } from './network-state.ts';
 
 /** The gateway is also on the loopback interface, so DNS and the proxy keep their address while the bridge or the tunnel is gone. */
-const GATEWAY_LABEL = 'lo:shoal';
+export const GATEWAY_LABEL = 'lo:shoal';
 /** Identifies our routes. No routing daemon uses this number. */
 const ROUTE_PROTOCOL = '211';
 /** The outer IPv6, UDP and WireGuard headers. */
