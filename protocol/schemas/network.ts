@@ -22,7 +22,7 @@ export const DEFAULT_NETWORK_RANGE = '10.208.0.0/12';
 const OCTET = '(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])';
 const IPV4 = `${OCTET}(\\.${OCTET}){3}`;
 export const Ipv4 = Type.String({ pattern: `^${IPV4}$`, description: 'An IPv4 address.' });
-export const Cidr = Type.String({
+const Cidr = Type.String({
   pattern: `^${IPV4}/(3[0-2]|[12]?[0-9])$`,
   description: 'An IPv4 range, such as 10.0.0.0/24.',
 });

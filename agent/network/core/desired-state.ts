@@ -53,7 +53,7 @@ export const qualifiedName = (group: string, name: string): string =>
   name === DEFAULT_NETWORK ? `${group}/${name}` : name;
 
 /** Returns the networks that a spec joins, by the names used in the spec. */
-export const attachmentsOf = ({
+const attachmentsOf = ({
   networks,
   networkMode,
 }: Pick<StoredSpec, 'networks' | 'networkMode'>): readonly NetworkAttachment[] =>

@@ -78,7 +78,7 @@ export interface NetworkService {
 }
 
 /** Forwards a port on every address of this host to a service. */
-export interface PortForward {
+interface PortForward {
   readonly protocol: 'tcp' | 'udp';
   readonly port: number;
   /** `group/app` */
@@ -90,7 +90,7 @@ export interface PortForward {
  * Sends TCP connections for one port of a service's address to the local proxy, at `gateway:proxyPort`. Only containers that share a
  * network with the service are let through, and `proxyPort` cannot be reached in any other way.
  */
-export interface ProxyRedirect {
+interface ProxyRedirect {
   /** `group/app` */
   readonly service: string;
   readonly port: number;
