@@ -12,7 +12,7 @@ const ETHERNET_MTU = 1_500;
 const MTU_MIN = 576;
 
 /** An entry of `ip -json -details address`. */
-interface Link {
+export interface Link {
   readonly ifname: string;
   readonly flags: readonly string[];
   readonly mtu: number;
