@@ -19,8 +19,9 @@ export function listHint(problem: Problem, path: string, listings: readonly List
   const inFields = (problem.errors ?? []).map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
   // In '/v1/groups/shop/apps/web', every second segment is a collection.
   const inPath = path.split(/[/?]/).filter((_, index) => index % 2 === 0);
-  // The field '/host' of an upstream is a registry, not a host of the mesh.
-  const candidates = [...(inPath.includes('upstreams') ? [] : inFields), ...inPath.reverse()];
+  // The field '/host' of an upstream or a route is a DNS name, not a host of the mesh.
+  const isHostAName = inPath.includes('upstreams') || inPath.includes('routes');
+  const candidates = [...(isHostAName ? [] : inFields), ...inPath.reverse()];
   const [listing] = candidates.flatMap((name) => listings.filter(({ collections }) => collections?.includes(name)));
   return listing && `shoal ${listing.command}${advice}`;
 }

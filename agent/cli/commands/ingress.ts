@@ -39,7 +39,10 @@ const hostColumns: readonly Column<IngressHost>[] = [
   { title: 'ADDRESS', cell: ({ address }) => address },
   { title: 'SELECTED', cell: ({ selected }) => (selected ? 'yes' : 'no') },
   { title: 'STATE', cell: ({ state }) => state, isState: true },
-  { title: 'REASON', cell: ({ detail }) => detail },
+  {
+    title: 'REASON',
+    cell: ({ detail, selected, state }) => (state === 'serving' && !selected ? 'internal routes only' : detail),
+  },
 ];
 
 function warnIfUnserved(session: Session, { hosts }: Ingress): void {

@@ -56,6 +56,8 @@ local function forward(ctx, route, path, length)
   if route.stripsPrefix and route.prefix ~= "" then
     -- nginx escapes the path again, so it may contain any byte.
     ngx.req.set_uri(path == route.prefix and "/" or path:sub(#route.prefix + 1), false, true)
+  elseif route.prefix ~= "" and router.is_ambiguous(var.request_uri) then
+    return send(400, "400 Bad Request: the path must not contain '..' or start with '//'.\n")
   end
   if begin_attempt(ctx, route.backend) then return end
   local fallback = route.fallback

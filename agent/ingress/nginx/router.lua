@@ -46,4 +46,11 @@ function router.by_path(routes, path)
   end
 end
 
+--- Returns whether an app could find a request's target outside the prefix that its normalized path has matched. Apps disagree about
+--- `..`, also when it is escaped or next to `\` or `;`, and some read the first segment of `//a/b` as a host name.
+function router.is_ambiguous(target)
+  local path = ngx.unescape_uri(target:match("^[^?]*")) .. "/"
+  return path:find("^//") ~= nil or path:find("[/\\]%.%.[/\\;#]") ~= nil
+end
+
 return router

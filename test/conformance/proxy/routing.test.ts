@@ -29,7 +29,9 @@ describe('names and paths', () => {
     ['shop.test/api', 'b', '/api'],
     ['shop.test/api/a%2Fb', 'b', '/api/a%2Fb'],
     ['shop.test/apiary', 'a', '/apiary'],
-    ['shop.test/x/..//%61pi/', 'b', '/x/..//%61pi/'],
+    ['shop.test/%61pi//a..b/...?up=/../', 'b', '/%61pi//a..b/...?up=/../'],
+    ['shop.test/api/../x', 'a', '/api/../x'],
+    ['shop.test/x/../api/v2/y', 'c', '/y'],
     ['shop.test/api/v2', 'c', '/'],
     ['shop.test/api/v2/a%20b%3F%0D%0A?q=1', 'c', '/a%20b%3F%0D%0A?q=1'],
     ['two.apps.test/', 'b', '/'],
@@ -37,6 +39,17 @@ describe('names and paths', () => {
   ] as const)('sends %s to %s as %s', async (url, name, seen) => {
     const { headers } = await world.fetch(url);
     expect(headers).toMatchObject({ 'x-backend': { a, b, c }[name].address, 'x-url': seen });
+  });
+
+  it.each([
+    '/admin/../only',
+    '/admin/x%2f%2E%2e%2F..%2fonly',
+    '/only/..;/admin',
+    '/only/..\\admin',
+    '/only#/../admin',
+    '//only/admin',
+  ])('refuses %s, which an app could read as a path outside its prefix', async (path) => {
+    expect((await world.fetch(`one.apps.test${path}`)).status).toBe(400);
   });
 
   it.each(['other.test', 'apps.test', 'a.b.apps.test', 'one.apps.test/other'])('has no route for %s', async (url) => {
