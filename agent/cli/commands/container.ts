@@ -89,8 +89,8 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'HOST', cell: (container) => container.hostName },
     { title: 'STATE', cell: stateOf, isState: true },
     { title: 'VERSION', cell: (container) => `v${container.version}` },
-    { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
     { title: 'PORTS', cell: ports },
+    { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
     { title: 'MEMORY', cell: (container) => formatBytes(container.memoryBytes), isNumber: true },
     {
       title: 'UP',

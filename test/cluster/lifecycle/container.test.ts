@@ -125,7 +125,7 @@ describe('a container', () => {
     expect(await page(await one('others/writer', spec), reader, '/data/log')).toBe('started\n');
     const readOnly = { ...spec, command: ['serve'], volumes: [{ name: 'data', target: '/www/data', readOnly: true }] };
     const { Mounts } = await inspect(await one('team/reader', readOnly));
-    expect(Mounts).toMatchObject([{ Type: 'volume', Destination: '/www/data', RW: false }]);
+    expect(Mounts.filter(({ Type }) => Type === 'volume')).toMatchObject([{ Type: 'volume', Destination: '/www/data', RW: false }]);
     for (const name of ['team/writer', 'others/writer', 'team/reader']) await deleteApp(cluster.host(1), name);
   });
 

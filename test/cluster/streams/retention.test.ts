@@ -217,8 +217,9 @@ describe('shell sessions, recordings and log retention', () => {
     collector.stdout?.on('data', (chunk) => {
       received += chunk;
     });
-    await waitFor('both to have come', () => /"count 60\."|count 60\.","/.test(received), 40_000);
-    await waitFor('syslog to have come', () => /\] count 60\./.test(received), 40_000);
+    // The forwarder backs off for up to 60 s between attempts.
+    await waitFor('the last line over HTTP', () => /"count 60\."|count 60\.","/.test(received), 90_000);
+    await waitFor('the last line over syslog', () => /\] count 60\./.test(received), 90_000);
     expect(received).toContain('[Bearer abc]');
     for (let number = 1; number <= 60; number++) {
       expect(received).toContain(`"text":"count ${number}."`);
