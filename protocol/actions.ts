@@ -1,7 +1,14 @@
 import { type CommandKind, commandKinds } from './schemas/commands.ts';
 
 /** Actions that need permission but are not commands of the API. */
-const plainActions = ['read', 'image.pull', 'shell.open', 'recording.read', 'recording.delete'] as const;
+const plainActions = [
+  'read',
+  'image.pull',
+  'container.host-access',
+  'shell.open',
+  'recording.read',
+  'recording.delete',
+] as const;
 
 /** Something that an actor can be allowed to do. Every command kind is an action. */
 export type AccessAction = (typeof plainActions)[number] | CommandKind;

@@ -1,7 +1,12 @@
 import { parsePortMapping } from './port-mapping.ts';
 
 /** Maps each shorthand that users may write in a spec to its API field. */
-const shorthands = { memory: 'memoryBytes', cpu: 'cpuMilli', stopGrace: 'stopGraceMs' } as const;
+const shorthands = {
+  memory: 'memoryBytes',
+  cpu: 'cpuMilli',
+  shmSize: 'shmSizeBytes',
+  stopGrace: 'stopGraceMs',
+} as const;
 type Shorthand = keyof typeof shorthands;
 
 export type ExpandedSpec =

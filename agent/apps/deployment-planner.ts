@@ -101,7 +101,7 @@ export class DeploymentPlanner {
     const context: DecideContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
-      actorId: actor.id,
+      actor,
       acceptedBy: hostId,
       hash: (content) => createHash('sha256').update(content).digest('hex'),
     };

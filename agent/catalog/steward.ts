@@ -136,7 +136,7 @@ export class Steward {
     const context: DecideContext = {
       nowMs: clock.nowMs(),
       rng: () => clock.random(),
-      actorId: request.actor.id,
+      actor: request.actor,
       acceptedBy: request.acceptedBy,
       hash: sha256,
       ...(request.tokenSecretHash === undefined ? {} : { tokenSecretHash: request.tokenSecretHash }),

@@ -1,3 +1,5 @@
+import type { ContainerOptions } from '../../protocol/schemas/container-options.ts';
+
 /** A published port. */
 interface EnginePort {
   readonly container: number;
@@ -76,8 +78,8 @@ export interface EngineAttachment {
 /** The DNS server that a container uses instead of Docker's. */
 interface EngineResolver {
   readonly address: string;
-  /** The host file to mount as `/etc/resolv.conf`. Docker's own resolver would reveal the names of all containers on the bridge. */
-  readonly resolvConfPath: string;
+  /** The host file to mount as `/etc/resolv.conf`. Docker's own resolver would reveal the names of all containers on the bridge. Without it, Docker writes the file. */
+  readonly resolvConfPath?: string;
 }
 
 export interface CreateContainer {
@@ -102,6 +104,7 @@ export interface CreateContainer {
   readonly stopGraceMs: number;
   /** Runs Docker's init as PID 1, to forward signals and reap child processes. Default: true. */
   readonly init?: boolean;
+  readonly options?: ContainerOptions;
   /** Limit on the total size of the container's log files. */
   readonly logMaxBytes: number;
 }

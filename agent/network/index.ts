@@ -56,6 +56,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     tunnelPort: tunnelPort ?? 0,
     claims: new SubnetClaims(deps),
     attachedLocally: () => local.attached(),
+    dnsClients: () => local.dnsClients(),
   });
   const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
   const local = new LocalContainers({

@@ -4,11 +4,13 @@ import { contains, gatewayOf, numberToAddress } from '../../protocol/ipv4.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { compareText } from '../lib/core/order.ts';
 import type { ContainerNetwork, NetworkSetup } from '../runtime/container-network.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
 import type { AttachedContainer } from './core/desired-state.ts';
-import { BRIDGE, type NetworkState } from './core/network-state.ts';
+import { BRIDGE, type DnsClient, type NetworkState } from './core/network-state.ts';
+import { ownResolvConfPath } from './core/resolv-conf.ts';
 import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
 import type { Withdrawals } from './withdrawals.ts';
@@ -20,6 +22,9 @@ const NETWORK_WAIT_MS = 30_000;
 
 const exhausted = (subnet: string): Message =>
   msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
+
+const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec']): boolean =>
+  [dns, dnsSearch, dnsOptions].some((list) => list !== undefined && list.length > 0);
 
 export interface LocalContainersDeps {
   readonly engine: Pick<Engine, 'ensureNetwork'>;
@@ -52,6 +57,17 @@ export class LocalContainers implements ContainerNetwork {
     });
   }
 
+  /** Returns the containers that have DNS settings of their own, sorted by address. */
+  dnsClients(): readonly DnsClient[] {
+    return [...this.#leases.values()]
+      .flatMap(({ address, identity: { spec } }) => {
+        const { dns = [], dnsSearch, dnsOptions = [] } = spec;
+        if (address === undefined || !hasDnsSettings(spec)) return [];
+        return { address, dns, dnsOptions, ...(dnsSearch === undefined ? {} : { dnsSearch }) };
+      })
+      .sort((a, b) => compareText(a.address, b.address));
+  }
+
   /** Returns the containers whose address is outside this host's subnet, because the host has lost its earlier subnet to another. */
   stranded(subnet: string): readonly ContainerId[] {
     return this.attached().flatMap(({ id, address }) => (address === undefined || contains(subnet, address) ? [] : id));
@@ -70,7 +86,11 @@ export class LocalContainers implements ContainerNetwork {
     const { subnet } = state;
     const gateway = gatewayOf(subnet);
     const resolver = { address: gateway, resolvConfPath: status.resolvConfPath };
-    if (identity.spec.networkMode === 'host') return { resolver };
+    if (identity.spec.networkMode === 'host') {
+      if (!hasDnsSettings(identity.spec)) return { resolver };
+      // In host mode, Docker writes the settings to the container's resolv.conf as they are.
+      return identity.spec.dns?.length ? {} : { resolver: { address: gateway } };
+    }
     const address = this.#leases.get(identity.containerId)?.address ?? this.#assign(identity, subnet);
     this.#ensuring ??= this.#deps.engine
       .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway, mtu: status.mtu }, signal)
@@ -80,7 +100,11 @@ export class LocalContainers implements ContainerNetwork {
     await this.#ensuring;
     const lanAddress = await this.#deps.lan.attach(identity, signal);
     if (lanAddress !== undefined) this.adopt(identity, { address, lanAddress });
-    return { network: { network: DOCKER_NETWORK, address }, resolver };
+    const network = { network: DOCKER_NETWORK, address };
+    if (!hasDnsSettings(identity.spec)) return { network, resolver };
+    // Docker refuses to create a container with a mount whose source does not exist yet.
+    await this.#waitFor(({ dnsClients = [] }) => dnsClients.some((client) => client.address === address));
+    return { network, resolver: { ...resolver, resolvConfPath: ownResolvConfPath(status.resolvConfPath, address) } };
   }
 
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {

@@ -9,7 +9,7 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import { type AttachedContainer, desiredState, type NetworkHost } from './core/desired-state.ts';
-import type { NetworkContainer, NetworkService, NetworkState } from './core/network-state.ts';
+import type { DnsClient, NetworkService, NetworkState } from './core/network-state.ts';
 import type { Dataplane, DataplaneStatus } from './dataplane.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
 import { PeerProber } from './peer-prober.ts';
@@ -31,6 +31,7 @@ export interface NetworkControllerDeps {
   readonly view: Pick<MeshView, 'host' | 'addressesOf'>;
   /** Returns this host's containers that have an address, including those that its host record does not show yet. */
   readonly attachedLocally: () => readonly Omit<AttachedContainer, 'isReady'>[];
+  readonly dnsClients: () => readonly DnsClient[];
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -50,7 +51,7 @@ export class NetworkController implements NetworkHandle {
   readonly #extensions: NetworkExtension[] = [];
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
-  #previous: readonly NetworkContainer[] | undefined;
+  #previous: Pick<NetworkState, 'containers' | 'dnsClients'> | undefined;
   #desired: { readonly state: NetworkState; readonly text: string } | undefined;
   #services: ReadonlyMap<string, NetworkService> = new Map();
   #applied: (Applied & { readonly text: string }) | undefined;
@@ -180,7 +181,7 @@ export class NetworkController implements NetworkHandle {
       if (this.#applied === undefined) throw error;
       return { ...this.#applied.status, hasState: false };
     });
-    this.#previous ??= (await dataplane.lastState(signal))?.containers ?? [];
+    this.#previous ??= (await dataplane.lastState(signal)) ?? { containers: [] };
     const self = await claims.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
     if (this.#isStale || this.#desired === undefined) this.#desired = this.#compute(self);
     const { state, text } = this.#desired;
@@ -207,14 +208,22 @@ export class NetworkController implements NetworkHandle {
       self,
       hosts: [...claims.winners().values()].map((claim) => this.#hostOf(claim)),
       catalog: catalogViewOf(catalog),
-      previous: this.#previous ?? [],
+      previous: this.#previous?.containers ?? [],
       portForwards: rules.flatMap(({ portForwards }) => portForwards),
       proxyRedirects: rules.flatMap(({ proxyRedirects }) => proxyRedirects),
+      dnsClients: this.#dnsClients(),
     });
     const text = JSON.stringify(state);
     if (text !== this.#desired?.text)
       this.#services = new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));
     return { state, text };
+  }
+
+  /** Until the engine's containers have been listed, those of the previous state keep their settings. */
+  #dnsClients(): readonly DnsClient[] {
+    const { hostId, view, dnsClients } = this.#deps;
+    const isListed = view.host(hostId)?.record?.engine.state === 'ready';
+    return isListed ? dnsClients() : (this.#previous?.dnsClients ?? []);
   }
 
   #hostOf(claim: SubnetRecord): NetworkHost {

@@ -1,3 +1,4 @@
+import { optionsOf } from '../../protocol/container-options.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -274,6 +275,7 @@ function createRequest(
     ...(spec.init === undefined ? {} : { init: spec.init }),
     ...(spec.stopSignal === undefined ? {} : { stopSignal: spec.stopSignal }),
     stopGraceMs: spec.stopGraceMs ?? STOP_GRACE_MS,
+    options: optionsOf(spec),
     logMaxBytes: LOG_MAX_BYTES,
   };
 }

@@ -113,6 +113,9 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     stopSignal,
     networks,
     networkMode,
+    dns,
+    dnsSearch,
+    dnsOptions,
   } = spec;
   return {
     image,
@@ -126,6 +129,9 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     ...(stopSignal === undefined ? {} : { stopSignal }),
     ...(networks === undefined ? {} : { networks }),
     ...(networkMode === undefined ? {} : { networkMode }),
+    ...(dns === undefined ? {} : { dns }),
+    ...(dnsSearch === undefined ? {} : { dnsSearch }),
+    ...(dnsOptions === undefined ? {} : { dnsOptions }),
   };
 }
 

@@ -1,16 +1,17 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { Bytes, Constraint, CpuMilli, Description, Labels, memoryLimit, Name, signal, Timestamp } from './common.ts';
+import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
 import { Ipv4, networkSpecFields } from './network.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
-/** A string that is passed to a process. It must not contain NUL, which terminates strings for the kernel. */
 /** The characters that an image reference may contain. */
 export const IMAGE_PATTERN = '^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$';
 
+/** A string that is passed to a process. It must not contain NUL, which terminates strings for the kernel. */
 const stringWithoutNul = (maxLength: number) => Type.String({ pattern: '^[^\\u0000]*$', maxLength });
 const commandArgs = Type.Array(stringWithoutNul(32_768), { maxItems: limits.commandArgs });
 const durationMs = Type.Integer({ minimum: 0, maximum: 3_600_000, description: 'In milliseconds.' });
@@ -146,6 +147,7 @@ export const VersionSpec = Type.Object(
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
+    ...ContainerOptions.properties,
     restart: Type.Optional(RestartPolicy),
     init: Type.Optional(
       Type.Boolean({

@@ -36,7 +36,7 @@ export class World implements CatalogView {
     return {
       nowMs: this.#nowMs,
       rng: () => this.#random(),
-      actorId: 'tk_admin',
+      actor: { id: 'tk_admin', role: 'admin' },
       acceptedBy: hostA,
       hash: (content) => createHash('sha256').update(content).digest('hex'),
       tokenSecretHash: 'f'.repeat(64),

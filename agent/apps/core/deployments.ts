@@ -19,6 +19,7 @@ import { readCluster } from '../../hosts/core/clusters.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
+import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { operationKindName } from './messages.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
@@ -42,6 +43,8 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   if (!found.ok) return found;
   const chosen = chooseVersion(command, view, found.app, context);
   if (!chosen.ok) return chosen;
+  const forbidden = refuseHostAccess(chosen.version, context.actor);
+  if (forbidden !== undefined) return forbidden;
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const replicas = command.replicas ?? current?.replicas ?? 1;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };

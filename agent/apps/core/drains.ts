@@ -42,7 +42,7 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
     moves: command.moves,
     unmoved: [],
     createdAt: timestamp(context),
-    actor: context.actorId,
+    actor: context.actor.id,
     acceptedBy: context.acceptedBy,
   };
   const { drainedAt: _before, ...kept } = before;

@@ -12,9 +12,19 @@ const utf8 = new TextEncoder();
 /** Splits a container path into its segments. `/a//b/.` and `/a/b` give the same result. */
 export const pathParts = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
+/** Lists the container paths of a spec's volumes, bind mounts and tmpfs mounts, each with the pointer of its field. */
+export function mountPointsOf({ volumes = [], binds = [], tmpfs = [] }: VersionSpec) {
+  return [
+    ...volumes.map(({ target }, index) => ({ pointer: `/spec/volumes/${index}/target`, path: target })),
+    ...binds.map((bind, index) => ({ pointer: `/spec/binds/${index}`, path: bind.split(':')[1] ?? '' })),
+    ...tmpfs.map((mount, index) => ({ pointer: `/spec/tmpfs/${index}`, path: mount.split(':')[0] ?? '' })),
+  ].filter(({ path }) => path.startsWith('/'));
+}
+
 /** Validates the paths of a spec's files beyond the schema. The pointers start at the command's `spec` field. */
-export function validateFilePaths({ files = [], volumes = [] }: VersionSpec): FieldError[] {
-  const targets = volumes.map(({ target }) => `/${pathParts(target).join('/')}`);
+export function validateFilePaths(spec: VersionSpec): FieldError[] {
+  const { files = [] } = spec;
+  const targets = mountPointsOf(spec).map(({ path }) => `/${pathParts(path).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
   return files.flatMap(({ path }, index): FieldError[] => {

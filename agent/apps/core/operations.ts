@@ -41,7 +41,7 @@ export function newOperation(app: App, fields: OperationFields, context: DecideC
     app: app.name,
     appUid: app.uid,
     createdAt: timestamp(context),
-    actor: context.actorId,
+    actor: context.actor.id,
     acceptedBy: context.acceptedBy,
     decisions: [],
     failures: [],

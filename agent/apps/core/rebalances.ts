@@ -30,7 +30,7 @@ export function startRebalance(
     unmoved: [],
     createdAt,
     ...(isDone ? { finishedAt: createdAt } : {}),
-    actor: context.actorId,
+    actor: context.actor.id,
     acceptedBy: context.acceptedBy,
   };
   const record: RebalanceRecord = { operationId: id, moves: command.moves.map(({ containerId }) => containerId) };

@@ -142,14 +142,14 @@ function act(
       return continueRollout(deployment);
     case 'pause':
       if (rollout.paused !== undefined) return deployment;
-      return pause(deployment, 'operator', msg('apps.paused-by', { actor: context.actorId }), context.nowMs);
+      return pause(deployment, 'operator', msg('apps.paused-by', { actor: context.actor.id }), context.nowMs);
     case 'resume':
       return rollout.paused === undefined ? deployment : resume(deployment, context.nowMs);
     case 'abort':
       if (rollout.reverting !== undefined) return deployment;
       return revert(
         deployment,
-        problemOf('cancelled', msg('apps.aborted-by', { actor: context.actorId }), operationId),
+        problemOf('cancelled', msg('apps.aborted-by', { actor: context.actor.id }), operationId),
         context.nowMs,
       );
   }

@@ -4,7 +4,8 @@ import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
-import { pathParts, validateFilePaths } from './file-paths.ts';
+import { validateContainerOptions } from './container-options.ts';
+import { mountPointsOf, pathParts, validateFilePaths } from './file-paths.ts';
 
 /** Docker labels with this prefix are reserved for the agent. */
 const RESERVED_LABELS = 'shoal.';
@@ -16,7 +17,8 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
     ...validateMemory(spec, groupDefaultMemoryBytes),
     ...validatePorts(spec.ports ?? []),
     ...validateNetworkMode(spec),
-    ...validateVolumes(spec),
+    ...validateContainerOptions(spec),
+    ...validateMounts(spec),
     ...validateFilePaths(spec),
     ...validateMaxPerHost(spec),
     ...validateHealth(spec),
@@ -79,13 +81,12 @@ function validateNetworkMode({ networkMode: mode, networks, ports = [], health }
   return fieldErrors;
 }
 
-/** Two volumes cannot share a mount point. `/data` and `/data/` are the same mount point. */
-function validateVolumes(spec: VersionSpec): FieldError[] {
+/** Two mounts cannot share a mount point. `/data` and `/data/` are the same mount point. */
+function validateMounts(spec: VersionSpec): FieldError[] {
   const fieldErrors: FieldError[] = [];
   const targets = new Set<string>();
-  for (const [index, volume] of (spec.volumes ?? []).entries()) {
-    const pointer = `/spec/volumes/${index}/target`;
-    const parts = pathParts(volume.target);
+  for (const { pointer, path } of mountPointsOf(spec)) {
+    const parts = pathParts(path);
     const target = `/${parts.join('/')}`;
     if (parts.includes('..')) fieldErrors.push({ pointer, detail: msg('apps.field-path-parent') });
     else if (target === '/') fieldErrors.push({ pointer, detail: msg('apps.field-volume-at-root') });

@@ -16,6 +16,7 @@ import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
+import { refuseHostAccess } from './container-options.ts';
 import { appFileBytes, storeFiles } from './files.ts';
 import { readGroup } from './groups.ts';
 import { validateSpec } from './validate-spec.ts';
@@ -83,7 +84,7 @@ export function nextVersion(
     ...content,
     specHash,
     createdAt: timestamp(context),
-    createdBy: context.actorId,
+    createdBy: context.actor.id,
   };
   return {
     ok: true,
@@ -103,6 +104,8 @@ export function createVersion(
   if (!found.ok) return found;
   const chosen = nextVersion(view, found.app, command, context);
   if (!chosen.ok) return chosen;
+  const forbidden = refuseHostAccess(chosen.version, context.actor);
+  if (forbidden !== undefined) return forbidden;
   const key = appRecords.key(command.group, command.app);
   const writes = chosen.writes.length === 0 ? [] : [{ key, value: chosen.app }, ...chosen.writes];
   const primaryKey = versionRecords.key(command.group, command.app, chosen.version.number);

@@ -4,6 +4,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
+import type { Actor } from './permission.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 
 /** The steward's copy of the catalog, as pure decisions read it. Values are parsed, and lists are sorted by key. */
@@ -14,7 +15,7 @@ export interface CatalogView {
 
 /** The inputs of a decision besides the catalog: the sender, the member that took the request, time, randomness and hashing. */
 export interface DecideContext extends Context {
-  readonly actorId: string;
+  readonly actor: Actor;
   readonly acceptedBy: HostId;
   /** Returns the SHA-256 of a text or of bytes, in hex. */
   readonly hash: (content: string | Uint8Array) => string;

@@ -19,7 +19,7 @@ const write = (key: string, value: object | undefined): Verdict => ({
   primaryKey: key,
 });
 const keep = (key: string): Verdict => ({ ok: true, writes: [], body: {}, primaryKey: key });
-const updated = (context: DecideContext) => ({ updatedAt: timestamp(context), updatedBy: context.actorId });
+const updated = (context: DecideContext) => ({ updatedAt: timestamp(context), updatedBy: context.actor.id });
 
 /** Adds an uploaded certificate, or replaces the one with the same name. */
 export function putUpload(command: CommandOf<'certificate.put'>, view: CatalogView, context: DecideContext): Verdict {

@@ -1,12 +1,15 @@
 import type { Command } from 'commander';
+import { optionNames } from '../../../protocol/container-options.ts';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { formatDuration, writeBytes, writeCores, writeDuration } from '../../../protocol/units.ts';
 import { CliError } from '../cli-error.ts';
+import { flagNameOf } from '../parse/container-options.ts';
 
 /** API fields whose flag has a different name. Other fields match their flag once the unit suffix is removed. */
 const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
+  ...optionNames.map((name) => [name, flagNameOf(name)] as const),
   ['canary/count', 'canary'],
   ['caPem', 'caFile'],
   ['certPem', 'cert'],

@@ -9,6 +9,7 @@ import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from 
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import { type AppName, parseCpu, parseDuration, parseMemory, parseVersion, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { withContainerOptionFlags } from './container-options.ts';
 import { option, repeatable } from './option.ts';
 
 /** The flags from which a version is created. */
@@ -19,7 +20,7 @@ export interface VersionSource extends SpecFlags {
 
 /** Adds the flags that describe a version. */
 export function withSpecFlags(command: Command): Command {
-  return command
+  command
     .option('-i, --image <image>', 'Image to run')
     .addOption(option('-m, --memory <size>', 'Memory limit, such as 256m or 1.5g', parseMemory))
     .addOption(option('--cpu <cores>', 'CPU limit in cores, such as 0.5 or 500m', parseCpu))
@@ -40,7 +41,9 @@ export function withSpecFlags(command: Command): Command {
       repeatable('-e, --env <variable>', 'Set an environment variable: KEY=VALUE, or KEY to use your own value'),
     )
     .addOption(repeatable('--env-file <file>', 'Read environment variables from a file of KEY=VALUE lines'))
-    .addOption(repeatable('-v, --volume <volume>', 'Mount a named volume: NAME:/path[:ro]'))
+    .addOption(
+      repeatable('-v, --volume <volume>', 'Mount a named volume or a host path: NAME:/path[:ro], /HOST:/path[:ro]'),
+    )
     .addOption(repeatable('--config-file <file>', 'Mount a local file read-only: LOCAL:/path/in/container[:MODE]'))
     .addOption(
       repeatable('--constraint <rule>', "Require host labels: zone==a, arch!=arm64, 'zone in (a,b)', 'cores>=16'"),
@@ -87,6 +90,7 @@ export function withSpecFlags(command: Command): Command {
     .option('--description <text>', 'Description of the version')
     .option('-f, --file <file>', "Read the spec from a YAML or JSON file ('-' for stdin); flags override it")
     .option('--from <version>', "Start from an existing version (a number or 'latest'); flags override it");
+  return withContainerOptionFlags(command);
 }
 
 /** Builds a spec from the flags and --file or --from. `spec` is `undefined` if they describe no new version. */

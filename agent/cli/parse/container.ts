@@ -17,13 +17,11 @@ export function parsePorts(text: string): readonly PortSpec[] {
   );
 }
 
-/** Parses `NAME:/path` or `NAME:/path:ro`. Host paths are rejected: they would silently tie the app to one host. */
+/** Parses `NAME:/path` or `NAME:/path:ro`. */
 export function parseVolume(text: string): VolumeSpec {
   const [name = '', target, mode = 'rw', ...rest] = text.split(':');
-  if (name.startsWith('/') || name.startsWith('.')) {
-    throw usageError(
-      `invalid volume '${text}': host paths are not supported; use a named volume, such as data:/var/lib/data`,
-    );
+  if (name.startsWith('.')) {
+    throw usageError(`invalid volume '${text}': a host path must be absolute; to send a local file, use --config-file`);
   }
   if (target === undefined || !target.startsWith('/') || rest.length > 0 || (mode !== 'ro' && mode !== 'rw')) {
     throw usageError(`invalid volume '${text}': expected NAME:/path or NAME:/path:ro`);

@@ -30,6 +30,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
     cpu: forFlag(`${name}: cpu`, parseCpu),
+    shmSize: forFlag(`${name}: shmSize`, parseMemory),
     stopGrace: forFlag(`${name}: stopGrace`, parseDuration),
   });
   if (!read.ok) throw usageError(`${name}: ${read.detail}`);

@@ -10,6 +10,7 @@ import {
   parseSpread,
   parseVolume,
 } from './container.ts';
+import { optionsFromFlags } from './container-options.ts';
 import { networksFromFlags } from './networks.ts';
 import { parsePair, wholeNumber } from './values.ts';
 
@@ -63,7 +64,11 @@ const isSet = (value: unknown): boolean => value !== undefined && !(Array.isArra
 
 /** Returns whether any flag, or a command, describes a new version. */
 export const describesVersion = (flags: SpecFlags, command: readonly string[]): boolean =>
-  command.length > 0 || flags.health === false || flags.init === false || SPEC_FLAGS.some((flag) => isSet(flags[flag]));
+  command.length > 0 ||
+  flags.health === false ||
+  flags.init === false ||
+  Object.keys(optionsFromFlags(flags)).length > 0 ||
+  SPEC_FLAGS.some((flag) => isSet(flags[flag]));
 
 const SPEC_FLAGS = [
   'image',
@@ -165,7 +170,16 @@ export function specFromFlags(
   if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
   if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).flatMap(forFlag('--publish', parsePorts));
-  if (isSet(flags.volume)) spec.volumes = (flags.volume ?? []).map(forFlag('--volume', parseVolume));
+  Object.assign(spec, optionsFromFlags(flags));
+  if (isSet(flags.volume)) {
+    const { binds, volumes } = Object.groupBy(flags.volume ?? [], (text) =>
+      text.startsWith('/') ? 'binds' : 'volumes',
+    );
+    if (binds === undefined) delete spec.binds;
+    else spec.binds = binds;
+    if (volumes === undefined) delete spec.volumes;
+    else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
+  }
   if (isSet(flags.configFile)) {
     const added = (flags.configFile ?? []).map(
       forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import type { CreateContainer, EngineLan, EngineNetwork } from '../engine.ts';
+import { configOf, hostConfigOf } from './run-options.ts';
 
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
@@ -7,9 +8,10 @@ const RESOLV_CONF = '/etc/resolv.conf';
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
-  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver } = container;
+  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver, options = {} } = container;
   const attachment = typeof network === 'object' ? network : undefined;
-  const hasOwnResolver = resolver === undefined || files.some(({ target }) => target === RESOLV_CONF);
+  const targets = [...files.map(({ target }) => target), ...(options.binds ?? []).map((bind) => bind.split(':')[1])];
+  const resolvConfPath = targets.includes(RESOLV_CONF) ? undefined : resolver?.resolvConfPath;
   return {
     name: container.name,
     Image: container.image,
@@ -21,14 +23,16 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     ...(container.stopSignal === undefined ? {} : { StopSignal: container.stopSignal }),
     StopTimeout: seconds(container.stopGraceMs),
     ...healthcheck(container.health),
+    ...configOf(options),
     ...(attachment && {
       NetworkingConfig: {
         EndpointsConfig: { [attachment.network]: { IPAMConfig: { IPv4Address: attachment.address } } },
       },
     }),
     HostConfig: {
+      ...hostConfigOf(options),
       ...(typeof network === 'string' && { NetworkMode: network }),
-      ...(attachment && { NetworkMode: attachment.network, CapDrop: ['NET_RAW'] }),
+      ...(attachment && { NetworkMode: attachment.network, CapDrop: [...(options.capDrop ?? []), 'NET_RAW'] }),
       // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
       ...(resolver && { Dns: [resolver.address] }),
       Memory: memoryBytes,
@@ -40,7 +44,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
         ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target }) => mount('bind', source, target, true)),
-        ...(hasOwnResolver ? [] : [mount('bind', resolver.resolvConfPath, RESOLV_CONF, true)]),
+        ...(resolvConfPath === undefined ? [] : [mount('bind', resolvConfPath, RESOLV_CONF, true)]),
       ],
       // Without an init, a program that was not written to be PID 1 ignores SIGTERM.
       Init: container.init ?? true,

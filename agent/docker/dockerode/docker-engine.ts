@@ -319,6 +319,8 @@ export class DockerEngine implements Engine {
         const messages = frames.push(chunk as Buffer);
         if (messages.length > 0) yield messages;
       }
+      const last = frames.end();
+      if (last.length > 0) yield last;
     } catch (error) {
       if (!signal.aborted) throw translate(error, 'read');
     } finally {

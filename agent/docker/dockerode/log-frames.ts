@@ -4,10 +4,13 @@ const HEADER_BYTES = 8;
 /** A sanity limit on frame size. Docker splits lines at 16 KiB. */
 const FRAME_BYTES_MAX = 1024 * 1024;
 const NEWLINE = 10;
+const CARRIAGE_RETURN = 13;
 const SPACE = 32;
 const STDERR = 2;
 /** `2026-01-31T12:00:00.123456789Z` */
 const TIME_CHARS = 30;
+/** A timestamp, a space and the longest part of a line. */
+const MESSAGE_BYTES_MAX = TIME_CHARS + 1 + 16 * 1024;
 
 /** Splits a multiplexed stdout/stderr stream into frames (Docker Engine API, "Stream format"). */
 export class StreamFrames {
@@ -39,10 +42,30 @@ export class StreamFrames {
 /** Splits a log response that was requested with timestamps into messages. */
 export class LogFrameReader {
   readonly #frames = new StreamFrames();
+  /** The log of a container with a TTY has no frames, and starts with the digits of a timestamp. */
+  #isTerminal: boolean | undefined;
+  #rest: Buffer = Buffer.alloc(0);
 
-  /** @throws RangeError if the stream is not multiplexed */
+  /** @throws RangeError if a frame is invalid */
   push(chunk: Buffer): LogMessage[] {
-    return this.#frames.push(chunk).map(({ stream, bytes }) => messageOf(stream, bytes));
+    if (chunk.length === 0) return [];
+    this.#isTerminal ??= /^\d/.test(chunk.toString('latin1', 0, 1));
+    if (!this.#isTerminal) return this.#frames.push(chunk).map(({ stream, bytes }) => messageOf(stream, bytes));
+    this.#rest = Buffer.concat([this.#rest, chunk]);
+    const messages: LogMessage[] = [];
+    for (;;) {
+      const length = this.#rest.subarray(0, MESSAGE_BYTES_MAX).indexOf(NEWLINE) + 1 || MESSAGE_BYTES_MAX;
+      if (length > this.#rest.length) return messages;
+      const message = messageOf('stdout', this.#rest.subarray(0, length));
+      const hasReturn = message.isLineEnd && message.bytes.at(-1) === CARRIAGE_RETURN;
+      messages.push(hasReturn ? { ...message, bytes: message.bytes.subarray(0, -1) } : message);
+      this.#rest = this.#rest.subarray(length);
+    }
+  }
+
+  /** Returns the last output of a container with a TTY, if it did not end in a newline. */
+  end(): LogMessage[] {
+    return this.#rest.length === 0 ? [] : [messageOf('stdout', this.#rest)];
   }
 }
 

@@ -45,7 +45,7 @@ export function evictMember(
     hostId: command.hostId,
     reason: command.reason ?? '',
     at: timestamp(context),
-    by: context.actorId,
+    by: context.actor.id,
   };
   return { ok: true, writes: [{ key, value: eviction }], body: eviction, primaryKey: key };
 }

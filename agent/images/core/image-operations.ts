@@ -70,7 +70,7 @@ function start(request: OperationRequest, view: CatalogView, context: DecideCont
     state: 'running',
     results: [],
     createdAt: timestamp(context),
-    actor: context.actorId,
+    actor: context.actor.id,
     acceptedBy: context.acceptedBy,
   };
   const key = operationRecords.key(operation.id);

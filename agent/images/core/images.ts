@@ -42,7 +42,7 @@ const newManifest = ({ repository, manifest }: CommandOf<'image.push'>, context:
   repository,
   ...manifest,
   pushedAt: timestamp(context),
-  pushedBy: context.actorId,
+  pushedBy: context.actor.id,
   pushedTo: context.acceptedBy,
 });
 

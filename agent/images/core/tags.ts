@@ -32,7 +32,7 @@ export function setTag(
   const { digest } = manifest;
   const key = tagRecords.key(repository, tag);
   const before = view.get(key);
-  const push = { pushedAt: timestamp(context), pushedBy: context.actorId, pushedTo: context.acceptedBy };
+  const push = { pushedAt: timestamp(context), pushedBy: context.actor.id, pushedTo: context.acceptedBy };
   if (before?.digest === digest) {
     const isWriteDue = upstreamOf(repository) === undefined || isRenewalDue(before, context.nowMs);
     return { ok: true, writes: isWriteDue ? [{ key, value: { ...before, ...push } }] : [] };

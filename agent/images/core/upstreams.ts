@@ -43,7 +43,7 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogVie
     ...(username === undefined ? {} : { username }),
     ...(sealedPassword === undefined ? {} : { sealedPassword }),
     updatedAt: timestamp(context),
-    updatedBy: context.actorId,
+    updatedBy: context.actor.id,
   };
   return { ok: true, writes: [{ key, value: upstream }], body: upstreamView(upstream), primaryKey: key };
 }

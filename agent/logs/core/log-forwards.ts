@@ -46,7 +46,7 @@ export function putLogForward(
     ...(caPem === undefined ? {} : { caPem }),
     verify: command.verify ?? before?.verify ?? true,
     updatedAt: timestamp(context),
-    updatedBy: context.actorId,
+    updatedBy: context.actor.id,
   };
   const { sealedHeader: _hidden, ...publicFields } = forward;
   return { ok: true, writes: [{ key, value: forward }], body: publicFields, primaryKey: key };

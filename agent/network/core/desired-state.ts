@@ -38,7 +38,7 @@ export interface NetworkHost {
   readonly containers: readonly AttachedContainer[] | undefined;
 }
 
-export interface DesiredStateInput extends Pick<NetworkState, 'portForwards' | 'proxyRedirects'> {
+export interface DesiredStateInput extends Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'dnsClients'> {
   readonly range: string;
   readonly self: SubnetRecord;
   /** All hosts, including this one. */
@@ -91,7 +91,7 @@ export const serviceAddressWinners = (catalog: Pick<CatalogView, 'list'>): Reado
 
 /** Computes what this host's kernel and DNS server should be configured with. */
 export function desiredState(input: DesiredStateInput): NetworkState {
-  const { range, self, hosts, portForwards, proxyRedirects } = input;
+  const { range, self, hosts, portForwards, proxyRedirects, dnsClients = [] } = input;
   const containers = hosts.flatMap((host) => containersOf(host, input)).sort((a, b) => compareText(a.id, b.id));
   return {
     range,
@@ -107,6 +107,7 @@ export function desiredState(input: DesiredStateInput): NetworkState {
     services: servicesOf(input, containers),
     portForwards,
     proxyRedirects,
+    ...(dnsClients.length === 0 ? {} : { dnsClients }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
+import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { NetworkAttachment, ServiceEndpoint } from '../../../protocol/schemas/network.ts';
 
 /** The Linux bridge of the Docker network that containers join. The agent creates it through Docker. */
@@ -27,6 +28,13 @@ export interface NetworkState {
   readonly services: readonly NetworkService[];
   readonly portForwards: readonly PortForward[];
   readonly proxyRedirects: readonly ProxyRedirect[];
+  /** The local containers that have DNS settings of their own. Absent if there are none. */
+  readonly dnsClients?: readonly DnsClient[];
+}
+
+/** A container's own DNS settings. Service names resolve for it as for any other. */
+export interface DnsClient extends Pick<ContainerOptions, 'dns' | 'dnsSearch' | 'dnsOptions'> {
+  readonly address: string;
 }
 
 /** Another host. */

@@ -67,16 +67,22 @@ export class DnsForwarder {
    * Resolves to the first usable response, or to undefined if no server gave one.
    *
    * @param ownAddress is skipped, because a host that uses its own gateway for DNS would cause a loop
+   * @param chosen the servers to use instead of the host's
    */
-  async forward(query: Buffer, transport: Transport, ownAddress: string): Promise<Buffer | undefined> {
-    const servers = (await this.#readServers())
+  async forward(
+    query: Buffer,
+    transport: Transport,
+    ownAddress: string,
+    chosen?: readonly string[],
+  ): Promise<Buffer | undefined> {
+    const servers = (chosen?.slice(0, SERVERS_MAX) ?? (await this.#readServers()))
       .filter((server) => server !== ownAddress)
       .sort((a, b) => Number(b === this.#preferred) - Number(a === this.#preferred));
     for (const server of servers) {
       const response = await sendQuery(server, query, transport, AbortSignal.timeout(SERVER_TIMEOUT_MS));
       const rcode = response && rcodeOf(response, query);
       if (rcode === undefined || rcode === rcodes.serverFailure || rcode === rcodes.refused) continue;
-      this.#preferred = server;
+      if (chosen === undefined) this.#preferred = server;
       return response;
     }
     return undefined;

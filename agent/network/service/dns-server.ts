@@ -6,6 +6,7 @@ import { gatewayOf } from '../../../protocol/ipv4.ts';
 import type { Log } from '../../lib/log.ts';
 import { NameResolver } from '../core/name-resolver.ts';
 import type { NetworkState } from '../core/network-state.ts';
+import { serversOf } from '../core/resolv-conf.ts';
 import { DnsForwarder, sendQuery } from './dns-forwarder.ts';
 import {
   DNS_PORT,
@@ -44,6 +45,7 @@ export class DnsServer {
   readonly #connections = new Quota(dnsLimits.connections);
   readonly #sockets = new Set<Socket>();
   readonly #holds = new Map<string, { readonly released: Promise<void>; readonly release: () => void }>();
+  #state: NetworkState | undefined;
   #resolver: NameResolver | undefined;
   #listener: { readonly gateway: string; readonly udp: UdpSocket; readonly tcp: Server } | undefined;
 
@@ -58,6 +60,7 @@ export class DnsServer {
    * @throws the system's error if the port cannot be bound. The next call tries again.
    */
   async update(state: NetworkState): Promise<void> {
+    this.#state = state;
     this.#resolver = new NameResolver(state);
     const gateway = gatewayOf(state.subnet);
     if (gateway === this.#listener?.gateway) return;
@@ -142,7 +145,10 @@ export class DnsServer {
       case 'refuse':
         return encodeError(query, rcodes.refused);
       case 'forward': {
-        const response = await this.#forwards.run(client, () => this.#forwarder.forward(bytes, transport, gateway));
+        const servers = this.#state && serversOf(this.#state, client);
+        const response = await this.#forwards.run(client, () =>
+          this.#forwarder.forward(bytes, transport, gateway, servers),
+        );
         return response ?? encodeError(query, rcodes.serverFailure);
       }
     }

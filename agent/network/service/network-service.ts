@@ -9,9 +9,9 @@ import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Log } from '../../lib/log.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
-import { cidr } from '../core/literals.ts';
+import { address as checkedAddress, cidr } from '../core/literals.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
-import { renderResolvConf } from '../core/resolv-conf.ts';
+import { ownResolvConfPath, renderResolvConf } from '../core/resolv-conf.ts';
 import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
@@ -203,14 +203,17 @@ export class NetworkService implements Dataplane {
     }
   }
 
-  /** Writes in place, because containers have mounted this very file. */
-  async #syncResolvConf({ subnet }: NetworkState): Promise<void> {
-    const path = this.#paths.resolvConf;
-    const [host, present] = await Promise.all([readIfPresent('/etc/resolv.conf'), readIfPresent(path)]);
-    const wanted = renderResolvConf(gatewayOf(subnet), host?.toString() ?? '');
-    if (wanted === present?.toString()) return;
-    await writeFile(path, wanted);
-    await chmod(path, 0o644);
+  /** Writes in place, because containers have mounted these very files. There is at most one for each address of the subnet. */
+  async #syncResolvConf({ subnet, dnsClients = [] }: NetworkState): Promise<void> {
+    const shared = this.#paths.resolvConf;
+    const host = (await readIfPresent('/etc/resolv.conf'))?.toString() ?? '';
+    for (const client of [undefined, ...dnsClients]) {
+      const path = client === undefined ? shared : ownResolvConfPath(shared, checkedAddress(client.address));
+      const wanted = renderResolvConf(gatewayOf(subnet), host, client);
+      if (wanted === (await readIfPresent(path))?.toString()) continue;
+      await writeFile(path, wanted);
+      await chmod(path, 0o644);
+    }
   }
 
   #report(problem: Message | undefined): void {

@@ -1,6 +1,8 @@
 import type Type from 'typebox';
+import { optionNames } from '../../../protocol/container-options.ts';
 import type { RouteEntry } from '../../../protocol/route-settings.ts';
 import type { DeployRequest } from '../../../protocol/schemas/app.ts';
+import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
   parseBytes,
@@ -30,6 +32,7 @@ import {
 } from '../../format/rules.ts';
 import { parseMatch, parsePercent, writeMatch } from '../../format/traffic.ts';
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
+import { type OptionDraft, optionDraftOf, parseOption } from './option-draft.ts';
 import { parseRouteLines, writeRouteLines } from './route-entries.ts';
 
 /** The body of a deployment request, possibly incomplete, and the routes to add. Properties that have no form field are preserved. */
@@ -37,7 +40,7 @@ export type Request = Type.Static<typeof DeployRequest> & { readonly routes?: re
 type Policy = NonNullable<Request['rollout']>;
 
 /** The raw values of the form's fields. */
-export interface Form {
+export interface Form extends OptionDraft {
   readonly image: string;
   readonly cluster: string;
   readonly replicas: string;
@@ -93,6 +96,7 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic,
   const kind =
     health === undefined ? 'image' : health.none ? 'none' : health.http ? 'http' : health.tcp ? 'tcp' : 'command';
   return {
+    ...optionDraftOf(spec),
     image,
     cluster: cluster ?? 'default',
     replicas: text(replicas),
@@ -206,6 +210,7 @@ const trafficOf = (read: Read, before: Request['traffic']) => ({
 const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
+  ...optionNames,
 ];
 
 function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
@@ -220,6 +225,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), parseEnv), before.env)),
     ...defined('command', read('command', unlessSplit(before.command, lines), before.command)),
     ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),
+    ...readOptions(before, read),
     ...defined('restart', form.restart || undefined),
     ...defined('description', form.description.trim() || undefined),
     ...(files.length === 0 ? {} : { files }),
@@ -232,6 +238,13 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
   const others = Object.entries(before).filter(([key]) => !writtenKeys.some((one) => one === key));
   return { ...written, ...Object.fromEntries(others) };
 }
+
+const readOptions = (before: VersionSpec, read: Read): ContainerOptions =>
+  Object.fromEntries(
+    optionNames
+      .map((name) => [name, read(name, (typed) => parseOption(name, typed), before[name])] as const)
+      .filter(([, value]) => value !== undefined),
+  );
 
 function healthOf(form: Form, before: VersionSpec['health'], read: Read): Pick<VersionSpec, 'health'> {
   if (form.health === 'image') return {};

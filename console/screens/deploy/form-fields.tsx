@@ -1,3 +1,4 @@
+import { optionNames } from '../../../protocol/container-options.ts';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
@@ -13,8 +14,14 @@ export interface FieldsProps {
   readonly onChange: (change: Partial<Form>) => void;
 }
 
+/** The key of a text, or text that is the same in all languages. */
+type Hint = MessageKey | { readonly text: string };
+
+const hintText = (hint: Hint): string => (typeof hint === 'string' ? t(hint) : hint.text);
+
 /** The JSON pointer of each field in the request. */
 const pointers: Partial<Record<FieldName, string>> = {
+  ...Object.fromEntries(optionNames.map((name) => [name, `/spec/${name}`])),
   image: '/spec/image',
   cluster: '/cluster',
   replicas: '/replicas',
@@ -68,8 +75,8 @@ export function fieldsOf({ form, errors, unparsed, wasSubmitted, onChange }: Fie
   return {
     /** Returns whether any of the fields has an error. */
     hasError: (...fields: readonly FieldName[]): boolean => fields.some((field) => errorOf(field) !== undefined),
-    input: (field: FieldName, label: MessageKey, hint: MessageKey, placeholder = '') => (
-      <Field label={t(label)} hint={t(hint)} error={errorOf(field)}>
+    input: (field: FieldName, label: MessageKey, hint: Hint, placeholder = '') => (
+      <Field label={t(label)} hint={hintText(hint)} error={errorOf(field)}>
         {(inputProps) => (
           <input
             {...inputProps}
@@ -83,8 +90,8 @@ export function fieldsOf({ form, errors, unparsed, wasSubmitted, onChange }: Fie
         )}
       </Field>
     ),
-    area: (field: FieldName, label: MessageKey, hint: MessageKey, rows: number) => (
-      <Field label={t(label)} hint={t(hint)} error={errorOf(field)} isWide>
+    area: (field: FieldName, label: MessageKey, hint: Hint, rows: number) => (
+      <Field label={t(label)} hint={hintText(hint)} error={errorOf(field)} isWide>
         {(inputProps) => (
           <textarea
             {...inputProps}
@@ -100,10 +107,10 @@ export function fieldsOf({ form, errors, unparsed, wasSubmitted, onChange }: Fie
     choice: (
       field: FieldName,
       label: MessageKey,
-      hint: MessageKey,
+      hint: Hint,
       choices: readonly { readonly value: string; readonly label: string }[],
     ) => (
-      <Field label={t(label)} hint={t(hint)} error={errorOf(field)}>
+      <Field label={t(label)} hint={hintText(hint)} error={errorOf(field)}>
         {(inputProps) => (
           <select
             {...inputProps}

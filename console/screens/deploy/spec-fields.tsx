@@ -7,6 +7,7 @@ import { FilesFields } from './files-fields.tsx';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 import { HealthFields } from './health-fields.tsx';
 import { NetworkFields } from './network-fields.tsx';
+import { OptionFields } from './option-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
 
@@ -58,6 +59,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
         </div>
       </Collapsible>
       <FilesFields {...props} app={app} />
+      <OptionFields {...props} />
       <PlacementFields {...props} />
       <RolloutFields {...props} />
     </>

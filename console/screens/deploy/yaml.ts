@@ -16,6 +16,7 @@ const orAsWritten = (read: (text: string) => number | undefined) => (text: strin
 const readers = {
   memory: orAsWritten(parseBytes),
   cpu: orAsWritten(parseCores),
+  shmSize: orAsWritten(parseBytes),
   stopGrace: orAsWritten(parseDurationOrSeconds),
 };
 

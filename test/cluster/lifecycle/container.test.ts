@@ -1,14 +1,26 @@
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { containersOf, type DeployOptions, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';
-import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
+import { RealCluster, runInCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const MiB = 1024 ** 2;
 const onHost = (name: string): Constraint => ({ label: 'host', op: '==', values: [name] });
+
+/** A DNS server that gives every name the address 192.0.2.99. */
+const DNS_SERVER = `
+  const packet = require(${JSON.stringify(createRequire(import.meta.url).resolve('dns-packet'))});
+  const socket = require('node:dgram').createSocket('udp4', (bytes, { address, port }) => {
+    const { id, questions } = packet.decode(bytes);
+    const answers = [{ type: 'A', name: questions[0].name, data: '192.0.2.99' }];
+    socket.send(packet.encode({ type: 'response', id, questions, answers }), port, address);
+  });
+  socket.bind(53, process.argv[1], () => console.log('listening'));`;
 
 describe('a container', () => {
   let cluster: RealCluster;
@@ -75,6 +87,78 @@ describe('a container', () => {
     expect(State).toMatchObject({ Running: true, Health: { Status: 'healthy' } });
   });
 
+  const deployWith = (name: string, flags: string, ...command: string[]) =>
+    runInCluster(cluster, 'h1', [
+      ...['shoal', 'deploy', name, '--image', 'shoal-test:1', '--memory', '32m', ...flags.split(' ')],
+      ...(command.length === 0 ? [] : ['--', ...command]),
+    ]);
+  const inside = (container: Container, script: string) =>
+    hostOf(container).exec('docker', 'exec', container.name, 'sh', '-c', script);
+
+  it("runs with docker run's options, and its terminal output is in its log", async () => {
+    const flags = [
+      '-u 1000:1001 --group-add 44 -w /tmp --hostname mail --add-host legacy=192.0.2.7 --read-only -t --interactive',
+      '--tmpfs /tmp:size=1m,mode=1777 --shm-size 8m --ulimit nofile=512:1024 --pids-limit 50 --cap-drop ALL',
+      '--sysctl net.core.somaxconn=777 --security-opt no-new-privileges',
+    ];
+    const run = await deployWith('team/options', flags.join(' '), 'sh', '-c', 'tty; echo second; exec cat');
+    expect(run, run.err).toMatchObject({ exitCode: 0 });
+    const container = await now('team/options');
+    const expected = {
+      'id -u; id -G': '1000\n1001 44',
+      'pwd; hostname': '/tmp\nmail',
+      'grep legacy /etc/hosts': '192.0.2.7\tlegacy',
+      "touch /tmp/a && grep -c ' / .* ro,' /proc/mounts": '1',
+      "grep -cE ' (/tmp .*size=1024k|/dev/shm .*size=8192k)' /proc/mounts": '2',
+      'ulimit -Sn; ulimit -Hn; cat /proc/sys/net/core/somaxconn': '512\n1024\n777',
+      "grep -E 'CapBnd|NoNewPrivs' /proc/self/status": 'CapBnd:\t0000000000000000\nNoNewPrivs:\t1',
+    };
+    for (const [script, output] of Object.entries(expected))
+      expect((await inside(container, script)).trim(), script).toBe(output);
+    expect((await inspect(container)).HostConfig.PidsLimit).toBe(50);
+    expect(await cluster.host(2).exec('shoal', 'logs', 'team/options')).toMatch(/\/dev\/pts\/0\n.*second\n/);
+    await deleteApp(cluster.host(1), 'team/options');
+  });
+
+  it("can be given its host's files, devices and processes", async () => {
+    const flags = '-v /etc:/host/etc:ro -v data:/data --device /dev/zero:/dev/nothing:r --pid host --cap-add NET_RAW';
+    const run = await deployWith('team/monitor', flags, 'sleep', '1000');
+    expect(run, run.err).toMatchObject({ exitCode: 0 });
+    const container = await now('team/monitor');
+    expect(await inside(container, 'cat /host/etc/passwd')).toBe(await hostOf(container).exec('cat', '/etc/passwd'));
+    expect(await inside(container, 'test -c /dev/nothing && cat /proc/[0-9]*/comm; true')).toContain('dockerd');
+    await inside(container, 'ping -c 1 127.0.0.1');
+    await deleteApp(cluster.host(1), 'team/monitor');
+  });
+
+  it('resolves apps with DNS settings of its own, and other names through its own server', async () => {
+    const server = cluster.host(3);
+    const dns = spawnInCluster(cluster, 'exec', 'h3', '--', process.execPath, '-e', DNS_SERVER, server.ip);
+    try {
+      await once(dns.stdout, 'data');
+      const flags = `--dns ${server.ip} --dns-search corp.example --dns-option timeout:1 --constraint host==h2`;
+      const run = await deployWith('team/resolver', flags);
+      expect(run, run.err).toMatchObject({ exitCode: 0 });
+      const container = await now('team/resolver');
+      expect(await inside(container, 'cat /etc/resolv.conf')).toMatch(
+        /search corp.example\noptions ndots:0 timeout:1\n/,
+      );
+      expect(await inside(container, 'nslookup -type=a wiki.corp.example')).toContain('192.0.2.99');
+      expect(await inside(container, 'nslookup -type=a 0.resolver')).toContain(container.address);
+    } finally {
+      dns.kill();
+    }
+    await deleteApp(cluster.host(1), 'team/resolver');
+  });
+
+  it('is not created if an option is invalid, and the error names the flag', async () => {
+    const run = await deployWith('team/typo', '--ulimit files=9 --add-host legacy');
+    expect(run.exitCode).not.toBe(0);
+    expect(run.err).toContain('--ulimit: "files=9" is invalid; expected NAME=SOFT[:HARD]');
+    expect(run.err).toContain('--add-host: "legacy" is invalid; expected NAME:IP');
+    expect((await cluster.host(1).api('GET', '/v1/groups/team/apps/typo')).status).toBe(404);
+  });
+
   it('is reachable from other hosts through an automatically assigned port per replica', async () => {
     await deployed(cluster.host(1), 'team/auto', { replicas: 4, spec: { ports: [{ container: 80 }] } });
     const containers = await containersOf(cluster.host(1), 'team/auto');
@@ -125,7 +209,9 @@ describe('a container', () => {
     expect(await page(await one('others/writer', spec), reader, '/data/log')).toBe('started\n');
     const readOnly = { ...spec, command: ['serve'], volumes: [{ name: 'data', target: '/www/data', readOnly: true }] };
     const { Mounts } = await inspect(await one('team/reader', readOnly));
-    expect(Mounts.filter(({ Type }) => Type === 'volume')).toMatchObject([{ Type: 'volume', Destination: '/www/data', RW: false }]);
+    expect(Mounts.filter(({ Type }) => Type === 'volume')).toMatchObject([
+      { Type: 'volume', Destination: '/www/data', RW: false },
+    ]);
     for (const name of ['team/writer', 'others/writer', 'team/reader']) await deleteApp(cluster.host(1), name);
   });
 

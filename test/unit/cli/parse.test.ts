@@ -78,7 +78,7 @@ const refused: readonly [what: string, parse: (text: string) => unknown, text: s
   ['a port on a host name', parsePorts, 'localhost:80:80'],
   ['ranges of different lengths', parsePorts, '80-90:80'],
   ['an unknown protocol', parsePorts, '80/sctp'],
-  ['a host path', parseVolume, '/etc:/etc'],
+  ['a relative host path', parseVolume, './etc:/etc'],
   ['a volume without a path', parseVolume, 'data'],
   ['a relative path', parseVolume, 'data:var'],
   ['a single equals sign', parseConstraint, 'zone=a'],

@@ -1,0 +1,22 @@
+import { describe, expect, it } from 'vitest';
+import type { NetworkState } from '../../../agent/network/core/network-state.ts';
+import { renderResolvConf, serversOf } from '../../../agent/network/core/resolv-conf.ts';
+
+const address = '10.210.0.2';
+
+describe("a container's own DNS settings", () => {
+  it("replace the host's search domains and the default of ndots, but not the name server", () => {
+    const client = { address, dns: ['192.0.2.53'], dnsSearch: ['.'], dnsOptions: ['ndots:2'] };
+    expect(renderResolvConf('10.210.0.1', 'search home\n', client)).toBe('nameserver 10.210.0.1\noptions ndots:2\n');
+  });
+
+  it('cannot make the host query itself or a container', () => {
+    const state: NetworkState = {
+      ...{ range: '10.210.0.0/16', serviceRange: '10.210.128.0/17', subnet: '10.210.0.0/24', port: 7423, mtu: 1420 },
+      ...{ peers: [], containers: [], services: [], portForwards: [], proxyRedirects: [] },
+      dnsClients: [{ address, dns: ['127.0.0.53', '0.0.0.0', '10.210.1.7', '192.0.2.53'] }],
+    };
+    expect(serversOf(state, address)).toEqual(['192.0.2.53']);
+    expect(serversOf(state, '10.210.0.3')).toBeUndefined();
+  });
+});
