@@ -5,14 +5,14 @@ const RESTART_MS = 2_000;
 /** The memory of `nft monitor` grows with every replacement of the table, so the monitors are restarted this often. */
 const LIFETIME_MS = 300_000;
 /** These programs print a line for each change that may need a repair, and use no CPU in between. */
-const MONITORS = [
-  ['nft', 'monitor', 'destroy', 'rules'],
-  ['ip', '-4', 'monitor', 'link', 'address', 'route'],
-] as const;
+const MONITORS = {
+  firewall: ['nft', 'monitor', 'destroy', 'rules'],
+  links: ['ip', '-4', 'monitor', 'link', 'address', 'route'],
+} as const;
 
 /** Calls `onChange` whenever firewall rules are deleted, or interfaces, addresses or routes change, until the signal aborts. */
-export function monitorKernel(onChange: () => void, signal: AbortSignal): void {
-  for (const command of MONITORS) void keepRunning(command, onChange, signal);
+export function monitorKernel(part: keyof typeof MONITORS, onChange: () => void, signal: AbortSignal): void {
+  void keepRunning(MONITORS[part], onChange, signal);
 }
 
 async function keepRunning(command: readonly string[], onChange: () => void, signal: AbortSignal): Promise<void> {

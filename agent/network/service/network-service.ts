@@ -28,10 +28,18 @@ import { Tunnel } from './tunnel.ts';
 /** How often everything is checked, for changes that the kernel does not announce. */
 const CHECK_EVERY_MS = 60_000;
 const LEGACY_CHECK_EVERY_MS = 4_000;
-const REPAIR_SOON_MS = 200;
+const LINKS_SOON_MS = 200;
+/** Every deploy causes a burst of kernel events, because it replaces the table and adds interfaces. */
+const REPAIR_SOON_MS = 1_500;
 const RETRY_MS = 1_000;
 const WAITING_ROUNDS_MAX = 16;
 const DNS_PROBE_MS = 2_000;
+
+/** How much a round checks. Each scope includes the one before it, and starts more programs. */
+type Scope = 'names' | 'links' | 'all';
+
+const linksOf = ({ range, subnet, port, mtu, peers }: NetworkState): string =>
+  JSON.stringify([range, subnet, port, mtu, peers]);
 
 export interface NetworkServiceDeps {
   /** Holds the key, the last state and resolv.conf. It must be emptied by a reboot, and by nothing else. */
@@ -49,6 +57,7 @@ export class NetworkService implements Dataplane {
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
   readonly #repairs: ReconcileLoop;
+  readonly #linkRepairs: ReconcileLoop;
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #stopped = new AbortController();
   #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
@@ -64,13 +73,17 @@ export class NetworkService implements Dataplane {
     this.#tunnel = tunnel;
     this.#dns = new DnsServer({ log });
     this.#cleaner = new FlowCleaner(log);
-    this.#resolver = new EndpointResolver(clock, () => this.#repairs.wake());
+    this.#resolver = new EndpointResolver(clock, () => this.#linkRepairs.wake());
     this.#repairs = new ReconcileLoop({
       ...{ clock, log, what: 'network repair', soonMs: REPAIR_SOON_MS, everyMs, retryMs: RETRY_MS },
       round: async () => {
-        await this.#inTurn(() => this.#sync());
+        await this.#inTurn(() => this.#sync('all'));
         if (this.#problem !== undefined) throw new ShoalError('not-ready', this.#problem);
       },
+    });
+    this.#linkRepairs = new ReconcileLoop({
+      ...{ clock, log, what: 'interface repair', soonMs: LINKS_SOON_MS, everyMs: CHECK_EVERY_MS, retryMs: RETRY_MS },
+      round: () => this.#inTurn(() => this.#sync('links')),
     });
   }
 
@@ -80,7 +93,9 @@ export class NetworkService implements Dataplane {
     const everyMs = (await usesLegacyIptables()) ? LEGACY_CHECK_EVERY_MS : CHECK_EVERY_MS;
     const service = new NetworkService(deps, tunnel, everyMs);
     await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
-    monitorKernel(() => service.#repairs.wake(), service.#stopped.signal);
+    const { signal } = service.#stopped;
+    monitorKernel('firewall', () => service.#repairs.wake(), signal);
+    monitorKernel('links', () => service.#linksChanged(), signal);
     return service;
   }
 
@@ -88,6 +103,7 @@ export class NetworkService implements Dataplane {
   async stop(): Promise<void> {
     this.#stopped.abort();
     this.#repairs.stop();
+    this.#linkRepairs.stop();
     await this.#inTurn(() => this.#dns.stop());
   }
 
@@ -114,7 +130,8 @@ export class NetworkService implements Dataplane {
       this.#current = { state, ruleset };
       if (before !== undefined) this.#cleaner.add(staleFlows(before.state, state));
       await writePrivateFile(this.#paths.state, JSON.stringify(state));
-      await this.#sync().finally(() => {
+      const hasSameLinks = before !== undefined && linksOf(before.state) === linksOf(state);
+      await this.#sync(hasSameLinks ? 'names' : 'all').finally(() => {
         if (this.#problem !== undefined) this.#repairs.wake();
       });
     });
@@ -150,6 +167,12 @@ export class NetworkService implements Dataplane {
     return countConnections(addresses);
   }
 
+  /** Docker changes the firewall when it creates a bridge, and no monitor reports added rules. */
+  #linksChanged(): void {
+    this.#linkRepairs.wake();
+    this.#repairs.wake();
+  }
+
   #inTurn(task: () => Promise<void>): Promise<void> {
     return this.#rounds.run('network', task);
   }
@@ -158,21 +181,26 @@ export class NetworkService implements Dataplane {
     const saved = await readIfPresent(this.#paths.state);
     const state: NetworkState | undefined = saved && JSON.parse(saved.toString());
     this.#current = state && { state, ruleset: renderRuleset(state) };
-    await this.#sync();
+    await this.#sync('all');
   }
 
   /** Throws if containers must not start. A tunnel or DNS server that is down is only reported, so that this host's containers still work. */
-  async #sync(): Promise<void> {
+  async #sync(scope: Scope): Promise<void> {
     try {
-      this.#report(await this.#syncAll());
+      // Only a round that checks everything can tell that a problem has ended.
+      this.#report(await this.#check(this.#problem === undefined ? scope : 'all'));
     } catch (error) {
       this.#report(messageOfError(error));
       throw new ShoalError('not-ready', messageOfError(error), { cause: error });
     }
   }
 
-  async #syncAll(): Promise<Message | undefined> {
+  async #check(scope: Scope): Promise<Message | undefined> {
     const { log } = this.#deps;
+    if (scope === 'names' && this.#current !== undefined) {
+      await this.#syncResolvConf(this.#current.state);
+      return (await failuresOf([this.#syncDns(this.#current.state)]))[0];
+    }
     let interfaces = await readInterfaces();
     const endpoints = this.#resolver.resolve(this.#current?.state.peers ?? []);
     const peerAddresses = [...endpoints.values()].flatMap((endpoint) => parseEndpoint(endpoint)?.host ?? []);
@@ -183,8 +211,7 @@ export class NetworkService implements Dataplane {
       interfaces = await readInterfaces();
     const [required] = await failuresOf([
       syncLinks(state, interfaces, log),
-      syncTable(ruleset, log),
-      syncIptables(log),
+      ...(scope === 'all' ? [syncTable(ruleset, log), syncIptables(log)] : []),
       this.#syncResolvConf(state),
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
