@@ -98,7 +98,7 @@ describe('a container', () => {
   it("runs with docker run's options, and its terminal output is in its log", async () => {
     const flags = [
       '-u 1000:1001 --group-add 44 -w /tmp --hostname mail --add-host legacy=192.0.2.7 --read-only -t --interactive',
-      '--tmpfs /tmp:size=1m,mode=1777 --shm-size 8m --ulimit nofile=512:1024 --pids-limit 50 --cap-drop ALL',
+      '--tmpfs /scratch:size=1m,mode=1777 --shm-size 8m --ulimit nofile=512:1024 --pids-limit 50 --cap-drop ALL',
       '--sysctl net.core.somaxconn=777 --security-opt no-new-privileges',
     ];
     const run = await deployWith('team/options', flags.join(' '), 'sh', '-c', 'tty; echo second; exec cat');
@@ -108,8 +108,8 @@ describe('a container', () => {
       'id -u; id -G': '1000\n1001 44',
       'pwd; hostname': '/tmp\nmail',
       'grep legacy /etc/hosts': '192.0.2.7\tlegacy',
-      "touch /tmp/a && grep -c ' / .* ro,' /proc/mounts": '1',
-      "grep -cE ' (/tmp .*size=1024k|/dev/shm .*size=8192k)' /proc/mounts": '2',
+      "touch /scratch/a && grep -c ' / .* ro,' /proc/mounts": '1',
+      "grep -cE ' (/scratch .*size=1024k|/dev/shm .*size=8192k)' /proc/mounts": '2',
       'ulimit -Sn; ulimit -Hn; cat /proc/sys/net/core/somaxconn': '512\n1024\n777',
       "grep -E 'CapBnd|NoNewPrivs' /proc/self/status": 'CapBnd:\t0000000000000000\nNoNewPrivs:\t1',
     };
