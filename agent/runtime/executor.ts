@@ -104,7 +104,7 @@ export class Executor {
       case 'remove':
         return this.#afterWithdrawal(identity, effect.graceMs, () => this.#remove(identity, effect));
       case 'discard':
-        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect.engineId));
+        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect));
     }
   }
 
@@ -188,18 +188,26 @@ export class Executor {
   ): Promise<Result> {
     const { engine, beforeRemove } = this.#deps;
     const { signal } = this.#stopped;
-    try {
-      await engine.stop(engineId, graceMs, signal);
-    } catch (error) {
-      // The forced removal kills a container that did not stop. Give up only if the engine is unreachable.
-      if (!(error instanceof ShoalError) || isLost(error)) throw error;
-    }
+    await this.#stopBeforeRemoval(engineId, graceMs);
     await beforeRemove(identity, engineId);
     await engine.remove(engineId, signal);
     return {};
   }
 
-  async #discard(identity: ContainerIdentity, engineId: string): Promise<Result> {
+  async #stopBeforeRemoval(engineId: string, graceMs: number): Promise<void> {
+    try {
+      await this.#deps.engine.stop(engineId, graceMs, this.#stopped.signal);
+    } catch (error) {
+      // The forced removal kills a container that did not stop. Give up only if the engine is unreachable.
+      if (!(error instanceof ShoalError) || isLost(error)) throw error;
+    }
+  }
+
+  /** Removes a failed container, and returns what it had printed by the time that it failed. */
+  async #discard(
+    identity: ContainerIdentity,
+    { engineId, graceMs }: { engineId: string; graceMs: number },
+  ): Promise<Result> {
     const { engine, beforeRemove } = this.#deps;
     const { signal } = this.#stopped;
     let output = '';
@@ -209,6 +217,7 @@ export class Executor {
       // Remove the container even if its output cannot be read.
       if (!(error instanceof ShoalError)) throw error;
     }
+    await this.#stopBeforeRemoval(engineId, graceMs);
     await beforeRemove(identity, engineId);
     await engine.remove(engineId, signal);
     return { output };

@@ -95,7 +95,7 @@ export type Effect =
   /** Stop the container gracefully, then remove it. */
   | { readonly type: 'remove'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
   /** Read the container's last output, then force-remove it. */
-  | { readonly type: 'discard'; readonly call: Call; readonly engineId: string }
+  | { readonly type: 'discard'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
   /** Release the container's memory, CPU and ports. */
   | { readonly type: 'free' }
   | { readonly type: 'timeline'; readonly kind: TimelineKind; readonly message: Message };

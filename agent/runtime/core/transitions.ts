@@ -103,7 +103,7 @@ export function toBackoff(c: ManagedContainer, engineId: string, ctx: Context): 
 export function toDiscarding(c: ManagedContainer, engineId: string, reason: Reason): Effect[] {
   const call = nextCall(c);
   c.lifecycle = { phase: 'discarding', call, engineId, reason };
-  return [{ type: 'discard', call, engineId }];
+  return [{ type: 'discard', call, engineId, graceMs: graceMs(c) }];
 }
 
 /** (claimed | pulling | creating | discarding) -> failed. The container no longer exists on the engine. */

@@ -254,6 +254,25 @@ describe('a container', () => {
     expect(await until('team/deaf', 'stopped', ({ phase }) => phase === 'stopped')).toMatchObject({ exitCode: 137 });
   });
 
+  it('that never becomes healthy receives its stop signal before it is removed', async () => {
+    const script = 'trap "echo stopped >/data/log; exit" TERM; sleep 1000 & wait';
+    const flags = '--health-tcp 80 --health-interval 200ms --constraint host==h2 -v last:/data';
+    expect((await deployWith('team/slow', flags, 'sh', '-c', script)).exitCode).not.toBe(0);
+    const read = [
+      'docker',
+      'run',
+      '--rm',
+      '--network',
+      'none',
+      '-v',
+      'team.last:/data',
+      'shoal-test:1',
+      'cat',
+      '/data/log',
+    ];
+    expect(await cluster.host(2).exec(...read)).toContain('stopped');
+  });
+
   it('that becomes unhealthy is restarted and becomes healthy again', async () => {
     const health = { command: ['test', '-e', '/well'], intervalMs: 200, retries: 1 };
     const patient = await one('team/patient', { command: ['sh', '-c', 'touch /well; exec serve'], health });
