@@ -111,7 +111,7 @@ async function listApps(session: Session, flags: { readonly group?: string }): P
     session,
     apps,
     flags.group,
-    'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE --memory 128m --create-group',
+    'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE --memory 128m',
   );
 }
 

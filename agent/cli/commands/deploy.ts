@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { ApiBody } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
@@ -21,7 +21,6 @@ interface DeployFlags extends VersionSource, RolloutFlags, RouteFlag, DetachFlag
   readonly replicas?: number;
   readonly cluster?: string;
   readonly version?: number;
-  readonly createGroup?: boolean;
   readonly dryRun?: boolean;
   /** `--no-supersede` sets this to false. */
   readonly supersede: boolean;
@@ -55,7 +54,7 @@ function addDeploy(program: Command, handle: Handle): void {
   const deploy = program
     .command('deploy')
     .description('Deploy an app from flags or a file, and wait for its replicas to start')
-    .argument('<group/app>', 'App to deploy; it is created if it does not exist')
+    .argument('<group/app>', 'App to deploy; it and its group are created if they do not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withRolloutFlags(withRouteFlag(withSpecFlags(deploy)))
     .addOption(
@@ -68,7 +67,8 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
-    .option('--create-group', 'Create the group if it does not exist')
+    // Groups are always created now. The flag is accepted so that existing scripts keep working.
+    .addOption(new Option('--create-group').hideHelp())
     .option('--dry-run', 'Show the planned placement and any refusals without deploying')
     .addHelpText('after', EXAMPLES);
   handle(withDetachFlag(deploy), runDeploy);
@@ -95,7 +95,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     ifRunning: flags.supersede ? undefined : 'refuse',
   };
   if (flags.dryRun === true) {
-    const query = { withGroup: flags.createGroup };
+    const query = { withGroup: true };
     const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
     return showPlan(session, `${name.group}/${name.app}`, plan, plannedRoutes);
   }
@@ -118,7 +118,7 @@ function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: r
   session.info(planSummary(plan));
 }
 
-/** Looks up the app. For a new app, checks that its group exists, and creates the group with --create-group. */
+/** Looks up the app. For a new app, creates its group if that does not exist. */
 async function findApp(
   session: Session,
   api: Api,
@@ -131,8 +131,6 @@ async function findApp(
   if (!hasSpec)
     throw notFound(`app ${group}/${app} not found`, `shoal deploy ${group}/${app} --image IMAGE --memory 256m`);
   if ((await api.find('getGroup', { params: { group } })).item === undefined) {
-    if (flags.createGroup !== true)
-      throw notFound(`group ${group} not found`, `shoal group create ${group}   (or add --create-group)`);
     if (flags.dryRun === true) return { isGroupNew: false };
     await api.call('putGroup', { params: { group } });
     session.info(`group ${group} created`);

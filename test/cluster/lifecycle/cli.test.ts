@@ -120,12 +120,7 @@ describe('the command line client on a host', () => {
     { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
     { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
     { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
-    {
-      name: 'a group that does not exist',
-      args: ['deploy', 'none/web', ...image],
-      exitCode: 3,
-      err: /group create none/,
-    },
+    { name: 'a group that does not exist', args: ['group', 'show', 'none'], exitCode: 3, err: /none/ },
     { name: 'a group in use', args: ['group', 'rm', 'team', '--yes'], exitCode: 4, err: /Conflict/ },
     { name: 'an unreachable agent', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
     {

@@ -111,8 +111,7 @@ describe('deploy --dry-run', () => {
   test('plans as if the group existed, without creating it', async () => {
     api.json(`${deployments}/plan`, aPlan);
     const args = ['deploy', 'shop/web', '--image', 'nginx', '-m', '64m', '--dry-run'];
-    expect((await shoal(api.url, args)).exitCode).toBe(3);
-    expect((await shoal(api.url, [...args, '--create-group'])).exitCode).toBe(0);
+    expect((await shoal(api.url, args)).exitCode).toBe(0);
     expect(api.asked(`${deployments}/plan`)[0]?.query.get('withGroup')).toBe('true');
     expect(api.asked('PUT /v1/groups/shop')).toHaveLength(0);
   });
@@ -223,14 +222,10 @@ describe('deploy', () => {
     expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'nginx:3', env: { A: '1' } } });
   });
 
-  test('suggests creating a missing group, or creates it with --create-group', async () => {
+  test('creates a missing group', async () => {
     const args = ['deploy', 'shop/web', '--image', 'nginx', '-d'];
-    const { exitCode, stderr } = await shoal(api.url, args);
-    expect(exitCode).toBe(3);
-    expect(stderr).toContain('shoal group create shop');
-    expect(api.asked(deployments)).toHaveLength(0);
     api.json('PUT /v1/groups/shop', {}, 201).json(deployments, {}, 202, accepted);
-    expect((await shoal(api.url, [...args, '--create-group'])).exitCode).toBe(0);
+    expect((await shoal(api.url, args)).exitCode).toBe(0);
     expect(api.asked('PUT /v1/groups/shop')).toHaveLength(1);
   });
 
