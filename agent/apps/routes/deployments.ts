@@ -15,7 +15,7 @@ import { flag, pageOf, pageQuery, query, ref, responses } from '../../http/schem
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
-import { resolveSpec } from './resolve-image.ts';
+import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
 const params = Type.Object({ group: Name, app: Name });
 const inCluster = Type.Object({ ...params.properties, cluster: Name });
@@ -55,12 +55,13 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
           'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
         tags,
         params,
+        querystring: query(keepImageQuery),
         body: ref(DeployRequest),
         response: responses({ 202: ref(Operation) }),
       },
     },
     async (request, reply) => {
-      const command = await commandOf(platform, request.params, request.body, request.signal);
+      const command = await commandOf(platform, request, request.signal);
       return runOperation(platform, request, reply, command);
     },
   );
@@ -77,6 +78,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         tags,
         params,
         querystring: query({
+          ...keepImageQuery,
           withGroup: flag('If the group does not exist, plan as if it had been created.'),
         }),
         body: ref(DeployRequest),
@@ -85,7 +87,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     async (request) => {
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
-      const command = await commandOf(platform, request.params, request.body, signal);
+      const command = await commandOf(platform, request, signal);
       return platform.plan(command, { actor: actorOf(request), signal, withGroup: request.query.withGroup === 'true' });
     },
   );
@@ -119,10 +121,15 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
 /** Builds the deploy command, with the image resolved to its current digest. */
 async function commandOf(
   platform: AppsPlatform,
-  app: Type.Static<typeof params>,
-  { cluster = 'default', ...wanted }: Type.Static<typeof DeployRequest>,
+  request: {
+    readonly params: Type.Static<typeof params>;
+    readonly query: { readonly keepImageOf?: string };
+    readonly body: Type.Static<typeof DeployRequest>;
+  },
   signal: AbortSignal,
 ): Promise<CommandOf<'app.deploy'>> {
-  const resolved = await resolveSpec(platform, wanted, signal);
+  const app = request.params;
+  const { cluster = 'default', ...wanted } = request.body;
+  const resolved = await resolveSpec(platform, wanted, signal, versionToKeep(platform, app, request.query.keepImageOf));
   return { kind: 'app.deploy', ...app, cluster, ...wanted, ...resolved };
 }

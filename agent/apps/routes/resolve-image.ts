@@ -1,25 +1,52 @@
+import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { resolvedImage } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { AppsPlatform, ResolvedImage } from '../api.ts';
 
 /** The timeout for resolving an image at an upstream registry. The command that follows has its own timeout. */
 const RESOLVE_MS = 15_000;
 
+/** The query parameter of requests that create a version from an earlier one. */
+export const keepImageQuery = {
+  keepImageOf: Type.Optional(
+    Type.String({
+      pattern: '^[1-9][0-9]{0,8}$',
+      description:
+        'A version number. If that version names the same image, its digest is kept even if the tag has moved.',
+    }),
+  ),
+};
+
+/** Returns the version that `keepImageOf` names. @throws ShoalError not-found */
+export function versionToKeep(
+  platform: Pick<AppsPlatform, 'versions'>,
+  { group, app }: { readonly group: string; readonly app: string },
+  version: string | undefined,
+): Version | undefined {
+  if (version === undefined) return undefined;
+  const found = platform.versions(group, app).find(({ number }) => number === Number(version));
+  if (found === undefined) throw new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
+  return found;
+}
+
 /**
  * Resolves the image of a request to the `resolvedImage` field of a command. Returns no field if the request has no image, or if
  * the image exists only in Docker engines.
  *
+ * @param kept a version whose digest is used if it names the same image
  * @throws ShoalError like `resolveImage`, with a pointer to `/image` or `/spec/image`
  */
 export async function resolveSpec(
   platform: Pick<AppsPlatform, 'images'>,
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
   signal: AbortSignal,
+  kept?: Version,
 ): Promise<{ readonly resolvedImage?: string }> {
   const wanted = image ?? spec?.image;
+  if (kept?.resolvedImage !== undefined && kept.spec.image === wanted) return { resolvedImage: kept.resolvedImage };
   const pointer = image === undefined ? '/spec/image' : '/image';
   const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, signal);
   return found === undefined ? {} : { resolvedImage: resolvedImage(found.repository, found.digest) };

@@ -11,7 +11,7 @@ import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
-import { resolveSpec } from './resolve-image.ts';
+import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
 const params = Type.Object({ group: Name, app: Name });
 const numberText = Type.String({ pattern: '^[1-9][0-9]{0,5}$' });
@@ -93,6 +93,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
           'returns that one instead. File contents are stored separately, and the version lists their digests.',
         tags,
         params,
+        querystring: query(keepImageQuery),
         body: ref(VersionRequest),
         response: responses({ 201: ref(Version) }),
       },
@@ -100,7 +101,8 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     async (request, reply) => {
       const { group, app: name } = request.params;
       const { spec } = request.body;
-      const resolved = await resolveSpec(platform, { spec }, request.signal);
+      const kept = versionToKeep(platform, request.params, request.query.keepImageOf);
+      const resolved = await resolveSpec(platform, { spec }, request.signal, kept);
       const command = { kind: 'version.create', group, app: name, spec, ...resolved } as const;
       const { body } = await run(platform, request, reply, command);
       const location = `/v1/groups/${group}/apps/${name}/versions/${numberOf(body)}`;

@@ -94,16 +94,19 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     rollout: policyOf(flags),
     ifRunning: flags.supersede ? undefined : 'refuse',
   };
+  const { keepImageOf } = source;
   if (flags.dryRun === true) {
-    const query = { withGroup: true };
+    const query = { withGroup: true, keepImageOf };
     const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
     return showPlan(session, `${name.group}/${name.app}`, plan, plannedRoutes);
   }
-  const response = await api.send('deploy', { params: name, body }).catch(async (error: unknown) => {
-    // Remove the group that was created for this deploy. That fails harmlessly if another app is in it by now.
-    if (isGroupNew) await api.call('deleteGroup', { params: { group: name.group } }).catch(() => undefined);
-    throw error;
-  });
+  const response = await api
+    .send('deploy', { params: name, query: { keepImageOf }, body })
+    .catch(async (error: unknown) => {
+      // Remove the group that was created for this deploy. That fails harmlessly if another app is in it by now.
+      if (isGroupNew) await api.call('deleteGroup', { params: { group: name.group } }).catch(() => undefined);
+      throw error;
+    });
   await followDeploy(session, flags, name, response, routes);
 }
 

@@ -143,6 +143,7 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
   await planRoutes(api, name, routes, spec);
   const response = await api.send('deploy', {
     params: name,
+    query: { keepImageOf: source.keepImageOf },
     body: {
       cluster,
       replicas,

@@ -82,9 +82,9 @@ async function createVersion(session: Session, flags: VersionSource, args: reado
   const [text] = positionals(args);
   const name = parseApp(text);
   const api = await session.api();
-  const { spec } = await readVersionSource(session, api, name, flags, args.slice(1));
+  const { spec, keepImageOf } = await readVersionSource(session, api, name, flags, args.slice(1));
   if (spec === undefined) throw usageError('specify --image, --file or --from');
-  const version = await api.call('createVersion', { params: name, body: { spec } });
+  const version = await api.call('createVersion', { params: name, query: { keepImageOf }, body: { spec } });
   if (session.options.json === true) return session.json(version);
   session.print(String(version.number));
   session.suggest(`shoal deploy ${text} --version ${version.number}`);

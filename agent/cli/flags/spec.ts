@@ -93,19 +93,23 @@ export function withSpecFlags(command: Command): Command {
   return withContainerOptionFlags(command);
 }
 
-/** Builds a spec from the flags and --file or --from. `spec` is `undefined` if they describe no new version. */
+/**
+ * Builds a spec from the flags and --file or --from. `spec` is `undefined` if they describe no new version. Without --image,
+ * `keepImageOf` is the version whose image digest the new one keeps.
+ */
 export async function readVersionSource(
   session: Session,
   api: Api,
   app: AppName,
   source: VersionSource,
   command: readonly string[],
-): Promise<Omit<SpecFile, 'spec'> & { readonly spec: VersionSpec | undefined }> {
+): Promise<Omit<SpecFile, 'spec'> & { readonly spec: VersionSpec | undefined; readonly keepImageOf?: string }> {
   if (source.file !== undefined && source.from !== undefined)
     throw usageError('--file and --from cannot be used together');
   const file = source.file === undefined ? undefined : await readSpecFile(session, source.file);
   if (file === undefined && source.from === undefined && !describesVersion(source, command)) return { spec: undefined };
-  const base = source.from === undefined ? (file?.spec ?? {}) : await earlierSpec(api, app, source.from);
+  const earlier = source.from === undefined ? undefined : await earlierVersion(api, app, source.from);
+  const base = earlier?.spec ?? file?.spec ?? {};
   const spec = specFromFlags(base, source, command, { env: session.io.env, readFile: readSmallFile() });
   if (spec.image === undefined) {
     throw usageError(
@@ -113,7 +117,8 @@ export async function readVersionSource(
       `add --image, or start from an existing version: shoal deploy ${app.group}/${app.app} --from latest ...`,
     );
   }
-  return { ...file, spec: { ...spec, image: spec.image } };
+  const kept = earlier !== undefined && source.image === undefined ? { keepImageOf: String(earlier.number) } : {};
+  return { ...file, ...kept, spec: { ...spec, image: spec.image } };
 }
 
 async function readSpecFile(session: Session, path: string): Promise<SpecFile> {
@@ -137,9 +142,14 @@ export async function findVersion(api: Api, { group, app }: AppName, number: str
   return latest;
 }
 
-/** Returns an existing version's spec without its description, which applies only to that version. */
-async function earlierSpec(api: Api, app: AppName, from: string): Promise<DraftSpec> {
+/** Returns an existing version without its description, which applies only to that version. */
+async function earlierVersion(
+  api: Api,
+  app: AppName,
+  from: string,
+): Promise<{ readonly number: number; readonly spec: DraftSpec }> {
   const number = from === 'latest' ? '' : String(forFlag('--from', parseVersion)(from));
-  const { description: _old, ...spec } = (await findVersion(api, app, number)).spec;
-  return spec;
+  const version = await findVersion(api, app, number);
+  const { description: _old, ...spec } = version.spec;
+  return { number: version.number, spec };
 }

@@ -151,6 +151,24 @@ describe('a container', () => {
     await deleteApp(cluster.host(1), 'team/resolver');
   });
 
+  it('keeps its image in an upgrade without --image, although the tag has moved', async () => {
+    const h1 = cluster.host(1);
+    const push = async (tag: string) => {
+      await h1.exec('docker', 'tag', `shoal-test:${tag}`, '127.0.0.1:5000/team/moving:latest');
+      await h1.exec('docker', 'push', '-q', '127.0.0.1:5000/team/moving:latest');
+    };
+    const running = async () =>
+      (await h1.exec('shoal', 'exec', 'moving/app/0', '--', 'sh', '-c', 'echo $VERSION')).trim();
+    await push('1');
+    await h1.exec('shoal', 'deploy', 'moving/app', '--image', 'team/moving:latest', '--memory', '16m');
+    await push('2');
+    await h1.exec('shoal', 'upgrade', 'moving/app', '--env', 'A=1');
+    expect(await running()).toBe('1');
+    await h1.exec('shoal', 'upgrade', 'moving/app', '--image', 'team/moving:latest');
+    expect(await running()).toBe('2');
+    await deleteApp(h1, 'moving/app');
+  });
+
   it('is not created if an option is invalid, and the error names the flag', async () => {
     const run = await deployWith('team/typo', '--ulimit files=9 --add-host legacy');
     expect(run.exitCode).not.toBe(0);
