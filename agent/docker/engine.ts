@@ -102,7 +102,7 @@ export interface CreateContainer {
   readonly health?: 'none' | EngineHealthcheck;
   readonly stopSignal?: string;
   readonly stopGraceMs: number;
-  /** Runs Docker's init as PID 1, to forward signals and reap child processes. Default: true. */
+  /** Runs Docker's init as PID 1, to forward signals and reap child processes. Default: unless the entrypoint is itself an init. */
   readonly init?: boolean;
   readonly options?: ContainerOptions;
   /** Limit on the total size of the container's log files. */

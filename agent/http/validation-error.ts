@@ -104,8 +104,8 @@ function reasonOf({ keyword, params, instancePath }: AjvError): Message {
 
 /** In `labels` and `env`, a key that does not match the pattern is reported as an unknown property. */
 function unknownPropertyReason(instancePath: string): Message {
+  if (/\/(env|spec\/labels)$/.test(instancePath)) return msg('http.field-variable-name');
   if (instancePath.endsWith('/labels')) return msg('http.field-label-name');
-  if (instancePath.endsWith('/env')) return msg('http.field-variable-name');
   return msg('http.field-unknown');
 }
 

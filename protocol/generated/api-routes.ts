@@ -151,7 +151,7 @@ export interface RouteTypes {
     response: Schemas['CreatedToken'];
   };
   createVersion: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['VersionRequest'] };
+    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body: Schemas['VersionRequest'] };
     response: Schemas['Version'];
   };
   deleteApp: {
@@ -199,7 +199,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deploy: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['DeployRequest'] };
+    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
     response: Schemas['Operation'];
   };
   diffVersions: {
@@ -476,7 +476,7 @@ export interface RouteTypes {
     response: Schemas['ShellTicket'];
   };
   planDeployment: {
-    request: { params: { group: string | number; app: string | number }; query?: { withGroup?: boolean }; body?: Schemas['DeployRequest'] };
+    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string; withGroup?: boolean }; body?: Schemas['DeployRequest'] };
     response: Schemas['DeploymentPlan'];
   };
   planRebalance: {

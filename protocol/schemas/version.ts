@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { Bytes, Constraint, CpuMilli, Description, Labels, memoryLimit, Name, signal, Timestamp } from './common.ts';
+import { Bytes, Constraint, CpuMilli, Description, memoryLimit, Name, signal, Timestamp } from './common.ts';
 import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
@@ -13,6 +13,8 @@ export const IMAGE_PATTERN = '^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$';
 
 /** A string that is passed to a process. It must not contain NUL, which terminates strings for the kernel. */
 const stringWithoutNul = (maxLength: number) => Type.String({ pattern: '^[^\\u0000]*$', maxLength });
+/** The name of a variable or container label: printable ASCII without spaces and `=`, such as `Logging:Level` or `a.b[0]`. */
+const KEY_PATTERN = '^(?!__proto__$)[!-<>-~]{1,255}$';
 const commandArgs = Type.Array(stringWithoutNul(32_768), { maxItems: limits.commandArgs });
 const durationMs = Type.Integer({ minimum: 0, maximum: 3_600_000, description: 'In milliseconds.' });
 
@@ -136,7 +138,7 @@ export const VersionSpec = Type.Object(
     command: Type.Optional(commandArgs),
     entrypoint: Type.Optional(commandArgs),
     env: Type.Optional(
-      Type.Record(Type.String({ pattern: '^[A-Za-z_][A-Za-z0-9_.-]{0,254}$' }), stringWithoutNul(32_768), {
+      Type.Record(Type.String({ pattern: KEY_PATTERN }), stringWithoutNul(32_768), {
         maxProperties: limits.envEntries,
         additionalProperties: false,
       }),
@@ -152,11 +154,16 @@ export const VersionSpec = Type.Object(
     init: Type.Optional(
       Type.Boolean({
         description:
-          'Runs a small init process as PID 1 to forward signals. Default: true. Disable it for images with their own init.',
+          'Runs a small init process as PID 1 to forward signals. Default: true, unless the entrypoint is itself an init, such as s6.',
       }),
     ),
     health: Type.Optional(HealthSpec),
-    labels: Type.Optional(Labels),
+    labels: Type.Optional(
+      Type.Record(Type.String({ pattern: KEY_PATTERN }), Type.String({ maxLength: 1_024 }), {
+        maxProperties: limits.labels,
+        additionalProperties: false,
+      }),
+    ),
     constraints: Type.Optional(Type.Array(Constraint, { maxItems: limits.constraints })),
     affinity: Type.Optional(Type.Array(Affinity, { maxItems: limits.affinities })),
     spread: Type.Optional(

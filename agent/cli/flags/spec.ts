@@ -82,7 +82,7 @@ export function withSpecFlags(command: Command): Command {
       option('--health-start-period <duration>', 'Time after start in which failed checks do not count', parseDuration),
     )
     .addOption(new Option('--restart <policy>', 'Restart policy').choices(['always', 'on-failure', 'never']))
-    .option('--no-init', 'Do not run an init process as PID 1; use this if the image has its own, such as s6')
+    .option('--no-init', 'Do not run an init process as PID 1; this is the default if the entrypoint is an init')
     .option('--stop-signal <signal>', 'Signal that stops the container, such as SIGTERM')
     .addOption(option('--stop-grace <duration>', 'Time between the stop signal and SIGKILL', parseDuration))
     .addOption(repeatable('-l, --label <label>', 'Set a container label: KEY=VALUE'))

@@ -57,6 +57,10 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
   };
 }
 
+/** Checks whether a program is an init system. s6 and systemd refuse to run unless they are PID 1. */
+export const isInit = (program = ''): boolean =>
+  /(^|\/)(init|systemd|s6-svscan|tini(-static)?|dumb-init)$/.test(program);
+
 /** Builds the request for `POST /networks/create`. */
 export function networkOptions(network: EngineNetwork | EngineLan): Docker.NetworkCreateOptions {
   const { name, subnet, gateway } = network;

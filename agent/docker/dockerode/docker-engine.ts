@@ -23,7 +23,7 @@ import {
   SUBSCRIBED,
 } from '../engine.ts';
 import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
-import { createOptions, networkOptions, seconds } from './create-options.ts';
+import { createOptions, isInit, networkOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
 import { type CallKind, isCorruptLayer, isErrorResponse, translate } from './errors.ts';
 import { engineEventOf, eventFilter } from './events.ts';
@@ -265,13 +265,25 @@ export class DockerEngine implements Engine {
   }
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {
+    const init = container.init ?? !isInit(await this.#programOf(container, signal));
     // Without `_query` and `_body`, dockerode also puts every option into the URL, including secrets in the environment. Docker logs URLs.
-    const { name, ...body } = createOptions(container);
+    const { name, ...body } = createOptions({ ...container, init });
     const request = { _query: { name }, _body: body };
     const created = await this.#call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createContainer({ ...request, abortSignal }),
     );
     return created.id;
+  }
+
+  /** Returns the program that a container would run first. Docker ignores the image's command if the entrypoint is overridden. */
+  async #programOf({ image, entrypoint, command }: CreateContainer, signal: AbortSignal): Promise<string | undefined> {
+    if (entrypoint !== undefined) return entrypoint[0] ?? command?.[0];
+    if (!isImageReference(image)) return undefined;
+    // The create request reports a missing image.
+    const found = await this.#read(signal, (abortSignal) => this.#inspectImage(image, abortSignal)).catch(
+      (error: unknown) => undefinedIf('not-found', error),
+    );
+    return [found?.Config?.Entrypoint ?? [], command ?? [], found?.Config?.Cmd ?? []].flat()[0];
   }
 
   async start(engineId: string, signal: AbortSignal): Promise<void> {

@@ -83,6 +83,7 @@ describe('a container', () => {
       NanoCpus: 250 * 1e6,
       RestartPolicy: { Name: 'no' },
       Privileged: false,
+      Init: true,
     });
     expect(State).toMatchObject({ Running: true, Health: { Status: 'healthy' } });
   });
@@ -167,6 +168,24 @@ describe('a container', () => {
     await h1.exec('shoal', 'upgrade', 'moving/app', '--image', 'team/moving:latest');
     expect(await running()).toBe('2');
     await deleteApp(h1, 'moving/app');
+  });
+
+  it("runs its image's own init as PID 1, and takes the variable and label names of real apps", async () => {
+    const dockerfile =
+      'FROM shoal-test:1\nRUN printf "#!/bin/sh\\nexec serve" >/init && chmod +x /init\nENTRYPOINT ["/init"]';
+    const built = await runInCluster(
+      cluster,
+      'h2',
+      ['docker', 'build', '--network', 'none', '-t', 'own-init', '-'],
+      dockerfile,
+    );
+    expect(built, built.err).toMatchObject({ exitCode: 0 });
+    const names = { env: { 'Logging:Level': 'debug' }, labels: { 'a.b[0]': 'c' } };
+    const container = await one('team/init', { image: 'own-init', constraints: [onHost('h2')], ...names });
+    expect(await inside(container, 'cat /proc/1/comm')).not.toContain('docker-init');
+    const Config = { Env: expect.arrayContaining(['Logging:Level=debug']), Labels: names.labels };
+    expect(await inspect(container)).toMatchObject({ Config, HostConfig: { Init: false } });
+    await deleteApp(cluster.host(1), 'team/init');
   });
 
   it('is not created if an option is invalid, and the error names the flag', async () => {

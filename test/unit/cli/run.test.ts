@@ -472,7 +472,7 @@ describe('exit codes', () => {
       '--min-healthy must be at least 100ms',
     ],
     [['-m', '9t'], '/spec/memoryBytes', msg('http.field-maximum', { limit: 2 ** 40 }), '--memory must be at most 1t'],
-    [['-e', '1A=b'], '/spec/env/1A', msg('http.field-variable-name'), "--env: '1A' is not a valid variable name"],
+    [['-e', '1 A=b'], '/spec/env/1 A', msg('http.field-variable-name'), "--env: '1 A' is not a valid name"],
     [
       ['-f', '-'],
       '/spec/stopGraceMs',

@@ -38,7 +38,7 @@ describe('bad input', () => {
     ['port 70000', withSpec({ ports: [{ container: 70_000 }] }), 400, '/spec/ports/0/container'],
     ['protocol sctp', withSpec({ ports: [{ container: 80, protocol: 'sctp' }] }), 400, '/spec/ports/0/protocol'],
     ['an environment name with a space', withSpec({ env: { 'A B': '1' } }), 400, '/spec/env/A B'],
-    ['a pointer that needs escapes', withSpec({ env: { 'a/b~c': '1' } }), 400, '/spec/env/a~1b~0c'],
+    ['a pointer that needs escapes', withSpec({ env: { 'a/b~c=': '1' } }), 400, '/spec/env/a~1b~0c='],
     ['a number in the environment', withSpec({ env: { A: 1 } }), 400, '/spec/env/A'],
     ['an image with a space', withSpec({ image: 'nginx latest' }), 400, '/spec/image'],
     ['an array as body', deploy([]), 400, ''],
