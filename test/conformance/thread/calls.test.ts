@@ -112,7 +112,7 @@ describe('calls between threads', () => {
     expect(error).toMatchObject({
       code: 'conflict',
       message: 'It is taken.',
-      fieldErrors: [{ pointer: '/name', detail: 'taken' }],
+      fieldErrors: [{ pointer: '/name', detail: verbatim('taken') }],
     });
   });
 
