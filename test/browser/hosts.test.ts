@@ -39,9 +39,9 @@ it('rejects a wrong token with a reason, and signs in with the right one', async
 
 it('deploys an app with the form, showing validation errors, the plan and each step', async () => {
   await page.getByRole('link', { name: 'Deploy an app' }).click();
-  await page.getByLabel('Group').fill('Shop');
+  await page.getByLabel('Group', { exact: true }).fill('Shop');
   await page.getByText('Use 1 to 63 lowercase letters').waitFor();
-  await page.getByLabel('Group').fill('shop');
+  await page.getByLabel('Group', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Replicas', { exact: true }).fill('2');

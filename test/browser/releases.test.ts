@@ -172,7 +172,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
     .first()
     .waitFor();
   await page.goto(`${proxy.url}/#/deploy`);
-  await page.getByLabel('Group').fill('shop');
+  await page.getByLabel('Group', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('cache');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Memory').fill('32m');
@@ -181,6 +181,10 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await page.getByRole('button', { name: 'Add a file' }).click();
   await page.getByLabel('Path in the container').fill('/etc/cache.conf');
   await page.getByLabel('Content', { exact: true }).fill('size = 1\n');
+  await page.getByText('Container options').click();
+  await page.getByLabel('Size of /dev/shm').fill('8m');
+  await page.getByLabel('Dropped capabilities').fill('MKNOD\nCHOWN');
+  await page.getByLabel('Keep stdin open').selectOption('On');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await title().getByText('succeeded').waitFor();
   const [container] = await containersOf(cluster.host(1), 'shop/cache');
@@ -190,6 +194,8 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
     .docker.getContainer(container?.engineId ?? '')
     .inspect();
   expect(read.Mounts.map(({ Destination }) => Destination)).toContain('/etc/cache.conf');
+  expect(read.HostConfig).toMatchObject({ ShmSize: 8 * 1024 ** 2, CapDrop: ['MKNOD', 'CHOWN', 'NET_RAW'] });
+  expect(read.Config.OpenStdin).toBe(true);
   await page.goto(`${proxy.url}/#/hosts?tab=clusters`);
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog().getByRole('button', { name: 'Delete' }).click();

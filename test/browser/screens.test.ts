@@ -229,7 +229,7 @@ it('handles shortcuts that are pressed before the permissions are loaded', async
 it('keeps the replica count and links to the deployed version when the new-app form names an existing app', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
-  await page.getByLabel('Group').fill('shop');
+  await page.getByLabel('Group', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('nginx:1.29');
   await expect.poll(() => mesh.plans.at(-1)?.command.spec?.image).toBe('nginx:1.29');
