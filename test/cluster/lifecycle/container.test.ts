@@ -175,13 +175,13 @@ describe('a container', () => {
       'FROM shoal-test:1\nRUN printf "#!/bin/sh\\nexec serve" >/init && chmod +x /init\nENTRYPOINT ["/init"]';
     const built = await runInCluster(
       cluster,
-      'h2',
+      'h1',
       ['docker', 'build', '--network', 'none', '-t', 'own-init', '-'],
       dockerfile,
     );
     expect(built, built.err).toMatchObject({ exitCode: 0 });
     const names = { env: { 'Logging:Level': 'debug' }, labels: { 'a.b[0]': 'c' } };
-    const container = await one('team/init', { image: 'own-init', constraints: [onHost('h2')], ...names });
+    const container = await one('team/init', { image: 'own-init', constraints: [onHost('h1')], ...names });
     expect(await inside(container, 'cat /proc/1/comm')).not.toContain('docker-init');
     const Config = { Env: expect.arrayContaining(['Logging:Level=debug']), Labels: names.labels };
     expect(await inspect(container)).toMatchObject({ Config, HostConfig: { Init: false } });
