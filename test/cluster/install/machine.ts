@@ -67,14 +67,22 @@ export class Machine {
     return this.processes('/dist/shoal.js\0agent\0run\0');
   }
 
-  /** Returns the pids of the processes whose command line contains the text. Arguments are separated by NUL. */
+  /**
+   * Returns the pids of the processes whose command line contains the text. Arguments are separated by NUL.
+   * Children of such a process are left out: between fork and exec, a child still has its parent's command line.
+   */
   processes(text: string): string[] {
-    return readdirSync(this.path('/proc')).filter((pid) => {
+    const read = (pid: string, file: string) => {
       try {
-        return readFileSync(this.path(`/proc/${pid}/cmdline`), 'utf8').includes(text);
+        return readFileSync(this.path(`/proc/${pid}/${file}`), 'utf8');
       } catch {
-        return false; // not a process, or it has exited
+        return ''; // not a process, or it has exited
       }
+    };
+    const matching = readdirSync(this.path('/proc')).filter((pid) => read(pid, 'cmdline').includes(text));
+    return matching.filter((pid) => {
+      const parent = /^PPid:\s+(\d+)$/m.exec(read(pid, 'status'))?.[1];
+      return parent !== undefined && !matching.includes(parent);
     });
   }
 
