@@ -26,6 +26,8 @@ export const apps = {
   'apps.file-unavailable': 'no reachable member has its content',
 
   // Deploying
+  'apps.mode-fixed':
+    'App {group}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {group}/{app}',
   'apps.one-source': 'Specify only one of version, spec and image.',
   'apps.cluster-not-found':
     'Cluster "{cluster}" does not exist. Create it, or use "default", which contains all hosts.',
@@ -205,6 +207,7 @@ export const apps = {
   'apps.field-not-deployed': 'the app is not deployed in "{cluster}"',
   'apps.field-too-many-deployments': 'the app is deployed in too many clusters',
   'apps.field-current-operation': 'the current operation is {id}',
+  'apps.field-mode-fixed': 'must be {mode} for this app',
   'apps.field-one-source': 'only one of spec, image and version is allowed',
   'apps.field-surge-and-unavailable-zero': 'maxSurge and maxUnavailable cannot both be 0',
   'apps.field-nothing-to-roll-out': 'no other version is running',

@@ -40,6 +40,16 @@ export const HostLossPolicy = Type.Object(
 );
 export type HostLossPolicy = Type.Static<typeof HostLossPolicy>;
 
+export const AppMode = Type.Union(
+  [Type.Literal('replicated'), Type.Literal('global'), Type.Literal('job'), Type.Literal('cron')],
+  {
+    description:
+      '`replicated` runs a number of replicas, `global` runs one on every eligible host, `job` runs to completion, and `cron` ' +
+      'runs on a schedule. Default: the current mode, or `replicated` for a new app.',
+  },
+);
+export type AppMode = Type.Static<typeof AppMode>;
+
 export const App = Type.Object(
   {
     group: Name,
@@ -47,6 +57,8 @@ export const App = Type.Object(
     /** Never reused, even if an app with the same name is created later. */
     uid: Type.String({ maxLength: 64 }),
     description: Type.Optional(Description),
+    /** Absent means `replicated`. */
+    mode: Type.Optional(AppMode),
     state: Type.Union([Type.Literal('active'), Type.Literal('deleting')]),
     /** The operation that is deleting the app. Present while the state is `deleting`. */
     deletedBy: Type.Optional(Type.String({ maxLength: 64 })),
@@ -92,6 +104,7 @@ export const DeployRequest = requestBody(
   'DeployRequest',
   {
     cluster: Type.Optional(Name),
+    mode: Type.Optional(AppMode),
     replicas: Type.Optional(replicas),
     version: Type.Optional(version),
     spec: Type.Optional(VersionSpec),

@@ -22,6 +22,7 @@ import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { operationKindName } from './messages.ts';
+import { withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
@@ -41,7 +42,9 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   const isNew = readApp(view, command.group, command.app) === undefined && command.spec !== undefined;
   const found = isNew ? createApp(view, command, context) : activeApp(view, command.group, command.app);
   if (!found.ok) return found;
-  const chosen = chooseVersion(command, view, found.app, context);
+  const moded = withMode(found.app, command.mode);
+  if (!moded.ok) return moded;
+  const chosen = chooseVersion(command, view, moded.app, context);
   if (!chosen.ok) return chosen;
   const forbidden = refuseHostAccess(chosen.version, context.actor);
   if (forbidden !== undefined) return forbidden;

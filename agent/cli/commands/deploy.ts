@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { ApiBody } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
+import type { AppMode } from '../../../protocol/schemas/app.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import type { Route } from '../../../protocol/schemas/route.ts';
 import { CliError, usageError } from '../cli-error.ts';
@@ -12,12 +12,13 @@ import { option } from '../flags/option.ts';
 import { policyOf, type RolloutFlags, withRolloutFlags } from '../flags/rollout.ts';
 import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
-import { type AppName, parseApp, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
+import { type AppName, parseApp, parseMode, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { planLines, planSummary } from '../view/plan.ts';
 import { routeText } from '../view/routes.ts';
 
 interface DeployFlags extends VersionSource, RolloutFlags, RouteFlag, DetachFlag {
+  readonly mode?: AppMode;
   readonly replicas?: number;
   readonly cluster?: string;
   readonly version?: number;
@@ -59,6 +60,13 @@ function addDeploy(program: Command, handle: Handle): void {
   withRolloutFlags(withRouteFlag(withSpecFlags(deploy)))
     .addOption(
       option(
+        '--mode <mode>',
+        'replicated, global (one replica per host), job or cron (default: the current mode, or replicated)',
+        parseMode,
+      ),
+    )
+    .addOption(
+      option(
         '-n, --replicas <number>',
         'Number of replicas (default: the current count, or 1 for a new app)',
         parseReplicas,
@@ -84,11 +92,11 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   const cluster = parseName(flags.cluster ?? source.cluster ?? 'default', 'cluster');
   const routes = requestedRoutes(flags, source);
   const plannedRoutes = await planRoutes(api, name, routes, source.spec);
-  const { app, isGroupNew } = await findApp(session, api, name, flags, source.spec !== undefined);
-  const running = app?.deployments.find((deployment) => deployment.cluster === cluster);
+  const isGroupNew = await ensureGroup(session, api, name, flags, source.spec !== undefined);
   const body: ApiBody<'deploy'> = {
     cluster,
-    replicas: flags.replicas ?? source.replicas ?? running?.replicas ?? 1,
+    mode: flags.mode ?? source.mode,
+    replicas: flags.replicas ?? source.replicas,
     spec: source.spec,
     version: flags.version,
     rollout: policyOf(flags),
@@ -121,25 +129,25 @@ function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: r
   session.info(planSummary(plan));
 }
 
-/** Looks up the app. For a new app, creates its group if that does not exist. */
-async function findApp(
+/** Creates the group of a new app if it does not exist. Returns whether it did. */
+async function ensureGroup(
   session: Session,
   api: Api,
   { group, app }: AppName,
   flags: DeployFlags,
   hasSpec: boolean,
-): Promise<{ readonly app?: App; readonly isGroupNew: boolean }> {
+): Promise<boolean> {
   const { item } = await api.find('getApp', { params: { group, app } });
-  if (item !== undefined) return { app: item, isGroupNew: false };
+  if (item !== undefined) return false;
   if (!hasSpec)
     throw notFound(`app ${group}/${app} not found`, `shoal deploy ${group}/${app} --image IMAGE --memory 256m`);
   if ((await api.find('getGroup', { params: { group } })).item === undefined) {
-    if (flags.dryRun === true) return { isGroupNew: false };
+    if (flags.dryRun === true) return false;
     await api.call('putGroup', { params: { group } });
     session.info(`group ${group} created`);
-    return { isGroupNew: true };
+    return true;
   }
-  return { isGroupNew: false };
+  return false;
 }
 
 const notFound = (message: string, next: string) => new CliError(exitCodes.notFound, message, { next });

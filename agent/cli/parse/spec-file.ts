@@ -1,14 +1,16 @@
+import type { AppMode } from '../../../protocol/schemas/app.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import { routesOfSpec } from './route.ts';
 import type { DraftSpec } from './spec.ts';
-import { parseCpu, parseDuration, parseMemory, parseReplicas } from './values.ts';
+import { parseCpu, parseDuration, parseMemory, parseMode, parseReplicas } from './values.ts';
 
 /** The content of a `--file`. The server validates the spec and names any invalid field. */
 export interface SpecFile {
   readonly spec: DraftSpec;
+  readonly mode?: AppMode;
   readonly replicas?: number;
   readonly cluster?: string;
   readonly routes?: readonly RouteRequest[];
@@ -16,7 +18,7 @@ export interface SpecFile {
 
 /**
  * Parses a spec in YAML or JSON. It has the fields of a version in the API, plus the shorthands `memory: 256m`,
- * `cpu: 0.5`, `stopGrace: 5s`, `replicas`, `cluster`, `routes`, a network's name alone, and `source: ./local` for a
+ * `cpu: 0.5`, `stopGrace: 5s`, `mode`, `replicas`, `cluster`, `routes`, a network's name alone, and `source: ./local` for a
  * file's content. The YAML that the console's deploy form shows is accepted too.
  *
  * @param readFile resolves relative paths against the spec file's directory
@@ -25,7 +27,7 @@ export interface SpecFile {
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
-  const { replicas, cluster, routes, ...fields } = document;
+  const { mode, replicas, cluster, routes, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
@@ -38,6 +40,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   if ('files' in spec) spec.files = filesOfSpec(spec.files, name, readFile);
   return {
     spec,
+    ...(mode === undefined ? {} : { mode: forFlag(`${name}: mode`, parseMode)(String(mode)) }),
     ...(replicas === undefined ? {} : { replicas: parseReplicas(String(replicas)) }),
     ...(cluster === undefined ? {} : { cluster: String(cluster) }),
     ...(routes === undefined ? {} : { routes: routesOfSpec(routes, name) }),

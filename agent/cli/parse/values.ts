@@ -1,4 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
+import type { AppMode } from '../../../protocol/schemas/app.ts';
 import * as units from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 
@@ -78,6 +79,14 @@ const parseVersionNumber = wholeNumber('version number', 1, limits.versionsPerAp
 
 /** Parses `3` or `v3`. */
 export const parseVersion = (text: string): number => parseVersionNumber(text.replace(/^v/, ''));
+
+const MODES: readonly AppMode[] = ['replicated', 'global', 'job', 'cron'];
+
+export function parseMode(text: string): AppMode {
+  const mode = MODES.find((each) => each === text);
+  if (mode === undefined) throw usageError(`invalid mode '${text}': expected one of ${MODES.join(', ')}`);
+  return mode;
+}
 
 /** Parses `KEY=VALUE`. The value may be empty and may contain `=`. */
 export function parsePair(text: string, what: string): readonly [string, string] {

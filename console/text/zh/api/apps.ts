@@ -24,6 +24,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.file-unavailable': '可访问的成员都没有其内容',
 
   // Deploying
+  'apps.mode-fixed':
+    '应用 {group}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {group}/{app}',
   'apps.one-source': 'version、spec 和 image 只能指定其中一个。',
   'apps.cluster-not-found': '集群“{cluster}”不存在。请先创建，或使用包含所有主机的“default”。',
   'apps.cluster-in-use': '应用“{group}/{app}”部署在集群“{cluster}”中，请先将其下线。',
@@ -185,6 +187,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-not-deployed': '该应用未部署在“{cluster}”中',
   'apps.field-too-many-deployments': '该应用部署的集群过多',
   'apps.field-current-operation': '当前操作为 {id}',
+  'apps.field-mode-fixed': '此应用的模式必须是 {mode}',
   'apps.field-one-source': 'spec、image 和 version 只能指定其中一个',
   'apps.field-surge-and-unavailable-zero': 'maxSurge 和 maxUnavailable 不能同时为 0',
   'apps.field-nothing-to-roll-out': '没有运行其他版本',
