@@ -154,6 +154,8 @@ export const limits = {
   constraints: 32,
   affinities: 16,
   spreads: 4,
+  /** Secrets that one container uses. */
+  secrets: 64,
   /** Configuration files. */
   files: 64,
   /** One configuration file. It must fit in a record as base64. */

@@ -1,4 +1,5 @@
 import { parsePortMapping } from './port-mapping.ts';
+import { parseSecretRef } from './secret-refs.ts';
 
 /** Maps each shorthand that users may write in a spec to its API field. */
 const shorthands = {
@@ -17,7 +18,7 @@ const isShorthand = (key: string): key is Shorthand => Object.hasOwn(shorthands,
 
 /**
  * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. A network
- * may be a name, and a port may be written like `8080:80`. All other fields are left unchanged for the schema to validate.
+ * may be a name, a port may be written like `8080:80`, and a secret like `--secret`. All other fields are left unchanged for the schema to validate.
  *
  * @param read a parser for the value of each shorthand
  */
@@ -40,5 +41,7 @@ export function expandShorthands(
     spec.ports = spec.ports.flatMap((port: unknown) =>
       typeof port === 'object' ? [port] : (parsePortMapping(String(port)) ?? [port]),
     );
+  if (Array.isArray(spec.secrets))
+    spec.secrets = spec.secrets.map((ref: unknown) => (typeof ref === 'string' ? (parseSecretRef(ref) ?? ref) : ref));
   return { ok: true, spec };
 }

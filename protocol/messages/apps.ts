@@ -202,6 +202,9 @@ export const apps = {
   'apps.field-no-app': 'app "{group}/{app}" does not exist',
   'apps.field-no-cluster': 'cluster "{cluster}" does not exist',
   'apps.field-no-version': 'no such version',
+  'apps.field-secret-env-or-file':
+    'env cannot be combined with target, uid, gid or mode. List the secret twice to get both',
+  'apps.field-secret-env-twice': 'the variable {name} is already set',
   'apps.field-no-replica': 'no such replica',
   'apps.field-no-earlier-version': 'required, because no earlier version was deployed successfully',
   'apps.field-not-deployed': 'the app is not deployed in "{cluster}"',

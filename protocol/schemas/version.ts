@@ -5,6 +5,7 @@ import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
 import { Ipv4, networkSpecFields } from './network.ts';
+import { SecretRef } from './secret-ref.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });
@@ -149,6 +150,7 @@ export const VersionSpec = Type.Object(
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
+    secrets: Type.Optional(Type.Array(SecretRef, { maxItems: limits.secrets })),
     ...ContainerOptions.properties,
     restart: Type.Optional(RestartPolicy),
     init: Type.Optional(

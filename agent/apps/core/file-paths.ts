@@ -1,6 +1,7 @@
 import type { FieldError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { secretPathOf } from '../../../protocol/secret-refs.ts';
 
 /** Kernel file systems. Docker either refuses to mount there, or the mount would hide files that programs need. */
 const KERNEL_PATHS = ['/proc', '/sys', '/dev'];
@@ -21,16 +22,24 @@ export function mountPointsOf({ volumes = [], binds = [], tmpfs = [] }: VersionS
   ].filter(({ path }) => path.startsWith('/'));
 }
 
-/** Validates the paths of a spec's files beyond the schema. The pointers start at the command's `spec` field. */
+/** Validates the paths of a spec's files and secrets beyond the schema. The pointers start at the command's `spec` field. */
 export function validateFilePaths(spec: VersionSpec): FieldError[] {
-  const { files = [] } = spec;
+  const files = [
+    ...(spec.files ?? []).map(({ path }, index) => ({ path, pointer: `/spec/files/${index}/path` })),
+    ...(spec.secrets ?? []).flatMap((ref, index) => {
+      const path = secretPathOf(ref);
+      return path === undefined ? [] : { path, pointer: `/spec/secrets/${index}/target`, isSecret: true };
+    }),
+  ];
   const targets = mountPointsOf(spec).map(({ path }) => `/${pathParts(path).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
-  return files.flatMap(({ path }, index): FieldError[] => {
-    const detail = pathError(path, { paths, targets, isDuplicate: seen.has(path) });
+  return files.flatMap(({ path, pointer, ...file }): FieldError[] => {
+    // A secret may be inside another mount: containers with a read-only root usually have a tmpfs at /run.
+    const blocked = 'isSecret' in file ? targets.filter((target) => isAtOrUnder(target, path)) : targets;
+    const detail = pathError(path, { paths, targets: blocked, isDuplicate: seen.has(path) });
     seen.add(path);
-    return detail === undefined ? [] : [{ pointer: `/spec/files/${index}/path`, detail }];
+    return detail === undefined ? [] : [{ pointer, detail }];
   });
 }
 

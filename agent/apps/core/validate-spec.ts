@@ -6,6 +6,7 @@ import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { validateContainerOptions } from './container-options.ts';
 import { mountPointsOf, pathParts, validateFilePaths } from './file-paths.ts';
+import { validateSecretRefs } from './secret-refs.ts';
 
 /** Docker labels with this prefix are reserved for the agent. */
 const RESERVED_LABELS = 'shoal.';
@@ -20,6 +21,7 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
     ...validateContainerOptions(spec),
     ...validateMounts(spec),
     ...validateFilePaths(spec),
+    ...validateSecretRefs(spec),
     ...validateMaxPerHost(spec),
     ...validateHealth(spec),
     ...validateConstraints(spec.constraints ?? [], '/spec/constraints'),

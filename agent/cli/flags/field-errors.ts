@@ -30,6 +30,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['onHostLoss/after', 'after'],
   ['operationId', 'operation'],
   ['ports', 'publish'],
+  ['secrets', 'secret'],
   ['traffic/cookie', 'canaryCookie'],
   ['traffic/header', 'canaryHeader'],
   ['url', 'to'],

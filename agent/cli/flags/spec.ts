@@ -46,6 +46,12 @@ export function withSpecFlags(command: Command): Command {
     )
     .addOption(repeatable('--config-file <file>', 'Mount a local file read-only: LOCAL:/path/in/container[:MODE]'))
     .addOption(
+      repeatable(
+        '--secret <secret>',
+        'Mount a secret at /run/secrets/NAME: NAME[,target=PATH,uid=N,gid=N,mode=0400], or set a variable: NAME,env=VAR',
+      ),
+    )
+    .addOption(
       repeatable('--constraint <rule>', "Require host labels: zone==a, arch!=arm64, 'zone in (a,b)', 'cores>=16'"),
     )
     .addOption(

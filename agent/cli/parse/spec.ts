@@ -12,6 +12,7 @@ import {
 } from './container.ts';
 import { optionsFromFlags } from './container-options.ts';
 import { networksFromFlags } from './networks.ts';
+import { parseSecret } from './secret.ts';
 import { parsePair, wholeNumber } from './values.ts';
 
 /** The flags that describe a version. Sizes and durations are already parsed. */
@@ -26,6 +27,7 @@ export interface SpecFlags {
   readonly envFile?: readonly string[];
   readonly volume?: readonly string[];
   readonly configFile?: readonly string[];
+  readonly secret?: readonly string[];
   readonly constraint?: readonly string[];
   readonly affinity?: readonly string[];
   readonly spread?: readonly string[];
@@ -81,6 +83,7 @@ const SPEC_FLAGS = [
   'envFile',
   'volume',
   'configFile',
+  'secret',
   'constraint',
   'affinity',
   'spread',
@@ -186,6 +189,7 @@ export function specFromFlags(
     );
     spec.files = mergeFiles(base.files ?? [], added);
   }
+  if (isSet(flags.secret)) spec.secrets = (flags.secret ?? []).map(forFlag('--secret', parseSecret));
   if (isSet(flags.constraint))
     spec.constraints = (flags.constraint ?? []).map(forFlag('--constraint', parseConstraint));
   if (isSet(flags.env) || isSet(flags.envFile)) spec.env = { ...base.env, ...environment(flags, sources) };

@@ -182,6 +182,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-no-app': '应用“{group}/{app}”不存在',
   'apps.field-no-cluster': '集群“{cluster}”不存在',
   'apps.field-no-version': '没有该版本',
+  'apps.field-secret-env-or-file': 'env 不能与 target、uid、gid 或 mode 同时使用。如需两者，请将该密钥列出两次',
+  'apps.field-secret-env-twice': '变量 {name} 已被设置',
   'apps.field-no-replica': '没有该副本',
   'apps.field-no-earlier-version': '必填，因为没有成功部署过更早的版本',
   'apps.field-not-deployed': '该应用未部署在“{cluster}”中',

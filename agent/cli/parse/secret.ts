@@ -1,0 +1,10 @@
+import type { SecretRef } from '../../../protocol/schemas/secret-ref.ts';
+import { parseSecretRef, SECRET_REF_SYNTAX } from '../../../protocol/secret-refs.ts';
+import { usageError } from '../cli-error.ts';
+
+/** Parses the value of `--secret`. The error does not repeat the text, because a user may have typed the secret's value. */
+export function parseSecret(text: string): SecretRef {
+  const ref = parseSecretRef(text);
+  if (ref === undefined) throw usageError(`expected ${SECRET_REF_SYNTAX}`);
+  return ref;
+}
