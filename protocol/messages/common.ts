@@ -9,4 +9,10 @@ export const common = {
   'common.join-token-characters': 'The join token contains invalid characters. Copy it again as a single line.',
   'common.join-token-incomplete': 'The join token is incomplete. Copy the whole token again.',
   'common.join-token-corrupt': 'The join token is corrupt. Copy the whole token again.',
+  'common.schedule-fields':
+    'The schedule "{expression}" must have five fields: minute, hour, day of month, month and day of week. For example, "0 3 * * *" is 03:00 every day.',
+  'common.schedule-invalid':
+    'The schedule "{expression}" is invalid: {reason}. For example, "0 3 * * *" is 03:00 every day.',
+  'common.schedule-never': 'The schedule "{expression}" never matches. Check its day of month and its month.',
+  'common.time-zone-unknown': 'The time zone "{timeZone}" is unknown. Use an IANA name such as Europe/Berlin or UTC.',
 } as const;

@@ -10,4 +10,9 @@ export const common: Record<keyof typeof english, string> = {
   'common.join-token-characters': '加入令牌包含无效字符。请将其作为一行重新复制。',
   'common.join-token-incomplete': '加入令牌不完整。请重新复制整个令牌。',
   'common.join-token-corrupt': '加入令牌已损坏。请重新复制整个令牌。',
+  'common.schedule-fields':
+    '计划“{expression}”必须包含五个字段：分、时、日、月、星期。例如，“0 3 * * *”表示每天 03:00。',
+  'common.schedule-invalid': '计划“{expression}”无效：{reason}。例如，“0 3 * * *”表示每天 03:00。',
+  'common.schedule-never': '计划“{expression}”永远不会触发。请检查其中的日和月。',
+  'common.time-zone-unknown': '时区“{timeZone}”未知。请使用 IANA 名称，例如 Asia/Shanghai 或 UTC。',
 };
