@@ -14,6 +14,7 @@ import { cancelDrain, drainHost } from './core/drains.ts';
 import { deleteGroup, putGroup } from './core/groups.ts';
 import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
+import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
 import { createVersion } from './core/versions.ts';
 import { appRecords, fileRecords, groupRecords, versionRecords } from './records.ts';
@@ -135,6 +136,12 @@ const deploymentCommands = [
       const target = command.to === undefined ? msg('apps.target-previous-version') : `v${command.to}`;
       return appEvent(command, 'app.rolled-back', msg('apps.event-rollback', { ...namesOf(command), target }));
     },
+  }),
+  defineCommand('app.restart', {
+    ...onDeployment,
+    action: 'app.restart',
+    decide: restart,
+    event: (command) => appEvent(command, 'app.restarted', msg('apps.event-restart', namesOf(command))),
   }),
   defineCommand('app.rollout', {
     ...onDeployment,

@@ -59,6 +59,7 @@ interface Schemas {
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
+  RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
   RollbackRequest: Static<typeof import('../schemas/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/route.ts').Route>;
@@ -422,7 +423,7 @@ export interface RouteTypes {
     item: Schemas['Network'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -543,6 +544,10 @@ export interface RouteTypes {
   removeHost: {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
     response: { hostId: string };
+  };
+  restartApp: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
+    response: Schemas['Operation'];
   };
   restartContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -719,6 +724,7 @@ export const routes = {
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },

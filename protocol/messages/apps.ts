@@ -90,6 +90,8 @@ export const apps = {
   'apps.progress-deadline':
     '{count} of {open} new {open|replica|replicas} did not become ready, and the rollout made no progress for {deadline}.',
   'apps.waiting-for-lost-hosts': '{count} {count|replica is|replicas are} waiting for a lost host.',
+  'apps.restart-job': '{group}/{app} is a job, so it has no replicas to restart. Start a new run instead.',
+  'apps.restart-in-progress': 'Operation {id} ({kind}) is in progress. Wait until it ends, then restart the app.',
   'apps.crash-loop': '{name} keeps exiting after {restarts} restarts.',
   'apps.crash-loop-reason': '{name} keeps exiting after {restarts} restarts: {reason}',
   'apps.stop-first-no-surge': 'no extra replicas are allowed (maxSurge 0)',
@@ -147,6 +149,7 @@ export const apps = {
   'apps.event-deploy': 'deploying {app} to cluster {cluster}: {target}',
   'apps.event-scale': 'scaling {app} to {count} {count|replica|replicas} in cluster {cluster}',
   'apps.event-undeploy': 'undeploying {app} from cluster {cluster}',
+  'apps.event-restart': 'restarting {app} in cluster {cluster}',
   'apps.event-rollback': 'rolling back {app} to {target} in cluster {cluster}',
   'apps.target-replicas': '{count} {count|replica|replicas} of {target}',
   'apps.target-current-version': 'the current version',
@@ -178,6 +181,7 @@ export const apps = {
   // Operation kinds and container phases
   'apps.kind-deploy': 'deploy',
   'apps.kind-upgrade': 'upgrade',
+  'apps.kind-restart': 'restart',
   'apps.kind-rollback': 'rollback',
   'apps.kind-scale': 'scaling',
   'apps.kind-undeploy': 'undeploy',

@@ -128,6 +128,12 @@ export const RollbackRequest = requestBody(
   'Rolls back to an earlier version. Default: the last version that was fully rolled out before the current one.',
 );
 
+export const RestartRequest = requestBody(
+  'RestartRequest',
+  { cluster: Type.Optional(Name), rollout: rolloutOptions.rollout },
+  "`cluster` defaults to `default`. `rollout` overrides fields of the app's rollout policy.",
+);
+
 export const RolloutRequest = requestBody(
   'RolloutRequest',
   { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) },
@@ -164,6 +170,7 @@ export const appCommands = [
   command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),
+  command('app.restart', { ...app, ...RestartRequest.properties, cluster: Name }),
   command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
   command('app.traffic', { ...app, ...TrafficRequest.properties, cluster: Name }),
   command('operation.cancel', { ...app, operationId: OperationIdSchema }),

@@ -94,6 +94,7 @@ export type Decision = Type.Static<typeof Decision>;
 const AppOperationKind = Type.Union([
   Type.Literal('deploy'),
   Type.Literal('upgrade'),
+  Type.Literal('restart'),
   Type.Literal('rollback'),
   Type.Literal('scale'),
   Type.Literal('delete-app'),

@@ -220,6 +220,8 @@ export const Version = Type.Object(
     resolvedImage,
     /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),
+    /** Present if a rolling restart created this version: the number of the version that it copies. */
+    restartOf: Type.Optional(Type.Integer({ minimum: 1 })),
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
   },

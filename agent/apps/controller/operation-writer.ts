@@ -60,7 +60,7 @@ export class OperationWriter {
       const changed =
         operation.kind === 'undeploy'
           ? withoutDeployment(current, reached)
-          : { ...current, deployments: current.deployments.map((d) => (d === reached ? reachedNow(d) : d)) };
+          : { ...current, deployments: current.deployments.map((d) => (d === reached ? reachedNow(d, operation) : d)) };
       return [{ key: appKey(app), value: { ...changed, updatedAt: this.#now() } }];
     });
   }
@@ -74,10 +74,10 @@ export class OperationWriter {
   async endOrphan(app: App, rolling: Rolling): Promise<boolean> {
     const key = operationRecords.key(rolling.operationId as OperationId);
     const operation = this.#deps.catalog.get(key)?.value;
-    if (operation === undefined || operation.state === 'running') return false;
+    if (operation === undefined || !isAppOperation(operation) || operation.state === 'running') return false;
     return this.changeDeployment(app, rolling, (current) => {
       if (!isRolling(current)) return undefined;
-      if (operation.state === 'succeeded') return reachedNow(current);
+      if (operation.state === 'succeeded') return reachedNow(current, operation);
       return withoutRollout({ ...current, ...(current.rollout.reverting === undefined ? current.rollout.from : {}) });
     });
   }
@@ -301,10 +301,14 @@ export class OperationWriter {
 
 const withoutRollout = ({ rollout: _over, ...deployment }: Deployment): Deployment => deployment;
 
-/** Ends the rollout and adds the deployed version to `reached`, the list of rollback targets. */
-function reachedNow(deployment: Deployment): Deployment {
+/**
+ * Ends the rollout and adds the deployed version to `reached`, the list of rollback targets. The copy that a restart made takes
+ * the place of its original.
+ */
+function reachedNow(deployment: Deployment, { kind, previous }: AppOperationRecord): Deployment {
   const { reached = [], version } = deployment;
-  const all = [...reached.filter((number) => number !== version), version];
+  const original = kind === 'restart' ? previous?.version : undefined;
+  const all = [...reached.filter((number) => number !== version && number !== original), version];
   return { ...withoutRollout(deployment), reached: all.slice(-limits.reachedVersions) };
 }
 

@@ -91,15 +91,15 @@ function chooseVersion(
   app: App,
   context: DecideContext,
 ): ChosenVersion | Refused {
-  const { spec, image, resolvedImage } = command;
-  if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage }, context);
+  const { spec, image, resolvedImage, cluster } = command;
+  if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage, cluster }, context);
   const latest = latestVersion(view, app);
-  const deployed = app.deployments.find(({ cluster }) => cluster === command.cluster);
+  const deployed = app.deployments.find((deployment) => deployment.cluster === cluster);
   const base = deployed === undefined ? latest : readVersion(view, app, deployed.version);
   if (image !== undefined && base !== undefined) {
     // The description belongs to the old version, so it is not copied.
     const { description: _old, ...spec } = base.spec;
-    return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage }, context);
+    return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage, cluster }, context);
   }
   // The default is the deployed version rather than the latest, which may have failed.
   const version = command.version === undefined ? (base ?? latest) : readVersion(view, app, command.version);
@@ -134,7 +134,7 @@ type RolloutOptions = Pick<CommandOf<'app.deploy'>, 'rollout' | 'canary' | 'traf
 
 /** A validated request to change the desired state of an app in one cluster. */
 export interface DesiredChange {
-  readonly kind: 'deploy' | 'rollback' | 'scale' | 'undeploy';
+  readonly kind: 'deploy' | 'rollback' | 'restart' | 'scale' | 'undeploy';
   readonly options?: RolloutOptions;
   readonly target: Target;
   readonly app: App;
@@ -220,7 +220,7 @@ function rolloutOf(
   running: AppOperationRecord | undefined,
   context: DecideContext,
 ): Start | undefined {
-  if (current === undefined || (kind !== 'deploy' && kind !== 'rollback') || target.replicas === 0) return undefined;
+  if (current === undefined || kind === 'scale' || kind === 'undeploy' || target.replicas === 0) return undefined;
   const wasReached = running === undefined || running.kind === 'scale' || current.rollout !== undefined;
   const from = originFor(target, current, running);
   if (!wasReached || from.replicas === 0 || from.version === target.version) return undefined;

@@ -12,6 +12,7 @@ type OperationKind = (AppOperationRecord | MoveOperationRecord)['kind'];
 const kindCodes = {
   deploy: 'apps.kind-deploy',
   upgrade: 'apps.kind-upgrade',
+  restart: 'apps.kind-restart',
   rollback: 'apps.kind-rollback',
   scale: 'apps.kind-scale',
   undeploy: 'apps.kind-undeploy',

@@ -43,13 +43,15 @@ export interface ChosenVersion {
 export interface VersionRequest {
   readonly spec: VersionSpec;
   readonly resolvedImage?: string | undefined;
+  /** The cluster to deploy to. After a restart several versions are identical, and the one that runs there is preferred. */
+  readonly cluster?: string;
 }
 
 /** Creates the app's next version. Reuses the latest or a deployed version if its spec, memory limit and image digest are the same. */
 export function nextVersion(
   view: CatalogView,
   app: App,
-  { spec, resolvedImage }: VersionRequest,
+  { spec, resolvedImage, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
   const groupMemoryBytes = readGroup(view, app.group)?.defaultMemoryBytes;
@@ -64,25 +66,38 @@ export function nextVersion(
   const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };
   const content = { spec: kept, memoryBytes, ...(resolvedImage === undefined ? {} : { resolvedImage }) };
   const specHash = context.hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
-  const deployed = app.deployments.map(({ version }) => readVersion(view, app, version));
-  const same = [latestVersion(view, app), ...deployed].find((known) => known?.specHash === specHash);
+  const deployments = [...app.deployments.filter((each) => each.cluster === cluster), ...app.deployments];
+  const deployed = deployments.map(({ version }) => readVersion(view, app, version));
+  const same = [...deployed, latestVersion(view, app)].find((known) => known?.specHash === specHash);
   if (same !== undefined) return { ok: true, version: same, app, writes: [] };
-  const number = app.latestVersion + 1;
-  if (number > limits.versionsPerApp) {
-    return refuse('conflict', msg('apps.too-many-versions', { max: limits.versionsPerApp }));
-  }
   if (contents.length > 0 && appFileBytes(view, app, contents) > limits.appFileBytes) {
     return refuse('too-large', msg('apps.app-files-too-large', { max: limits.appFileBytes }), [
       { pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') },
     ]);
   }
+  return addVersion(app, { ...content, specHash }, contents, context);
+}
+
+/** Creates the app's next version as a copy of another one, for a rolling restart. */
+export const copyVersion = (app: App, original: Version, context: DecideContext): ChosenVersion | Refused =>
+  addVersion(app, { ...original, restartOf: original.number }, [], context);
+
+function addVersion(
+  app: App,
+  content: Omit<Version, 'group' | 'app' | 'appUid' | 'number' | 'createdAt' | 'createdBy'>,
+  contents: readonly Write[],
+  context: DecideContext,
+): ChosenVersion | Refused {
+  const number = app.latestVersion + 1;
+  if (number > limits.versionsPerApp) {
+    return refuse('conflict', msg('apps.too-many-versions', { max: limits.versionsPerApp }));
+  }
   const version: Version = {
+    ...content,
     group: app.group,
     app: app.name,
     appUid: app.uid,
     number,
-    ...content,
-    specHash,
     createdAt: timestamp(context),
     createdBy: context.actor.id,
   };

@@ -1,5 +1,11 @@
 import Type from 'typebox';
-import { RollbackRequest, RolloutAction, RolloutRequest, TrafficRequest } from '../../../protocol/schemas/app.ts';
+import {
+  RestartRequest,
+  RollbackRequest,
+  RolloutAction,
+  RolloutRequest,
+  TrafficRequest,
+} from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { requires } from '../../http/permission.ts';
@@ -30,6 +36,27 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     (request, reply) => {
       const { cluster = 'default', ...wanted } = request.body;
       return runOperation(platform, request, reply, { kind: 'app.rollback', ...request.params, cluster, ...wanted });
+    },
+  );
+
+  app.post(
+    '/v1/groups/:group/apps/:app/restarts',
+    {
+      config: requires('app.restart', 'app'),
+      schema: {
+        operationId: 'restartApp',
+        description:
+          'Replaces all containers in batches, by rolling out a copy of the deployed version with the same image digest. Fails ' +
+          'with 409 while another operation on the app is in progress in this cluster.',
+        tags,
+        params,
+        body: ref(RestartRequest),
+        response: responses({ 202: ref(Operation) }),
+      },
+    },
+    (request, reply) => {
+      const { cluster = 'default', ...wanted } = request.body;
+      return runOperation(platform, request, reply, { kind: 'app.restart', ...request.params, cluster, ...wanted });
     },
   );
 

@@ -93,6 +93,12 @@ function addRollout(program: Command, handle: Handle): void {
     );
   handle(withDetachFlag(withRolloutFlags(withClusterFlag(rollback))), runRollback);
 
+  const restart = program
+    .command('restart')
+    .description("Replace an app's containers in batches, keeping its image and settings")
+    .argument('<group/app>');
+  handle(withDetachFlag(withRolloutFlags(withClusterFlag(restart))), runRestart);
+
   const rollout = program.command('rollout').description('Manage a rollout in progress');
   handle(
     withClusterFlag(rollout.command('show').description("Show a rollout's progress").argument('<group/app>')),
@@ -171,6 +177,17 @@ async function runRollback(
     throw withNext(error, 'not-found', `shoal version ls ${text}`);
   });
   await followOperation(session, flags, response, `${text} already runs that version`);
+}
+
+async function runRestart(
+  session: Session,
+  flags: RolloutFlags & ClusterFlag & DetachFlag,
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const body = { cluster: flags.cluster, rollout: policyOf(flags) };
+  const response = await (await session.api()).send('restartApp', { params: parseApp(text), body });
+  await followOperation(session, flags, response, `${text} has no replicas to restart`);
 }
 
 function actionHandler(action: RolloutAction) {

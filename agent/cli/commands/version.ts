@@ -59,7 +59,10 @@ async function listVersions(session: Session, _flags: object, args: readonly str
       { title: 'FILES', cell: (version) => version.spec.files?.length, isNumber: true },
       { title: 'AGE', cell: (version) => formatAge(version.createdAt, nowMs), isNumber: true },
       { title: 'BY', cell: (version) => version.createdBy },
-      { title: 'DESCRIPTION', cell: (version) => version.spec.description },
+      {
+        title: 'DESCRIPTION',
+        cell: ({ restartOf, spec }) => (restartOf === undefined ? spec.description : `restart of v${restartOf}`),
+      },
     ],
     rows,
     (version) => String(version.number),

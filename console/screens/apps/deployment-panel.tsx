@@ -14,6 +14,7 @@ import { RolloutPanel } from '../operations/rollout-panel.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { isAppOperation } from '../operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
+import { RestartDialog } from './restart-dialog.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 
 const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
@@ -60,6 +61,13 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
                 {t('scale.action')}
               </button>
             </IfAllowed>
+            {replicas > 0 && (
+              <IfAllowed permission="app.restart">
+                <button type="button" onClick={() => openDialog(() => <RestartDialog name={name} cluster={cluster} />)}>
+                  {t('restart.action')}
+                </button>
+              </IfAllowed>
+            )}
             {earlier.length > 0 && (
               <IfAllowed permission="app.rollback">
                 <button

@@ -29,7 +29,7 @@ interface DeployFormProps {
   readonly draftKey: string;
   readonly onReset: () => void;
   readonly request: Request;
-  /** The version that the spec came from. If the spec is unchanged, this version is deployed instead of a new one. */
+  /** The version that the spec came from. If the spec is unchanged, this version is deployed instead of a new one. If the image is unchanged, its digest is kept. */
   readonly version?: number;
 }
 
@@ -58,7 +58,9 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const isNewGroup = groups !== undefined && !groups.some(({ name }) => name === group);
   const { routes: entries, ...body } = bodyOf(request, given, version, hasOwnReplicas);
   const routeBody = { routes: isValid ? routeRequestsOf(entries) : [], spec: request.spec };
-  const planned = usePlan({ group, app }, isValid ? body : undefined, isNewGroup, routeBody);
+  const keepImageOf = version === undefined ? undefined : String(version);
+  const planQuery = { withGroup: isNewGroup || undefined, keepImageOf };
+  const planned = usePlan({ group, app }, isValid ? body : undefined, planQuery, routeBody);
   const shownErrors = useMemo(() => withApiErrors(errors, planned.problem, detailText), [errors, planned.problem]);
 
   /** Runs the action if the form is valid, then navigates to the link that it returns. */
@@ -84,7 +86,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     void act(async () => {
       const params = { group, app };
       await planRoutes(params, routeBody);
-      const id = await deploy(params, body, isNewGroup);
+      const id = await deploy(params, body, isNewGroup, keepImageOf);
       saveDraft(operationDraftKey(id), typed);
       setAccepted(id);
       for (const route of routeBody.routes) await call('addRoute', { params, body: route });
@@ -94,7 +96,11 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   };
   const keep = (spec: VersionSpec): void =>
     void act(async () => {
-      const { number } = await call('createVersion', { params: { group, app }, body: { spec } });
+      const { number } = await call('createVersion', {
+        params: { group, app },
+        query: { keepImageOf },
+        body: { spec },
+      });
       discardDraft(draftKey);
       return linkTo(['apps', group, app], { tab: 'versions', version: String(number) });
     });
@@ -234,11 +240,16 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
 }
 
 /** Starts a deployment, and returns the id of its operation. */
-async function deploy(params: AppName, body: ApiBody<'deploy'>, isNewGroup: boolean): Promise<string> {
+async function deploy(
+  params: AppName,
+  body: ApiBody<'deploy'>,
+  isNewGroup: boolean,
+  keepImageOf: string | undefined,
+): Promise<string> {
   const { group } = params;
   if (isNewGroup) await call('putGroup', { params: { group } });
   try {
-    return (await call('deploy', { params, body })).id;
+    return (await call('deploy', { params, query: { keepImageOf }, body })).id;
   } catch (error) {
     // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
     const { status } = problemOf(error);

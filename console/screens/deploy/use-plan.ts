@@ -41,20 +41,17 @@ export async function planRoutes(
 export function usePlan(
   app: AppName,
   body: ApiBody<'planDeployment'> | undefined,
-  withGroup = false,
+  query: { readonly withGroup?: boolean | undefined; readonly keepImageOf?: string | undefined } = {},
   routeBody: ApiBody<'planRoutes'> = { routes: [] },
 ): PlanResult {
   const [response, setResponse] = useState<PlanResponse>();
-  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, withGroup, routeBody });
+  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, query, routeBody });
   useEffect(() => {
     if (requestKey === undefined) return;
     const controller = new AbortController();
     const timer = setTimeout(() => {
       const { signal } = controller;
-      Promise.all([
-        call('planDeployment', { params: app, query: { withGroup: withGroup || undefined }, body, signal }),
-        planRoutes(app, routeBody, signal),
-      ])
+      Promise.all([call('planDeployment', { params: app, query, body, signal }), planRoutes(app, routeBody, signal)])
         .then(([plan, routes]) => signal.aborted || setResponse({ requestKey, plan, routes }))
         .catch((error: unknown) => signal.aborted || setResponse({ requestKey, problem: problemOf(error) }));
     }, PAUSE_MS);

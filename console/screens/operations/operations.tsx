@@ -8,7 +8,7 @@ import { SearchChoice } from '../../ui/search-field.tsx';
 import { OperationTable } from './operation-table.tsx';
 
 const kinds = [
-  ...(['deploy', 'upgrade', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
+  ...(['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
   ...(['drain', 'rebalance', 'preheat', 'verify', 'collect'] as const),
 ] as const satisfies readonly Operation['kind'][];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;

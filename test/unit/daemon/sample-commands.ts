@@ -24,6 +24,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'app.scale', ...deployment, replicas: 2 },
   { kind: 'app.undeploy', ...deployment },
   { kind: 'app.rollback', ...deployment, to: 2 },
+  { kind: 'app.restart', ...deployment },
   { kind: 'app.rollout', ...deployment, action: 'pause' },
   { kind: 'app.traffic', ...deployment, traffic: { weight: 10 } },
   { kind: 'operation.cancel', ...app, operationId },
