@@ -92,7 +92,10 @@ export interface CreateContainer {
   readonly entrypoint?: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
+  /** 0 for no limit. When the host runs out of memory, the kernel kills containers without a limit first. */
   readonly memoryBytes: number;
+  /** Docker's soft limit: under memory pressure, the kernel first reclaims memory from containers that use more than this. */
+  readonly memoryReservationBytes?: number;
   readonly cpuMilli: number;
   readonly ports: readonly EnginePort[];
   readonly volumes: readonly { readonly name: string; readonly target: string; readonly readOnly: boolean }[];

@@ -89,7 +89,7 @@ export class MeshUsage {
           for (const { id, newest } of now.containers) {
             const known = byId.get(id);
             if (known?.hostId !== hostId) continue;
-            const { name: container, memoryBytes: memoryLimitBytes, group, app } = known;
+            const { name: container, memoryLimitBytes = 0, group, app } = known;
             const names = { containerId: id, container, group, app, hostId, hostName: name };
             usage.containers.push({ ...pointOf(newest), ...names, memoryLimitBytes });
           }

@@ -1,4 +1,5 @@
 import type { ReservationId } from '../../protocol/ids.ts';
+import { reservationOf } from '../../protocol/memory.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -147,7 +148,7 @@ export class Bidder {
         containerId,
         app: `${group}/${app}`,
         appUid,
-        memoryBytes: spec.memoryBytes,
+        memoryBytes: reservationOf(spec),
         cpuMilli: spec.cpuMilli ?? 0,
         ports,
       };
@@ -155,10 +156,10 @@ export class Bidder {
     adopt(this.ledger, claims);
   }
 
-  /** Updates claims after limits were changed with `docker update`. A container whose limit was removed keeps its old claim. */
+  /** Updates claims after limits were changed with `docker update`. */
   refresh(identities: readonly ContainerIdentity[]): void {
     const { claims } = this.ledger;
-    this.adopt(identities.filter(({ containerId, spec }) => claims.has(containerId) && spec.memoryBytes > 0));
+    this.adopt(identities.filter(({ containerId }) => claims.has(containerId)));
   }
 
   /** Records a failure, which counts against this host in the app's next auctions. */

@@ -271,7 +271,8 @@ function createRequest(
     labels,
     ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
     ...setup,
-    memoryBytes: spec.memoryBytes,
+    memoryBytes: spec.memoryBytes ?? 0,
+    ...(spec.memoryReservationBytes === undefined ? {} : { memoryReservationBytes: spec.memoryReservationBytes }),
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,
     volumes: (spec.volumes ?? []).map(({ name, target, readOnly }) => ({

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
+import { reservationOf } from '../../protocol/memory.ts';
 import { ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
 import { ResolvedSpec } from '../../protocol/schemas/version.ts';
@@ -45,7 +46,7 @@ const OwnLabels = Type.Object({
 });
 const StoredSpec = Type.Object({
   ...ResolvedSpec.properties,
-  memoryBytes: Type.Integer({ minimum: 1 }),
+  memoryBytes: Type.Optional(Type.Integer({ minimum: 1 })),
 });
 
 /** Builds the identity of the container for one claim of an award. */
@@ -105,6 +106,7 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     image,
     resolvedImage,
     memoryBytes,
+    memoryReservationBytes,
     cpuMilli,
     files,
     secrets,
@@ -120,7 +122,8 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
   } = spec;
   return {
     image,
-    memoryBytes,
+    ...(memoryBytes === undefined ? {} : { memoryBytes }),
+    ...(memoryReservationBytes === undefined ? {} : { memoryReservationBytes }),
     ...(resolvedImage === undefined ? {} : { resolvedImage }),
     ...(cpuMilli === undefined ? {} : { cpuMilli }),
     ...(files === undefined ? {} : { files }),
@@ -161,11 +164,17 @@ export function decodeLabels(container: EngineContainer, meshId: MeshId): Contai
     replica,
     specHash: labels[labelKeys.specHash],
     operationId: labels[labelKeys.operation],
-    // Use the limits that Docker enforces, which may differ from those in the label.
-    spec: container.isListedOnly ? spec : { ...spec, memoryBytes: container.memoryBytes, cpuMilli: container.cpuMilli },
+    spec: container.isListedOnly ? spec : withEngineLimits(spec, container),
     ports: container.ports,
     createdAtMs: Date.parse(container.createdAt),
   };
+}
+
+/** Applies the limits that Docker enforces, which differ from the label after `docker update`. Without a limit, the reservation stays. */
+function withEngineLimits(spec: ResolvedSpec, { memoryBytes, cpuMilli }: EngineContainer): ResolvedSpec {
+  if (memoryBytes > 0) return { ...spec, memoryBytes, cpuMilli };
+  const { memoryBytes: _removed, ...unlimited } = spec;
+  return { ...unlimited, memoryReservationBytes: reservationOf(spec), cpuMilli };
 }
 
 /** Reads a managed container's addresses from its labels. */

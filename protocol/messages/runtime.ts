@@ -40,6 +40,7 @@ export const runtime = {
   // Status reasons
   'runtime.exit-code': 'exited with code {code}',
   'runtime.exit-oom': 'ran out of memory',
+  'runtime.exit-oom-host': 'was killed because it has no memory limit and its host ran out of memory',
   'runtime.exit-oom-limit': 'was killed for using more than its {limitMiB} MiB of memory',
   'runtime.exited-once': '{exit} within {seconds} s of starting',
   'runtime.exited-repeatedly': '{exit} within {seconds} s of starting, {count} times in a row',

@@ -10,6 +10,8 @@ export const Group = Type.Object(
     description: Type.Optional(Description),
     /** The memory limit for versions that do not set one. */
     defaultMemoryBytes: Type.Optional(memoryLimit()),
+    /** The memory reservation for versions that set neither a reservation nor a limit. */
+    defaultMemoryReservationBytes: Type.Optional(memoryLimit('Memory reservation in bytes.')),
     /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
     recordShells: Type.Optional(OnOff),
     createdAt: Timestamp,

@@ -71,7 +71,10 @@ export const ContainerState = Type.Object(
     image: Type.String({ maxLength: 512 }),
     /** The digest that the image resolved to when the version was created. */
     resolvedImage: Type.Optional(ResolvedImageName),
+    /** The memory reservation. */
     memoryBytes: Bytes,
+    /** Absent if the container has no memory limit. */
+    memoryLimitBytes: Type.Optional(Bytes),
     cpuMilli: CpuMilli,
     ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
     ...containerNetworkFields,

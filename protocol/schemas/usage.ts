@@ -59,6 +59,7 @@ export const ContainerUsage = Type.Object(
     app: Name,
     hostId: HostIdSchema,
     hostName: Name,
+    /** 0 if the container has no limit. */
     memoryLimitBytes: Type.Number({ minimum: 0 }),
   },
   { $id: 'ContainerUsage' },

@@ -146,7 +146,12 @@ export const VersionSpec = Type.Object(
     ),
     ports: Type.Optional(Type.Array(PortSpec, { maxItems: limits.ports })),
     ...networkSpecFields,
-    memoryBytes: Type.Optional(memoryLimit('A hard memory limit in bytes. Optional if the group has a default.')),
+    memoryBytes: Type.Optional(memoryLimit("A hard memory limit in bytes. Default: the group's default, or no limit.")),
+    memoryReservationBytes: Type.Optional(
+      memoryLimit(
+        'The memory in bytes that a host reserves for the container. Default: `memoryBytes`, or the default of the group or the mesh.',
+      ),
+    ),
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
@@ -200,11 +205,8 @@ export type StoredSpec = Type.Static<typeof StoredSpec>;
 /** The digest that the image resolved to when the version was created. If absent, each host resolves the image when it pulls it. */
 const resolvedImage = Type.Optional(ResolvedImageName);
 
-/** The spec that a host runs, with the memory limit and the image resolved. */
-export const ResolvedSpec = Type.Object(
-  { ...StoredSpec.properties, memoryBytes: memoryLimit(), resolvedImage },
-  closed,
-);
+/** The spec that a host runs, with the memory defaults and the image resolved. `reservationOf` returns its reservation. */
+export const ResolvedSpec = Type.Object({ ...StoredSpec.properties, resolvedImage }, closed);
 export type ResolvedSpec = Type.Static<typeof ResolvedSpec>;
 
 /** One immutable, numbered version of an app. */
@@ -215,8 +217,10 @@ export const Version = Type.Object(
     appUid: Type.String({ maxLength: 64 }),
     number: Type.Integer({ minimum: 1 }),
     spec: StoredSpec,
-    /** `spec.memoryBytes`, or the group's default when the version was created. */
+    /** The memory reservation: the spec's, or the default when the version was created. */
     memoryBytes: Bytes,
+    /** The memory limit: the spec's, or the group's default when the version was created. Absent if there is none. */
+    memoryLimitBytes: Type.Optional(Bytes),
     resolvedImage,
     /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),

@@ -6,6 +6,7 @@ import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { validateContainerOptions } from './container-options.ts';
 import { mountPointsOf, pathParts, validateFilePaths } from './file-paths.ts';
+import { validateMemory } from './memory.ts';
 import { validateSecretRefs } from './secret-refs.ts';
 
 /** Docker labels with this prefix are reserved for the agent. */
@@ -33,11 +34,6 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
 function validateImage({ image }: VersionSpec): FieldError[] {
   if (parseImageReference(image) !== undefined) return [];
   return [{ pointer: '/spec/image', detail: msg('apps.field-invalid-image') }];
-}
-
-function validateMemory(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
-  if (spec.memoryBytes !== undefined || groupDefaultMemoryBytes !== undefined) return [];
-  return [{ pointer: '/spec/memoryBytes', detail: msg('apps.field-memory-required') }];
 }
 
 const protocolOf = (port: PortSpec): string => port.protocol ?? 'tcp';

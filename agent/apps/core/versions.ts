@@ -19,6 +19,7 @@ import { activeApp } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { appFileBytes, storeFiles } from './files.ts';
 import { readGroup } from './groups.ts';
+import { resolveMemory } from './memory.ts';
 import { validateSpec } from './validate-spec.ts';
 
 /** The length of a spec hash in hex digits. 64 bits are enough to distinguish the versions of one app. */
@@ -47,24 +48,24 @@ export interface VersionRequest {
   readonly cluster?: string;
 }
 
-/** Creates the app's next version. Reuses the latest or a deployed version if its spec, memory limit and image digest are the same. */
+/** Creates the app's next version. Reuses the latest or a deployed version if its spec, memory and image digest are the same. */
 export function nextVersion(
   view: CatalogView,
   app: App,
   { spec, resolvedImage, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
-  const groupMemoryBytes = readGroup(view, app.group)?.defaultMemoryBytes;
+  const group = readGroup(view, app.group);
   const { files, writes: contents, fieldErrors: fileErrors } = storeFiles(view, app, spec.files, context);
-  const fieldErrors = [...validateSpec(spec, groupMemoryBytes), ...fileErrors];
-  const memoryBytes = spec.memoryBytes ?? groupMemoryBytes;
-  if (fieldErrors.length > 0 || memoryBytes === undefined) {
+  const fieldErrors = [...validateSpec(spec, group?.defaultMemoryBytes), ...fileErrors];
+  if (fieldErrors.length > 0) {
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
     return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);
   }
   const { files: _contents, ...others } = spec;
   const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };
-  const content = { spec: kept, memoryBytes, ...(resolvedImage === undefined ? {} : { resolvedImage }) };
+  const memory = resolveMemory(spec, group);
+  const content = { spec: kept, ...memory, ...(resolvedImage === undefined ? {} : { resolvedImage }) };
   const specHash = context.hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
   const deployments = [...app.deployments.filter((each) => each.cluster === cluster), ...app.deployments];
   const deployed = deployments.map(({ version }) => readVersion(view, app, version));

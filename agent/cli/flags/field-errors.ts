@@ -54,13 +54,6 @@ export function withFlagNames(error: CliError, command: Command): CliError {
   const { problem, exitCode } = error;
   const pointers = (problem?.errors ?? []).map(({ pointer }) => pointer);
   if (pointers.length === 0) return error;
-  if (pointers.length === 1 && pointers[0] === '/spec/memoryBytes' && isMemoryMissing(command)) {
-    return new CliError(exitCode, '--memory is required because the group has no default memory limit', {
-      next: 'add --memory SIZE, or set a default: shoal group create GROUP --default-memory SIZE',
-      problem,
-      cause: error,
-    });
-  }
   if (SCHEMA_ERROR_CODES.includes(problem?.codedDetail?.code ?? '')) {
     const sentences = (problem?.errors ?? []).map((field) => describeFieldError(field, command));
     return new CliError(exitCode, sentences.join('\n'), { next: error.next, problem, cause: error });
@@ -94,8 +87,6 @@ function writeLimit(pointer: string, limit: number): string {
 }
 
 const isGiven = (command: Command, name: string): boolean => command.getOptionValueSource(name) === 'cli';
-
-const isMemoryMissing = (command: Command): boolean => !['memory', 'file'].some((name) => isGiven(command, name));
 
 /** Finds the flag that set a field. `/spec/health/intervalMs` may come from `--health-interval` or `--health`. */
 function flagFor(pointer: string, command: Command): string | undefined {

@@ -5,6 +5,11 @@ import { configOf, hostConfigOf } from './run-options.ts';
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
 const RESOLV_CONF = '/etc/resolv.conf';
+/**
+ * The kernel kills the process with the highest score, which is its share of the host's memory in thousandths plus this
+ * adjustment (proc_pid_oom_score_adj(5)). Only the maximum puts a container ahead of all others, whatever their size.
+ */
+const OOM_SCORE_UNLIMITED = 1_000;
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
@@ -38,6 +43,8 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       Memory: memoryBytes,
       // Setting this to the memory limit disables swap.
       MemorySwap: memoryBytes,
+      MemoryReservation: container.memoryReservationBytes ?? 0,
+      OomScoreAdj: memoryBytes === 0 ? OOM_SCORE_UNLIMITED : 0,
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [

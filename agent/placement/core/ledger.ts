@@ -1,4 +1,5 @@
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
+import { reservationOf } from '../../../protocol/memory.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
 import type { Award, Claim } from './types.ts';
@@ -97,7 +98,7 @@ export function award(
   if (reservation === undefined || hasExpired(reservation, nowMs)) return { ok: false, reason: 'reservation-expired' };
   const isAsReserved =
     reservation.appUid === appUid &&
-    reservation.memoryBytes === spec.memoryBytes &&
+    reservation.memoryBytes === reservationOf(spec) &&
     reservation.cpuMilli === (spec.cpuMilli ?? 0) &&
     reservation.slots.every((ports) => fitsSpecs(ports, spec.ports ?? []));
   const ids = new Set(assignments.map((assignment) => assignment.containerId));

@@ -1,12 +1,14 @@
 import type { ResolvedSpec, Version } from '../../../protocol/schemas/version.ts';
 
-/** What a version comes to. Without a digest it is what it was before there were any, so that hashes stay. */
+/** Returns the spec that hosts run for a version, with its memory defaults and its image digest filled in. */
 export const resolvedSpec = ({
   spec,
   memoryBytes,
+  memoryLimitBytes = spec.memoryBytes,
   resolvedImage,
-}: Pick<Version, 'spec' | 'memoryBytes' | 'resolvedImage'>): ResolvedSpec => ({
+}: Pick<Version, 'spec' | 'memoryBytes' | 'memoryLimitBytes' | 'resolvedImage'>): ResolvedSpec => ({
   ...spec,
-  memoryBytes,
+  ...(memoryLimitBytes === undefined ? {} : { memoryBytes: memoryLimitBytes }),
+  ...(memoryBytes === memoryLimitBytes ? {} : { memoryReservationBytes: memoryBytes }),
   ...(resolvedImage === undefined ? {} : { resolvedImage }),
 });

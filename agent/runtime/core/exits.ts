@@ -82,5 +82,8 @@ function exitReason(c: ManagedContainer, count: number, longestRunMs: number): R
   return { code: 'container-exited', detail };
 }
 
-const outOfMemory = (c: ManagedContainer): Message =>
-  msg('runtime.exit-oom-limit', { limitMiB: Math.floor(c.identity.spec.memoryBytes / 1024 ** 2) });
+function outOfMemory({ identity }: ManagedContainer): Message {
+  const { memoryBytes } = identity.spec;
+  if (memoryBytes === undefined) return msg('runtime.exit-oom-host');
+  return msg('runtime.exit-oom-limit', { limitMiB: Math.floor(memoryBytes / 1024 ** 2) });
+}

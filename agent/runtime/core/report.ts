@@ -1,3 +1,4 @@
+import { reservationOf } from '../../../protocol/memory.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ContainerIdentity, Lifecycle, ManagedContainer, Reason } from './container.ts';
@@ -47,7 +48,8 @@ const described = (identity: ContainerIdentity) => ({
 });
 
 const held = ({ spec, ports }: ContainerIdentity) => ({
-  memoryBytes: spec.memoryBytes,
+  memoryBytes: reservationOf(spec),
+  ...(spec.memoryBytes === undefined ? {} : { memoryLimitBytes: spec.memoryBytes }),
   cpuMilli: spec.cpuMilli ?? 0,
   ports: [...ports],
 });

@@ -18,7 +18,7 @@ const version = (number: number, change: Partial<Version> & { spec: Version['spe
 });
 
 describe('the difference between two versions', () => {
-  it('lists each changed variable, label and file, the image digest, and the effective memory limit', () => {
+  it('lists each changed variable, label and file, the image digest, and the effective memory reservation', () => {
     const from = version(2, {
       resolvedImage: `library/nginx@sha256:${digest('1')}`,
       spec: {
@@ -63,7 +63,7 @@ describe('the difference between two versions', () => {
         { path: '/files/~1x', to: { sha256: digest('b'), sizeBytes: 1, mode: '0400' } },
         { path: '/image', from: 'nginx:1', to: 'nginx:2' },
         { path: '/labels/team~1owner', from: 'a' },
-        { path: '/memoryBytes', from: 64 * MiB, to: 128 * MiB },
+        { path: '/memoryReservationBytes', from: 64 * MiB, to: 128 * MiB },
         { path: '/ports', from: [{ container: 80 }], to: [{ container: 80 }, { container: 81 }] },
         {
           path: '/resolvedImage',

@@ -447,7 +447,6 @@ describe('exit codes', () => {
     [['--health-interval', '1s', '--health-tcp', '80'], '/spec/health/intervalMs', ' --health-interval: is wrong.'],
     [['--max-surge', '0'], '/rollout/maxSurge', ' --max-surge: is wrong.'],
     [['-m', '64m'], '/spec/memoryBytes', ' --memory: is wrong.'],
-    [[], '/spec/memoryBytes', 'error: --memory is required'],
     [['-f', '-'], '/spec/memoryBytes', ' /spec/memoryBytes: is wrong.'],
   ])('a field error after %j names the flag that set %s, if any', async (flags, pointer, expected) => {
     const errors = [{ pointer, detail: 'is wrong' }];

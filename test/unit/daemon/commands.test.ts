@@ -29,10 +29,10 @@ describe('a refused command writes nothing, and reports a code, the cause and th
       pointers: ['/group'],
     },
     {
-      name: 'no memory and no default',
-      command: { kind: 'app.deploy', group: 'bare', app: 'y', cluster: 'default', replicas: 1, spec },
+      name: 'a memory reservation above the limit',
+      command: withSpec({ memoryBytes: 64 * MiB, memoryReservationBytes: 65 * MiB }),
       code: 'invalid-request',
-      pointers: ['/spec/memoryBytes'],
+      pointers: ['/spec/memoryReservationBytes'],
     },
     {
       name: 'a container port twice',

@@ -407,7 +407,7 @@ describe('engine outages and changes made outside Shoal', () => {
     expect(world.agent.record().capacity.promisedBytes).toBe(512 * MiB);
     world.engine.limit(world.engineIdOf(id), 0);
     await world.clock.advance(30_000);
-    expect(world.agent.record().capacity.promisedBytes).toBe(512 * MiB);
+    expect(world.agent.record().capacity.promisedBytes).toBe(64 * MiB);
   });
 
   it('a container stopped with docker stop restarts, and an event explains why', async () => {

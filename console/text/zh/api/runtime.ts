@@ -40,6 +40,7 @@ export const runtime: Record<keyof typeof english, string> = {
   // Status reasons
   'runtime.exit-code': '以退出码 {code} 退出',
   'runtime.exit-oom': '内存耗尽',
+  'runtime.exit-oom-host': '因未设置内存限制且主机内存耗尽而被终止',
   'runtime.exit-oom-limit': '因内存用量超过 {limitMiB} MiB 的限制而被终止',
   'runtime.exited-once': '启动后 {seconds} 秒内{exit}',
   'runtime.exited-repeatedly': '连续 {count} 次在启动后 {seconds} 秒内{exit}',
