@@ -11,6 +11,8 @@ export const limits = {
   // API
   /** The body of a request. A larger one gets a 413 response. */
   apiBodyBytes: 1 * MiB,
+  /** The same for a request with a spec, which includes configuration files. It must fit in a call to the steward. */
+  apiSpecBodyBytes: 3.5 * MiB,
   /** The path and query of a request. A longer one gets a 413 response. */
   apiUrlBytes: 4 * KiB,
   /** Unsent data of one event stream (SSE). A client that falls further behind is disconnected. */
@@ -157,13 +159,17 @@ export const limits = {
   /** Secrets that one container uses. */
   secrets: 64,
   /** Configuration files. */
-  files: 64,
-  /** One configuration file. It must fit in a record as base64. */
-  fileBytes: 128 * KiB,
-  /** All configuration files of a version. They must fit in a request as base64. */
-  versionFileBytes: 512 * KiB,
+  files: 512,
+  /** One configuration file. */
+  fileBytes: 1 * MiB,
+  /** The part of a configuration file that one record holds. It must fit in the record as base64. */
+  fileChunkBytes: 128 * KiB,
+  /** All configuration files of a version. They must fit in a request and in a call as base64. */
+  versionFileBytes: 2 * MiB,
   /** All distinct file contents of an app's versions. Every member keeps them in memory. */
-  appFileBytes: 16 * MiB,
+  appFileBytes: 32 * MiB,
+  /** The records that hold them. They are deleted in one write with the app. */
+  appFileRecords: 2_048,
   /** Arguments of a command, an entrypoint or a health check. */
   commandArgs: 128,
   /** Docker refuses less than 6 MiB. */

@@ -1,3 +1,4 @@
+import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../protocol/schemas/operation.ts';
@@ -11,13 +12,14 @@ import { deleteApp, putApp } from './core/apps.ts';
 import { deleteUnusedCluster } from './core/clusters.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
 import { cancelDrain, drainHost } from './core/drains.ts';
+import { chunkKeysOf } from './core/file-chunks.ts';
 import { deleteGroup, putGroup } from './core/groups.ts';
 import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
 import { createVersion } from './core/versions.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from './records.ts';
+import { appRecords, groupRecords, versionRecords } from './records.ts';
 
 interface OnGroup {
   readonly group: string;
@@ -239,7 +241,7 @@ const appEvent = ({ group, app }: OnApp, kind: string, message: CommandEvent['me
 /** Returns the keys of the file contents that a spec refers to by digest. */
 function fileKeys({ group, app, spec }: CommandOf<'version.create'> | CommandOf<'app.deploy'>): string[] {
   const digests = new Set((spec?.files ?? []).flatMap(({ sha256 }) => sha256 ?? []));
-  return [...digests].map((sha256) => fileRecords.key(group, app, sha256));
+  return [...digests].flatMap((sha256) => chunkKeysOf({ group, app, sha256 }, limits.fileBytes));
 }
 
 function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): Message | string {

@@ -13,7 +13,8 @@ import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import type { Transport } from '../mesh/transport.ts';
-import { appRecords, fileRecords } from './records.ts';
+import { readChunks } from './core/file-chunks.ts';
+import { appRecords } from './records.ts';
 
 /** The number of members asked per round, in steward order. The app's steward wrote the record and copied it to its successors. */
 const MEMBERS_PER_ROUND = 4;
@@ -26,6 +27,9 @@ const CALL_MS = 2_000;
 const FileName = Type.Object({ group: Name, app: Name, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
 const fileName = Compile(FileName);
+
+const hasDigest = (content: Uint8Array, { sha256 }: FileName): boolean =>
+  createHash('sha256').update(content).digest('hex') === sha256;
 
 export interface FileContentsDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
@@ -49,11 +53,11 @@ export class FileContents {
   }
 
   /** Returns the local copy. If a deletion won a conflict with a write of this content, the copy comes from the conflict history. */
-  readLocal({ group, app, sha256 }: FileName): Uint8Array | undefined {
+  readLocal(name: FileName): Uint8Array | undefined {
     const { catalog } = this.#deps;
-    const key = fileRecords.key(group, app, sha256);
-    const record = catalog.get(key) ?? catalog.list(historyOf(key))[0];
-    return record === undefined ? undefined : Buffer.from(record.value.contentBase64, 'base64');
+    const chunks = readChunks(name, (key) => (catalog.get(key) ?? catalog.list(historyOf(key))[0])?.value);
+    const content = chunks && Buffer.concat(chunks.map(({ value }) => Buffer.from(value.contentBase64, 'base64')));
+    return content !== undefined && hasDigest(content, name) ? content : undefined;
   }
 
   /**
@@ -77,7 +81,7 @@ export class FileContents {
     for (const hostId of rank(appRecords.key(name.group, name.app), others, MEMBERS_PER_ROUND)) {
       try {
         const content = await transport.call(hostId, 'files.get', encodeJson(name), { timeoutMs: CALL_MS, signal });
-        if (createHash('sha256').update(content).digest('hex') === name.sha256) return content;
+        if (hasDigest(content, name)) return content;
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
         if (signal.aborted) break;

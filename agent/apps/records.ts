@@ -34,12 +34,14 @@ export const versionRecords = defineRecordKind({
   retention: { isBulk: true },
 });
 
-/** Contents of an app's configuration files, addressed by SHA-256. */
+/** Contents of an app's configuration files, addressed by SHA-256. The digest of a chunked content is verified when it is read. */
 export const fileRecords = defineRecordKind({
   name: 'files',
   schema: FileRecord,
-  path: (group: string, app: string, sha256: string) => `${group}/${app}/${sha256}`,
-  idOf: (file, sha256OfBase64) => [file.group, file.app, sha256OfBase64(file.contentBase64)] as const,
+  path: (group: string, app: string, sha256: string, chunk?: number) =>
+    `${group}/${app}/${sha256}${chunk ? `.${chunk}` : ''}`,
+  idOf: ({ group, app, chunk, contentBase64 }, sha256OfBase64) =>
+    [group, app, chunk?.sha256 ?? sha256OfBase64(contentBase64), chunk?.index ?? 0] as const,
   retention: { isBulk: true },
 });
 

@@ -8,7 +8,7 @@ import type { Transport } from '../mesh/transport.ts';
 import type { CommandContext, CommandResult } from './api.ts';
 import type { Catalog } from './catalog.ts';
 import type { AnyCommand, CommandTable } from './core/command.ts';
-import { encodeJson } from './record-body.ts';
+import { encodeJson, transferMs } from './record-body.ts';
 import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, responseKeyOf } from './request.ts';
 import { RetrySlots } from './retry-slots.ts';
 import type { Steward } from './steward.ts';
@@ -162,8 +162,10 @@ export class CommandService {
     signal: AbortSignal,
   ): Promise<CommandOutcome> {
     const { transport, catalog } = this.#deps;
-    const timeoutMs = method === 'command' ? STEWARD_CALL_MS : RELAY_CALL_MS;
-    const outcome = decodeOutcome(await transport.call(hostId, method, encodeJson(request), { timeoutMs, signal }));
+    const body = encodeJson(request);
+    // The response carries the written records, which are about as large as the request.
+    const timeoutMs = (method === 'command' ? STEWARD_CALL_MS : RELAY_CALL_MS) + 2 * transferMs(body);
+    const outcome = decodeOutcome(await transport.call(hostId, method, body, { timeoutMs, signal }));
     // The steward has the records on disk. This is the second copy, and it lets the client read its own write here.
     await catalog.commit(outcome.records);
     return outcome;

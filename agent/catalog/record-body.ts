@@ -27,6 +27,9 @@ export function decodeRecords(body: Uint8Array): readonly CatalogRecord[] {
   return decodeJson(body, (value) => Records.Check(value), 'catalog records');
 }
 
+/** Returns the extra time that a call gets to send a large body: 250 ms per 128 KiB, which is 4 Mbit/s. */
+export const transferMs = (body: Uint8Array): number => Math.floor(body.length / (128 * 1_024)) * 250;
+
 export const encodeJson = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
 /**

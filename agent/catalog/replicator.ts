@@ -5,7 +5,7 @@ import type { Log } from '../lib/log.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { Catalog } from './catalog.ts';
-import { decodeRecords, encodeRecords } from './record-body.ts';
+import { decodeRecords, encodeRecords, transferMs } from './record-body.ts';
 
 /** How many members must have a write on disk before it is acknowledged. A member that is alone acknowledges with one copy. */
 const WRITE_COPIES = 2;
@@ -79,7 +79,7 @@ export class Replicator {
     for (const hostId of this.#alive(except).slice(0, ATTEMPTS_MAX)) {
       if (stored === wanted) break;
       try {
-        await transport.call(hostId, 'catalog.store', body, { timeoutMs: STORE_TIMEOUT_MS });
+        await transport.call(hostId, 'catalog.store', body, { timeoutMs: STORE_TIMEOUT_MS + transferMs(body) });
         stored += 1;
       } catch (error) {
         cause = error;

@@ -19,7 +19,7 @@ export function sendProblem(reply: FastifyReply, error: ShoalError): FastifyRepl
 export const errorHandler =
   (log: Log) =>
   (thrown: FastifyError | Error, request: FastifyRequest, reply: FastifyReply): FastifyReply => {
-    const error = asShoalError(thrown);
+    const error = asShoalError(thrown, request.routeOptions.bodyLimit);
     if (error.code === 'internal') {
       const fields = { operationId: request.routeOptions.schema?.operationId, requestId: request.id, error: thrown };
       log.error(fields, 'an API request failed unexpectedly');
@@ -28,12 +28,12 @@ export const errorHandler =
     return sendProblem(reply, error);
   };
 
-function asShoalError(thrown: FastifyError | Error): ShoalError {
+function asShoalError(thrown: FastifyError | Error, maxBytes: number = limits.apiBodyBytes): ShoalError {
   if (thrown instanceof ShoalError) return thrown;
   if ('validation' in thrown && thrown.validation !== undefined) return validationError(thrown);
   switch ('code' in thrown ? thrown.code : undefined) {
     case 'FST_ERR_CTP_BODY_TOO_LARGE':
-      return new ShoalError('too-large', msg('http.body-too-large', { maxBytes: limits.apiBodyBytes }));
+      return new ShoalError('too-large', msg('http.body-too-large', { maxBytes }));
     case 'FST_ERR_CTP_INVALID_MEDIA_TYPE':
       return new ShoalError('unsupported-media-type', msg('http.unsupported-media-type'));
     case 'FST_ERR_CTP_INVALID_JSON_BODY':

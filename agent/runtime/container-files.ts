@@ -4,7 +4,8 @@ import type { StoredFile } from '../../protocol/schemas/file.ts';
 import type { CreateContainer } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { ContainerIdentity } from './core/container.ts';
-import type { MountFiles } from './mount-files.ts';
+import { fileMountsOf } from './file-mounts.ts';
+import type { MountFile, MountFiles } from './mount-files.ts';
 
 /** Timeout for fetching all of a container's files from other members. */
 const FETCH_MS = 30_000;
@@ -26,8 +27,8 @@ export interface ContainerFilesDeps {
     file: { readonly group: string; readonly app: string; readonly sha256: string },
     signal: AbortSignal,
   ) => Promise<Uint8Array>;
-  /** Returns the files of all containers on this host, including those not yet created. */
-  readonly wanted: () => readonly StoredFile[];
+  /** Returns the files of each container on this host, including those not yet created. */
+  readonly wanted: () => readonly (readonly StoredFile[])[];
 }
 
 /** Keeps configuration files on disk: verifies them before each create and start, and deletes those that no container uses. */
@@ -54,10 +55,15 @@ export class ContainerFiles {
     const mounts: { source: string; target: string }[] = [];
     let written = 0;
     try {
-      for (const file of files) {
-        const { source, isNew } = await this.#ensure({ group, app }, file, AbortSignal.any([signal, deadline.signal]));
-        mounts.push({ source, target: file.path });
-        if (isNew) written += 1;
+      const fetching = AbortSignal.any([signal, deadline.signal]);
+      for (const { target, files: members } of fileMountsOf(files)) {
+        let source = '';
+        for (const file of members) {
+          const { path, isNew } = await this.#ensure({ group, app }, file, fetching);
+          source = path.slice(0, path.length - (file.inDirectory?.path.length ?? 0));
+          if (isNew) written += 1;
+        }
+        mounts.push({ source, target });
       }
     } finally {
       cancel();
@@ -67,18 +73,29 @@ export class ContainerFiles {
 
   /** Deletes the files that no container on this host uses. @throws ShoalError not-stored */
   collect(): Promise<void> {
-    return this.#serialized(() => this.#deps.disk.retain(this.#deps.wanted()));
+    const { disk, wanted } = this.#deps;
+    return this.#serialized(() =>
+      disk.retain(
+        wanted()
+          .flatMap(fileMountsOf)
+          .flatMap(({ files }) => files),
+      ),
+    );
   }
 
-  async #ensure(owner: Owner, file: StoredFile, signal: AbortSignal): Promise<{ source: string; isNew: boolean }> {
+  async #ensure(
+    owner: Owner,
+    file: StoredFile & MountFile,
+    signal: AbortSignal,
+  ): Promise<{ path: string; isNew: boolean }> {
     const { disk, contentOf } = this.#deps;
     const found = await this.#serialized(() => disk.find(file));
-    if (found !== undefined) return { source: found, isNew: false };
+    if (found !== undefined) return { path: found, isNew: false };
     try {
       const content = await contentOf({ ...owner, sha256: file.sha256 }, signal);
       // Another container may have written the file in the meantime.
-      const source = await this.#serialized(async () => (await disk.find(file)) ?? disk.put(file, content));
-      return { source, isNew: true };
+      const path = await this.#serialized(async () => (await disk.find(file)) ?? disk.put(file, content));
+      return { path, isNew: true };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       throw new ShoalError(

@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
-import { type FileHandle, lstat, open, readdir, rename, rm } from 'node:fs/promises';
+import { chmod, type FileHandle, lstat, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
-import { type MountFile, type MountFiles, mountFileName } from './mount-files.ts';
+import { type MountFile, type MountFiles, mountFileName, mountFilePath } from './mount-files.ts';
 
 const MODE_BITS = 0o7777;
 
 /**
- * Stores files for containers in a directory that only root can access. Docker bind-mounts each file, so containers do not need
+ * Stores files for containers in a directory that only root can access. Docker bind-mounts each entry, so containers do not need
  * access to the directory.
  */
 export class DiskMountFiles implements MountFiles {
@@ -42,7 +42,8 @@ export class DiskMountFiles implements MountFiles {
     return translated(async () => {
       await makePrivateDirectory(this.#directory);
       const path = this.#pathOf(file);
-      const temporary = `${path}.new`;
+      await this.#makeFoldersOf(file);
+      const temporary = join(this.#directory, `${mountFileName(file)}.new`);
       await rm(temporary, { force: true, recursive: true });
       const handle = await open(temporary, 'wx', 0o600);
       try {
@@ -50,11 +51,13 @@ export class DiskMountFiles implements MountFiles {
         await handle.chmod(Number.parseInt(file.mode, 8));
         // Change the owner last: without CAP_FOWNER, only the owner can change the mode.
         await handle.chown(file.uid ?? 0, file.gid ?? 0);
-        await handle.sync();
+        // Syncing hundreds of files would delay the start by seconds. One that a power cut loses is written again.
+        if (file.inDirectory === undefined) await handle.sync();
       } finally {
         await handle.close();
       }
       await this.#replace(temporary, path);
+      if (file.inDirectory === undefined) await this.#syncNames();
       return path;
     });
   }
@@ -73,6 +76,22 @@ export class DiskMountFiles implements MountFiles {
     const before = await lstat(path).catch(() => undefined);
     if (before?.isDirectory() === true) await rm(path, { recursive: true });
     await rename(temporary, path);
+  }
+
+  /** Creates the folders above a file of a directory. Any user in the container may list them, regardless of the agent's umask. */
+  async #makeFoldersOf(file: MountFile): Promise<void> {
+    let folder = this.#directory;
+    for (const name of mountFilePath(file).split('/').slice(0, -1)) {
+      folder = join(folder, name);
+      if ((await lstat(folder).catch(() => undefined))?.isDirectory() !== true) {
+        await rm(folder, { force: true });
+        await mkdir(folder);
+      }
+      await chmod(folder, 0o755);
+    }
+  }
+
+  async #syncNames(): Promise<void> {
     const folder = await open(this.#directory, 'r');
     try {
       await folder.sync();
@@ -91,7 +110,7 @@ export class DiskMountFiles implements MountFiles {
   }
 
   #pathOf(file: MountFile): string {
-    return join(this.#directory, mountFileName(file));
+    return join(this.#directory, mountFilePath(file));
   }
 }
 

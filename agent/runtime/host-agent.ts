@@ -84,7 +84,7 @@ export class HostAgent implements HostService {
       clock,
       disk: options.mountFiles,
       contentOf: options.contentOf,
-      wanted: () => this.#supervisor.containers.flatMap(({ identity: { spec } }) => spec.files ?? []),
+      wanted: () => this.#supervisor.containers.map(({ identity: { spec } }) => spec.files ?? []),
     });
     this.#executor = new Executor({
       clock,

@@ -1,23 +1,29 @@
 import type { StoredFile } from '../../protocol/schemas/file.ts';
 
 /** Identifies a mounted file by content, mode and owner. Its path in the container is not part of its identity. */
-export type MountFile = Pick<StoredFile, 'sha256' | 'mode' | 'uid' | 'gid'>;
+export type MountFile = Pick<StoredFile, 'sha256' | 'mode' | 'uid' | 'gid'> & {
+  /** Present if the file is mounted as part of a directory: that directory's unique name, and the file's path from there, such as `/a/b`. */
+  readonly inDirectory?: { readonly name: string; readonly path: string };
+};
 
 /** Stores the files on this host that Docker mounts into containers. */
 export interface MountFiles {
   /** Returns the file's host path, or undefined if it is missing or its content, mode or owner is wrong. */
   find(file: MountFile): Promise<string | undefined>;
   /**
-   * Writes the file atomically and durably, and returns its host path. Containers that have the previous file mounted keep
+   * Writes the file atomically, and returns its host path. Containers that have the previous file mounted keep
    * seeing that one.
    *
    * @throws ShoalError not-stored
    */
   put(file: MountFile, content: Uint8Array): Promise<string>;
-  /** Deletes all files except the given ones. @throws ShoalError not-stored */
+  /** Deletes all files except the given ones and their directories. @throws ShoalError not-stored */
   retain(files: readonly MountFile[]): Promise<void>;
 }
 
-/** Returns the unique name under which a file is stored. */
-export const mountFileName = ({ sha256, mode, uid = 0, gid = 0 }: MountFile): string =>
-  `${sha256}-${mode}-${uid}-${gid}`;
+/** Returns the unique name under which a file, or the directory that contains it, is stored. */
+export const mountFileName = ({ sha256, mode, uid = 0, gid = 0, inDirectory }: MountFile): string =>
+  inDirectory?.name ?? `${sha256}-${mode}-${uid}-${gid}`;
+
+/** Returns the path of a file relative to the store. */
+export const mountFilePath = (file: MountFile): string => mountFileName(file) + (file.inDirectory?.path ?? '');

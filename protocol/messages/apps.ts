@@ -20,7 +20,7 @@ export const apps = {
   'apps.resolve-timed-out':
     'Resolving image "{image}" timed out, so nothing was changed. Check the registry and try again.',
   'apps.app-files-too-large':
-    'The files of all versions of the app would exceed the limit of {max} bytes. Create a new app.',
+    'The files of all versions of the app would exceed the limit of {max} bytes or {count} distinct files. Create a new app.',
   'apps.file-not-found': 'App "{group}/{app}" has no file with the digest {sha256}.',
   'apps.file-not-on-member': 'This member does not have the content of the file.',
   'apps.file-unavailable': 'no reachable member has its content',
@@ -248,6 +248,8 @@ export const apps = {
   'apps.field-path-kernel': 'files cannot be mounted under {path}',
   'apps.field-path-under-file': 'is under {path}, which is a file',
   'apps.field-path-overlaps-volume': 'overlaps the volume at {path}',
+  'apps.field-directory-not-parent': 'must be a parent of the path of the file, other than /',
+  'apps.field-inside-directory': 'is inside the read-only configuration directory {path}; choose a path outside it',
   'apps.field-one-content': 'specify exactly one of content, contentBase64 and sha256',
   'apps.field-unknown-digest': 'no version of this app has a file with this digest; send the content instead',
   'apps.field-not-base64': 'must be valid base64',

@@ -18,6 +18,13 @@ const where = {
     maxLength: 512,
     description: 'An absolute path in the container, without `..`, `.` or empty components.',
   }),
+  directory: Type.Optional(
+    Type.String({
+      maxLength: 512,
+      description:
+        'A parent of `path`. All files below it are mounted as one read-only directory, which hides what the image has there.',
+    }),
+  ),
   mode: Type.Optional(Type.String({ pattern: '^0[0-7]{3}$', description: 'Octal permissions. Default: 0444.' })),
   uid: Type.Optional(owner),
   gid: Type.Optional(owner),
@@ -54,11 +61,21 @@ export const StoredFile = Type.Object(
 );
 export type StoredFile = Type.Static<typeof StoredFile>;
 
-/** The content of a configuration file. It is stored once for all versions of an app. */
+const CHUNKS_MAX = limits.fileBytes / limits.fileChunkBytes;
+
+/** The content of a configuration file, or one chunk of it. It is stored once for all versions of an app. */
 export const FileRecord = Type.Object({
   group: Name,
   app: Name,
-  sizeBytes: Type.Integer({ minimum: 0, maximum: limits.fileBytes }),
-  contentBase64: Type.String({ pattern: BASE64, maxLength: base64Length(limits.fileBytes) }),
+  sizeBytes: Type.Integer({ minimum: 0, maximum: limits.fileChunkBytes }),
+  contentBase64: Type.String({ pattern: BASE64, maxLength: base64Length(limits.fileChunkBytes) }),
+  /** Present if the content is too large for one record. `sha256` is the digest of the whole content. */
+  chunk: Type.Optional(
+    Type.Object({
+      sha256: FileDigest,
+      index: Type.Integer({ minimum: 0, maximum: CHUNKS_MAX - 1 }),
+      count: Type.Integer({ minimum: 2, maximum: CHUNKS_MAX }),
+    }),
+  ),
 });
 export type FileRecord = Type.Static<typeof FileRecord>;

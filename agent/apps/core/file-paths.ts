@@ -34,13 +34,35 @@ export function validateFilePaths(spec: VersionSpec): FieldError[] {
   const targets = mountPointsOf(spec).map(({ path }) => `/${pathParts(path).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
-  return files.flatMap(({ path, pointer, ...file }): FieldError[] => {
+  const pathErrors = files.flatMap(({ path, pointer, ...file }): FieldError[] => {
     // A secret may be inside another mount: containers with a read-only root usually have a tmpfs at /run.
     const blocked = 'isSecret' in file ? targets.filter((target) => isAtOrUnder(target, path)) : targets;
     const detail = pathError(path, { paths, targets: blocked, isDuplicate: seen.has(path) });
     seen.add(path);
     return detail === undefined ? [] : [{ pointer, detail }];
   });
+  const secrets = files.filter((file) => 'isSecret' in file);
+  return [...pathErrors, ...validateDirectories(spec, [...mountPointsOf(spec), ...secrets])];
+}
+
+/** A directory is mounted read-only, so Docker cannot create the mount point of another mount inside it. */
+function validateDirectories(
+  { files = [] }: VersionSpec,
+  otherMounts: readonly { readonly pointer: string; readonly path: string }[],
+): FieldError[] {
+  const directories = new Set<string>();
+  const fieldErrors: FieldError[] = [];
+  for (const [index, { path, directory }] of files.entries()) {
+    if (directory === undefined) continue;
+    if (foldersOf(pathParts(path)).includes(directory)) directories.add(directory);
+    else
+      fieldErrors.push({ pointer: `/spec/files/${index}/directory`, detail: msg('apps.field-directory-not-parent') });
+  }
+  for (const { pointer, path } of otherMounts) {
+    const above = foldersOf(pathParts(path)).find((folder) => directories.has(folder));
+    if (above !== undefined) fieldErrors.push({ pointer, detail: msg('apps.field-inside-directory', { path: above }) });
+  }
+  return fieldErrors;
 }
 
 interface PathContext {

@@ -5,11 +5,10 @@ import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { fileRecords, versionRecords } from '../records.ts';
+import { chunkKeysOf, chunksOf, readChunks } from './file-chunks.ts';
 
 /** The default file mode. Files are mounted read-only, so write permission would have no effect. */
 const MODE = '0444';
-/** Bytes per `String.fromCharCode` call, safely below the argument limit of any JavaScript engine. */
-const CHUNK_BYTES = 8_192;
 
 const utf8 = new TextEncoder();
 
@@ -33,7 +32,7 @@ export function storeFiles(
 ): StoredFiles {
   if (specs === undefined || specs.length === 0) return { files: undefined, writes: [], fieldErrors: [] };
   const files: StoredFile[] = [];
-  const writes = new Map<string, Write & { readonly value: FileRecord }>();
+  const writes = new Map<string, Write>();
   const fieldErrors: FieldError[] = [];
   for (const [index, spec] of specs.entries()) {
     const read = readContent(view, app, spec, context);
@@ -41,12 +40,11 @@ export function storeFiles(
       fieldErrors.push({ pointer: `/spec/files/${index}${read.field}`, detail: read.detail });
       continue;
     }
-    const { sha256, record } = read;
-    files.push(storedFile(spec, sha256, record.sizeBytes));
-    const key = fileRecords.key(app.group, app.name, sha256);
-    writes.set(key, { key, value: record });
+    const { sha256, chunks } = read;
+    files.push(storedFile(spec, sha256, sizeOf(chunks.map(({ value }) => value))));
+    for (const chunk of chunks) writes.set(chunk.key, chunk);
   }
-  const totalBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
+  const totalBytes = sizeOf(files);
   if (totalBytes > limits.versionFileBytes) {
     const detail = msg('apps.field-files-too-large', { size: totalBytes, max: limits.versionFileBytes });
     fieldErrors.push({ pointer: '/spec/files', detail });
@@ -55,17 +53,20 @@ export function storeFiles(
   return { files, writes: [...writes.values()], fieldErrors };
 }
 
-/** Returns the total size of an app's file contents after these writes. */
-export function appFileBytes(
+const sizeOf = (parts: readonly { readonly sizeBytes: number }[]): number =>
+  parts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+
+/** Checks that an app's file contents stay within their limits after these writes. */
+export function fitsAppFileLimits(
   view: CatalogView,
   app: { readonly group: string; readonly name: string },
   writes: readonly Write[],
-): number {
+): boolean {
   const held = new Map<string, FileRecord>(
     view.list(fileRecords.prefix(app.group, app.name)).map((e) => [e.key, e.value]),
   );
   for (const { key, value } of writes) if (value !== undefined) held.set(key, value as FileRecord);
-  return [...held.values()].reduce((sum, record) => sum + record.sizeBytes, 0);
+  return held.size <= limits.appFileRecords && sizeOf([...held.values()]) <= limits.appFileBytes;
 }
 
 /** Returns the keys of the file contents that no other version of the app uses. They are deleted with this version. */
@@ -76,7 +77,9 @@ export function fileKeysOnlyUsedBy(
 ): readonly string[] {
   const others = view.list(versionRecords.prefix(group, name)).filter(({ value }) => value.number !== number);
   const named = new Set(
-    others.flatMap(({ value }) => (value.spec.files ?? []).map((file) => fileRecords.key(group, name, file.sha256))),
+    others.flatMap(({ value }) =>
+      (value.spec.files ?? []).flatMap(({ sha256, sizeBytes }) => chunkKeysOf({ group, app: name, sha256 }, sizeBytes)),
+    ),
   );
   return view
     .list(fileRecords.prefix(group, name))
@@ -86,11 +89,12 @@ export function fileKeysOnlyUsedBy(
 
 /** Omits a `uid` or `gid` of 0, so that equivalent specs have the same hash. */
 const storedFile = (
-  { path, mode = MODE, uid = 0, gid = 0 }: FileSpec,
+  { path, directory, mode = MODE, uid = 0, gid = 0 }: FileSpec,
   sha256: string,
   sizeBytes: number,
 ): StoredFile => ({
   path,
+  ...(directory === undefined ? {} : { directory }),
   sha256,
   sizeBytes,
   mode,
@@ -99,7 +103,7 @@ const storedFile = (
 });
 
 type Content =
-  | { readonly ok: true; readonly sha256: string; readonly record: FileRecord }
+  | { readonly ok: true; readonly sha256: string; readonly chunks: readonly (Write & { readonly value: FileRecord })[] }
   | { readonly ok: false; readonly field: string; readonly detail: Message };
 
 function readContent(
@@ -113,8 +117,8 @@ function readContent(
     return { ok: false, field: '', detail: msg('apps.field-one-content') };
   }
   if (sha256 !== undefined) {
-    const record = view.get(fileRecords.key(app.group, app.name, sha256));
-    if (record !== undefined) return { ok: true, sha256, record };
+    const chunks = readChunks({ group: app.group, app: app.name, sha256 }, (key) => view.get(key));
+    if (chunks !== undefined) return { ok: true, sha256, chunks };
     return { ok: false, field: '/sha256', detail: msg('apps.field-unknown-digest') };
   }
   const field = content === undefined ? '/contentBase64' : '/content';
@@ -129,8 +133,8 @@ function readContent(
     const detail = msg('apps.field-file-too-large', { size: bytes.length, max: limits.fileBytes });
     return { ok: false, field, detail };
   }
-  const record = { group: app.group, app: app.name, sizeBytes: bytes.length, contentBase64: toBase64(bytes) };
-  return { ok: true, sha256: context.hash(bytes), record };
+  const digest = context.hash(bytes);
+  return { ok: true, sha256: digest, chunks: chunksOf({ group: app.group, app: app.name, sha256: digest }, bytes) };
 }
 
 /** Rejects lone surrogates, which the encoder would silently replace. */
@@ -138,16 +142,9 @@ const fromText = (text: string): Uint8Array | undefined => (text.isWellFormed() 
 
 function fromBase64(text: string): Uint8Array | undefined {
   try {
-    return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+    const binary = atob(text);
+    return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
   } catch {
     return undefined;
   }
-}
-
-function toBase64(bytes: Uint8Array): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
-    text += String.fromCharCode(...bytes.subarray(at, at + CHUNK_BYTES));
-  }
-  return btoa(text);
 }

@@ -17,7 +17,7 @@ import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
-import { appFileBytes, storeFiles } from './files.ts';
+import { fitsAppFileLimits, storeFiles } from './files.ts';
 import { readGroup } from './groups.ts';
 import { resolveMemory } from './memory.ts';
 import { validateSpec } from './validate-spec.ts';
@@ -71,10 +71,12 @@ export function nextVersion(
   const deployed = deployments.map(({ version }) => readVersion(view, app, version));
   const same = [...deployed, latestVersion(view, app)].find((known) => known?.specHash === specHash);
   if (same !== undefined) return { ok: true, version: same, app, writes: [] };
-  if (contents.length > 0 && appFileBytes(view, app, contents) > limits.appFileBytes) {
-    return refuse('too-large', msg('apps.app-files-too-large', { max: limits.appFileBytes }), [
-      { pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') },
-    ]);
+  if (contents.length > 0 && !fitsAppFileLimits(view, app, contents)) {
+    return refuse(
+      'too-large',
+      msg('apps.app-files-too-large', { max: limits.appFileBytes, count: limits.appFileRecords }),
+      [{ pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') }],
+    );
   }
   return addVersion(app, { ...content, specHash }, contents, context);
 }

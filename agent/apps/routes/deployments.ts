@@ -47,6 +47,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     path,
     {
       config: requires('app.deploy', 'app'),
+      bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'deploy',
         description:
@@ -70,6 +71,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     `${path}/plan`,
     {
       config: { ...requires('app.deploy', 'app'), isNoCommand: true },
+      bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'planDeployment',
         description:

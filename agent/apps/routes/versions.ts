@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
@@ -86,6 +87,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     path,
     {
       config: requires('version.create', 'app'),
+      bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'createVersion',
         description:

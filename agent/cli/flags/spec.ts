@@ -4,7 +4,8 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
-import { readLocal, readText } from '../local-file.ts';
+import { readFileOrDirectory } from '../local-directory.ts';
+import { readText } from '../local-file.ts';
 import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import { type AppName, parseCpu, parseDuration, parseMemory, parseVersion, wholeNumber } from '../parse/values.ts';
@@ -44,7 +45,9 @@ export function withSpecFlags(command: Command): Command {
     .addOption(
       repeatable('-v, --volume <volume>', 'Mount a named volume or a host path: NAME:/path[:ro], /HOST:/path[:ro]'),
     )
-    .addOption(repeatable('--config-file <file>', 'Mount a local file read-only: LOCAL:/path/in/container[:MODE]'))
+    .addOption(
+      repeatable('--config-file <file>', 'Mount a local file or directory read-only: LOCAL:/path/in/container[:MODE]'),
+    )
     .addOption(
       repeatable(
         '--secret <secret>',
@@ -129,15 +132,15 @@ export async function readVersionSource(
 
 async function readSpecFile(session: Session, path: string): Promise<SpecFile> {
   const isInput = path === '-';
-  const text = await readText(session.io.in, path, limits.apiBodyBytes);
+  const text = await readText(session.io.in, path, limits.apiSpecBodyBytes);
   return parseSpecFile(text, isInput ? 'standard input' : path, readSmallFile(isInput ? '.' : dirname(path)));
 }
 
-/** Returns a reader for files that fit in one request. Relative paths are resolved against `directory`. */
+/** Returns a reader for configuration files. Relative paths are resolved against `directory`. */
 const readSmallFile =
   (directory = '.') =>
-  (path: string): Buffer =>
-    readLocal(resolve(directory, path), limits.apiBodyBytes);
+  (path: string) =>
+    readFileOrDirectory(resolve(directory, path));
 
 /** Fetches a version of an app by its number, or the latest version if `number` is empty. */
 export async function findVersion(api: Api, { group, app }: AppName, number: string): Promise<Version> {

@@ -111,7 +111,10 @@ function environment(flags: SpecFlags, sources: SpecSources): Record<string, str
   return Object.fromEntries([...files, ...variables]);
 }
 
-const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+function textOf(content: ReturnType<ReadFile>): string {
+  if (content instanceof Uint8Array) return new TextDecoder().decode(content);
+  throw usageError('expected a file, not a directory');
+}
 
 /** Returns the kind of health check that the flags select, or else that of `base`. */
 function healthCheckType(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
@@ -184,7 +187,7 @@ export function specFromFlags(
     else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
   }
   if (isSet(flags.configFile)) {
-    const added = (flags.configFile ?? []).map(
+    const added = (flags.configFile ?? []).flatMap(
       forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),
     );
     spec.files = mergeFiles(base.files ?? [], added);

@@ -22,12 +22,13 @@ export const fileDraftOf = (file: FileSpec, index: number): FileDraft => ({
 
 export const newFile = (key: string): FileDraft => ({ key, path: '', mode: '', content: '', before: undefined });
 
-/** Converts a draft to a file spec. It keeps the owner, and keeps the content unless it was edited. */
+/** Converts a draft to a file spec. It keeps the owner and, while the path is inside it, the directory. It keeps the content unless it was edited. */
 export function fileOf({ path, mode, content, before }: FileDraft): FileSpec {
-  const { path: _p, mode: _m, ...kept } = before ?? { path };
+  const { path: _p, mode: _m, directory, ...kept }: FileSpec = before ?? { path };
   const { content: _c, contentBase64: _b, sha256: _s, sizeBytes: _z, ...owner } = kept;
   return {
     path: path.trim(),
+    ...(directory !== undefined && path.trim().startsWith(`${directory}/`) ? { directory } : {}),
     ...(mode.trim() === '' ? {} : { mode: mode.trim() }),
     ...(content === undefined ? kept : { ...owner, content }),
   };

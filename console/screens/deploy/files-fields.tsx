@@ -21,7 +21,9 @@ export function FilesFields({ app, form: { files }, errors, wasSubmitted, onChan
   return (
     <Collapsible
       title={t('deploy.files')}
-      summary={files.map(({ path }) => path).join(' · ') || t('deploy.filesNone')}
+      summary={
+        [...new Set(files.map(({ path, before }) => before?.directory ?? path))].join(' · ') || t('deploy.filesNone')
+      }
       hasError={wasSubmitted && errorAt(errors, '/spec/files') !== undefined}
     >
       <div class="stack">

@@ -1,6 +1,8 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createHash, randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { containersOf, deploy, deployed } from '../../framework/deploys.ts';
@@ -75,6 +77,34 @@ describe('configuration files on real hosts', () => {
       out: expect.stringContaining('    -one\n    +two\n'),
     });
     expect(await show('file', 'team/web', path, '1')).toMatchObject({ exitCode: 0, out: 'one\n' });
+  });
+
+  it('can be a directory with a large binary file, which is one mount', async () => {
+    const local = mkdtempSync(join(tmpdir(), 'shoal-directory-'));
+    onTestFinished(() => rmSync(local, { recursive: true }));
+    const large = randomBytes(1024 ** 2);
+    mkdirSync(join(local, 'a/b'), { recursive: true });
+    writeFileSync(join(local, 'large'), large);
+    writeFileSync(join(local, 'run'), '#!/bin/sh\nls /etc/app/a/b | wc -l\n', { mode: 0o700 });
+    for (let index = 0; index < 200; index++) writeFileSync(join(local, `a/b/${index}`), String(index));
+    await deployed(cluster.host(1), 'team/tree', { spec: { user: '1000' } });
+    const flags = ['--from', 'latest', '--config-file', `${local}:/etc/app`];
+    expect(await runInCluster(cluster, 'h2', ['shoal', 'deploy', 'team/tree', ...flags])).toMatchObject({
+      exitCode: 0,
+    });
+    const container = await waitFor(
+      'the new replica',
+      async () =>
+        (await containersOf(cluster.host(1), 'team/tree')).find(({ version, ready }) => version === 2 && ready),
+      DEADLINE_MS,
+    );
+    expect((await inContainer(container, '/etc/app/run')).trim()).toBe('200');
+    expect(await inContainer(container, 'wc -c </etc/app/large')).toContain(String(large.length));
+    const { Mounts } = await hostOf(container).docker.getContainer(container.name).inspect();
+    const mounts = Mounts.filter(({ Destination }) => Destination.startsWith('/etc/app'));
+    expect(mounts).toMatchObject([{ Destination: '/etc/app', RW: false }]);
+    expect(large.equals(readFileSync(`${mounts[0]?.Source}/large`))).toBe(true);
+    await cluster.host(1).api('DELETE', '/v1/groups/team/apps/tree');
   });
 
   it('are restored at the next container restart if they were modified on disk', async () => {

@@ -47,6 +47,17 @@ export function mountFilesSuite(name: string, open: () => Promise<MountFilesUnde
       expect(await subject.files.find({ ...file, uid: 0, gid: 0 })).toBe(paths[0]);
     });
 
+    it('stores the files of a directory together, and deletes them together', async () => {
+      const inside = (path: string) => ({ ...file, inDirectory: { name: 'directory-1', path } });
+      const top = await subject.files.put(inside('/a'), content);
+      const nested = await subject.files.put(inside('/b/c/a'), content);
+      expect(nested).toBe(top.replace(/a$/, 'b/c/a'));
+      await subject.files.retain([inside('/a'), inside('/b/c/a')]);
+      expect(await subject.files.find(inside('/b/c/a'))).toBe(nested);
+      await subject.files.retain([file]);
+      expect(subject.read(nested)).toBeUndefined();
+    });
+
     it('deletes all files except the retained ones', async () => {
       await subject.files.retain([]);
       const kept = await subject.files.put(file, content);

@@ -1,7 +1,8 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { fileRecords } from '../../../agent/apps/records.ts';
 import type { Store } from '../../../agent/mesh/store.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, seeds, settledAt } from '../framework/agent-scenario.ts';
 
@@ -89,6 +90,27 @@ describe('configuration files in a mesh', () => {
         'cannot get the file /etc/app.conf: no reachable member has its content',
       );
       await settledAt(mesh, 'web', 1);
+    });
+  });
+
+  it('may reach the limits of a version, and a directory is one mount', async () => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      const large = randomBytes(limits.fileBytes);
+      const small = Array.from({ length: limits.files - 1 }, (_, index) => ({
+        path: `/etc/app/part-${index % 7}/${index}.conf`,
+        directory: '/etc/app',
+        contentBase64: randomBytes(2_048).toString('base64'),
+      }));
+      const all = [{ path: '/large', contentBase64: large.toString('base64') }, ...small];
+      await deployed(mesh, 1, deployOf('web', 3, { files: all }));
+      // The second version names the same contents by digest, through another member.
+      const stored = mesh.running[0]?.platform.versions('team', 'web')[0]?.spec.files ?? [];
+      await deployed(mesh, 2, deployOf('web', 3, { files: stored, env: { A: '1' } }));
+      for (const host of mesh.hosts) {
+        expect(host.files.files.size).toBe(limits.files);
+        expect(new Set([...host.files.files.keys()].map((path) => path.split('/')[2])).size).toBe(2);
+        expect([...host.files.files.values()].some((content) => large.equals(content))).toBe(true);
+      }
     });
   });
 

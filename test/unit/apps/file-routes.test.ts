@@ -69,7 +69,7 @@ describe('files of a version', () => {
   it('are refused above the limit per version', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const files = Array.from({ length: 65 }, (_, index) => ({ path: `/${index}`, content: '' }));
+    const files = Array.from({ length: 513 }, (_, index) => ({ path: `/${index}`, content: '' }));
     expect((await create(ask, { files })).json()).toMatchObject({ errors: [{ pointer: '/spec/files' }] });
   });
 });

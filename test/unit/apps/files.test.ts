@@ -87,6 +87,8 @@ describe('files that are refused', () => {
     ['a path under a volume', [file('/data/x')], '/spec/files/0/path'],
     ['the path of a volume', [file('/data')], '/spec/files/0/path'],
     ['a path under /proc', [file('/proc/x')], '/spec/files/0/path'],
+    ['a directory that is no parent', [{ ...file('/a/b'), directory: '/a/..' }], '/spec/files/0/directory'],
+    ['the root as a directory', [{ ...file('/a'), directory: '/' }], '/spec/files/0/directory'],
     ['no content', [{ path: '/a' }], '/spec/files/0'],
     ['two contents', [{ path: '/a', content: '', contentBase64: '' }], '/spec/files/0'],
     ['invalid base64', [{ path: '/a', contentBase64: 'a' }], '/spec/files/0/contentBase64'],
@@ -98,7 +100,7 @@ describe('files that are refused', () => {
     ],
     [
       'files above the size limit per version',
-      ['/a', '/b', '/c', '/d', '/e'].map((path) => ({ path, content: 'x'.repeat(limits.fileBytes) })),
+      ['/a', '/b', '/c'].map((path) => ({ path, content: 'x'.repeat(limits.fileBytes) })),
       '/spec/files',
     ],
   ];
@@ -109,6 +111,13 @@ describe('files that are refused', () => {
     expect(contents()).toEqual([]);
   });
 
+  it('a volume inside a directory', () => {
+    const files = [{ ...file('/a/x'), directory: '/a' }];
+    const spec = { image: 'x:1', volumes: [{ name: 'v', target: '/a/b' }], files };
+    const fieldErrors = [{ pointer: '/spec/volumes/0/target' }];
+    expect(world.try({ kind: 'version.create', ...app, spec })).toMatchObject({ ok: false, fieldErrors });
+  });
+
   it('a volume under a file', () => {
     const spec = { image: 'x:1', volumes: [{ name: 'v', target: '/a/b' }], files: [file('/a')] };
     expect(world.try({ kind: 'version.create', ...app, spec })).toMatchObject({ ok: false });
@@ -117,7 +126,7 @@ describe('files that are refused', () => {
   it('files above the size limit for all versions of an app', () => {
     const versions = limits.appFileBytes / limits.versionFileBytes;
     const filesOf = (version: number) =>
-      [0, 1, 2, 3].map((part) => ({ path: `/${part}`, content: `${version}.${part}.`.padEnd(limits.fileBytes, 'x') }));
+      [0, 1].map((part) => ({ path: `/${part}`, content: `${version}.${part}.`.padEnd(limits.fileBytes, 'x') }));
     for (let version = 1; version <= versions; version++) make(filesOf(version));
     const more = { image: 'x:1', files: [{ path: '/a', content: 'one more' }] };
     const verdict = world.try({ kind: 'version.create', ...app, spec: more });
