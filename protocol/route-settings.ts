@@ -1,7 +1,7 @@
 /** The settings of a route, as typed in the CLI's flags, in spec files and in the console. */
 import { type Message, msg } from './messages/message.ts';
+import { isAppName } from './names.ts';
 import { parseRoute } from './route-syntax.ts';
-import { NAME_PATTERN } from './schemas/common.ts';
 import type { RouteRequest } from './schemas/route.ts';
 import { parseBytes, parseDuration } from './units.ts';
 
@@ -57,7 +57,7 @@ const fallbackApp: Reader<{ app: string; port: number } | null> = {
     if (text === 'none') return null;
     const [, app = '', digits = ''] = /^(.+):(\d+)$/.exec(text) ?? [];
     const port = integer(1, 65_535).parse(digits);
-    return port !== undefined && new RegExp(NAME_PATTERN).test(app) ? { app, port } : undefined;
+    return port !== undefined && isAppName(app) ? { app, port } : undefined;
   },
   invalid: (text) => msg('ingress.setting-fallback', { text }),
 };

@@ -4,7 +4,7 @@ import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { Name } from '../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../protocol/schemas/common.ts';
 import { FileDigest } from '../../protocol/schemas/file.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { historyOf } from '../catalog/core/record-kind.ts';
@@ -24,7 +24,7 @@ const PAUSE_MS = 1_000;
 const CALL_MS = 2_000;
 
 /** Identifies a file content of an app. */
-const FileName = Type.Object({ group: Name, app: Name, sha256: FileDigest });
+const FileName = Type.Object({ group: Name, app: AppName, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
 const fileName = Compile(FileName);
 

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { NAME_PATTERN } from '../../protocol/names.ts';
 import {
   AcmeChange,
   AcmeSettings,
@@ -9,7 +10,7 @@ import {
   MeshAuthority,
   ServerName,
 } from '../../protocol/schemas/certificate.ts';
-import { NAME_PATTERN, Name } from '../../protocol/schemas/common.ts';
+import { Name } from '../../protocol/schemas/common.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';

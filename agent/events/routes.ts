@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../protocol/limits.ts';
-import { ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
+import { AppName, ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { Event } from '../../protocol/schemas/event.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { EventStream } from '../http/event-stream.ts';
@@ -22,7 +22,7 @@ const filters = {
     Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'An event kind, or a prefix such as `host.*`.' }),
   ),
   group: Type.Optional(Name),
-  app: Type.Optional(Name),
+  app: Type.Optional(AppName),
   host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'A host id.' })),
   container: Type.Optional(ContainerIdSchema),
   operation: Type.Optional(OperationIdSchema),

@@ -4,7 +4,7 @@ import { type FieldError, ShoalError } from '../../protocol/errors.ts';
 import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../protocol/image-reference.ts';
 import { pointerPart } from '../../protocol/json-pointer.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
-import { NAME_PATTERN } from '../../protocol/schemas/common.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN } from '../../protocol/names.ts';
 import { COLLECTOR_URL_PATTERN } from '../../protocol/schemas/log-forward.ts';
 import { IMAGE_PATTERN } from '../../protocol/schemas/version.ts';
 
@@ -135,6 +135,8 @@ function patternReason(pattern: string): Message {
   switch (pattern) {
     case NAME_PATTERN:
       return msg('http.field-name');
+    case APP_NAME_PATTERN:
+      return msg('http.field-app-name');
     case REPOSITORY_PATTERN:
       return msg('http.field-repository');
     case TAG_PATTERN:

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { Name } from '../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../protocol/schemas/common.ts';
 import {
   Ingress,
   IngressChange,
@@ -20,7 +20,7 @@ import { flag, pageOf, pageQuery, query, ref, responses } from '../http/schemas.
 import type { IngressPlatform } from './api.ts';
 
 const path = '/v1/groups/:group/apps/:app/routes';
-const appParams = Type.Object({ group: Name, app: Name });
+const appParams = Type.Object({ group: Name, app: AppName });
 const routeParams = Type.Object({ ...appParams.properties, route: RouteId });
 const tags = ['ingress'];
 
@@ -37,7 +37,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
         querystring: query({
           ...pageQuery,
           group: Type.Optional(Name),
-          app: Type.Optional(Name),
+          app: Type.Optional(AppName),
           stats: flag('Also ask every host for the recent traffic and the breaker states. This takes up to 1.5 s.'),
         }),
         response: responses({ 200: pageOf(Route) }),

@@ -4,7 +4,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg, toDetail } from '../../protocol/messages/message.ts';
-import { Name } from '../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import {
   LastOutput,
@@ -46,7 +46,7 @@ type LoggedContainer = Pick<Container, 'id' | 'name' | 'replica' | 'hostId' | 'h
 const LastOutputFilter = Type.Object({
   containerId: Type.Optional(Type.String({ maxLength: 200 })),
   group: Type.Optional(Name),
-  app: Type.Optional(Name),
+  app: Type.Optional(AppName),
   replica: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 export type LastOutputFilter = Type.Static<typeof LastOutputFilter>;

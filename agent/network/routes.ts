@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { Name } from '../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../protocol/schemas/common.ts';
 import { DEFAULT_NETWORK, Network, NetworkCheck, NetworkRequest, Service } from '../../protocol/schemas/network.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
@@ -141,7 +141,7 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         description:
           "Returns an app's service address, networks and endpoints. A host with the container network turned off reports no endpoints.",
         tags,
-        params: Type.Object({ group: Name, app: Name }),
+        params: Type.Object({ group: Name, app: AppName }),
         response: responses({ 200: ref(Service) }),
       },
     },

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
-import { Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
+import { AppName, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import {
   AppOperation,
   Decision,
@@ -40,7 +40,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
         querystring: query({
           ...pageQuery,
           group: Type.Optional(Name),
-          app: Type.Optional(Name),
+          app: Type.Optional(AppName),
           state: Type.Optional(OperationState),
           kind: Type.Optional(
             Type.Union([AppOperation.properties.kind, ImageOperation.properties.kind, MoveOperation.properties.kind]),

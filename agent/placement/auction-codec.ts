@@ -4,6 +4,7 @@ import type { ReservationId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { parseMessage } from '../../protocol/messages/message.ts';
 import {
+  AppName,
   Bytes,
   Constraint,
   ContainerIdSchema,
@@ -31,7 +32,7 @@ const shortText = Type.String({ minLength: 1, maxLength: 64 });
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
 const count = Type.Integer({ minimum: 0, maximum: 0xffff_ffff });
 const reservationId = id<ReservationId>('^rs_[0-9A-HJKMNP-TV-Z]{26}$', 'reservation id');
-const app = { group: Name, app: Name, appUid: shortText, cluster: Name };
+const app = { group: Name, app: AppName, appUid: shortText, cluster: Name };
 
 const Requirement = Type.Object({
   ...app,

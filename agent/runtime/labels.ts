@@ -1,8 +1,10 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
+import { AppName } from '../../protocol/schemas/common.ts';
+import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
+import { Name } from '../../protocol/schemas/common.ts';
 import { reservationOf } from '../../protocol/memory.ts';
-import { ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
 import { ResolvedSpec } from '../../protocol/schemas/version.ts';
 import type { EngineContainer } from '../docker/engine.ts';
@@ -35,7 +37,7 @@ const RESERVED = 'shoal.';
 const OwnLabels = Type.Object({
   [labelKeys.container]: ContainerIdSchema,
   [labelKeys.group]: Name,
-  [labelKeys.app]: Name,
+  [labelKeys.app]: AppName,
   [labelKeys.appUid]: Type.String({ minLength: 1, maxLength: 64 }),
   [labelKeys.cluster]: Name,
   [labelKeys.version]: Type.String({ pattern: '^[1-9][0-9]{0,8}$' }),

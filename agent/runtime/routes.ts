@@ -3,7 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { KillRequest } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import { Name } from '../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../protocol/schemas/common.ts';
 import { Container } from '../../protocol/schemas/host.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
 import type { HostsPlatform } from '../hosts/api.ts';
@@ -24,7 +24,7 @@ import {
 
 const filters = {
   group: Type.Optional(Name),
-  app: Type.Optional(Name),
+  app: Type.Optional(AppName),
   host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'host id or name' })),
 };
 const tags = ['containers'];

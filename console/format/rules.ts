@@ -43,7 +43,7 @@ export const writeConstraint = ({ label, op, values }: Constraint): string =>
 
 /** Parses an affinity rule: `with=db` or `apart=shop/batch`. A trailing `!` makes the rule required. */
 export function parseAffinity(line: string): Affinity | undefined {
-  const [, rule, app, must] = /^(with|apart)=([a-z0-9/-]+)(!?)$/.exec(line) ?? [];
+  const [, rule, app, must] = /^(with|apart)=([\w./-]+)(!?)$/.exec(line) ?? [];
   if ((rule !== 'with' && rule !== 'apart') || app === undefined) return undefined;
   return { app, rule, ...(must === '!' ? { required: true } : {}) };
 }
@@ -73,7 +73,7 @@ export const writeSpread = ({ label, weights }: Spread): string =>
 
 /** Parses a volume mount: `data:/var/lib/data`. A trailing `:ro` makes it read-only. */
 export function parseVolume(line: string): Volume | undefined {
-  const [, name, target, mode] = /^([a-z0-9-]+):(\/[^:]*)(?::(ro|rw))?$/.exec(line) ?? [];
+  const [, name, target, mode] = /^([\w.-]+):(\/[^:]*)(?::(ro|rw))?$/.exec(line) ?? [];
   if (name === undefined || target === undefined) return undefined;
   return { name, target, ...(mode === 'ro' ? { readOnly: true } : {}) };
 }

@@ -312,6 +312,8 @@ export const en = {
   'deploy.memoryHint': 'A hard limit, such as 256m or 1g',
   'deploy.minHealthy': 'Min healthy time',
   'deploy.minHealthyHint': 'How long a new replica must stay healthy. Default: 2s',
+  'deploy.appNameError':
+    'Use 1 to 63 letters, digits, hyphens, underscores or dots. Start with a letter or digit, and do not end with a hyphen or dot',
   'deploy.nameError': 'Use 1 to 63 lowercase letters, digits or hyphens, with no hyphen at the start or end',
   'deploy.names': 'Name',
   'deploy.network': 'Routes and networks',

@@ -8,6 +8,8 @@ export const apps = {
   'apps.too-many-groups': 'The mesh has reached its limit of {max} groups. Delete one first.',
   'apps.app-not-found': 'App "{group}/{app}" does not exist.',
   'apps.app-not-found-create': 'App "{group}/{app}" does not exist. Create it, or deploy it with a spec.',
+  'apps.name-differs-in-case':
+    'App "{group}/{existing}" exists, and DNS cannot distinguish "{app}" from it. Use that name, or one that differs in more than case.',
   'apps.app-being-deleted':
     'App "{group}/{app}" is being deleted. Wait until the deletion finishes, then create it again.',
   'apps.too-many-apps': 'Group "{group}" has reached its limit of {max} apps. Use another group.',

@@ -55,6 +55,8 @@ export const http = {
   'http.field-object': 'must be an object',
   'http.field-id': 'must be an id that starts with {prefix}',
   'http.field-name': 'must be 1 to 63 lowercase letters, digits or dashes, and must not start or end with a dash',
+  'http.field-app-name':
+    'must be 1 to 63 letters, digits, dashes, underscores or dots, start with a letter or digit, and not end with a dash or dot',
   'http.field-repository': 'must be a lowercase repository name, such as team/app',
   'http.field-tag': 'must be a tag of up to 128 letters, digits, dots, dashes or underscores',
   'http.field-image': 'must be an image reference, such as nginx:1.27 or registry.example/team/web:2',

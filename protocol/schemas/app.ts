@@ -1,6 +1,15 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, Description, HostIdSchema, Name, OperationIdSchema, signal, Timestamp } from './common.ts';
+import {
+  AppName,
+  ContainerIdSchema,
+  Description,
+  HostIdSchema,
+  Name,
+  OperationIdSchema,
+  signal,
+  Timestamp,
+} from './common.ts';
 import { ResolvedImageName } from './image.ts';
 import { command, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Rollout, RolloutPolicy } from './rollout.ts';
@@ -53,7 +62,7 @@ export type AppMode = Type.Static<typeof AppMode>;
 export const App = Type.Object(
   {
     group: Name,
-    name: Name,
+    name: AppName,
     /** Never reused, even if an app with the same name is created later. */
     uid: Type.String({ maxLength: 64 }),
     description: Type.Optional(Description),
@@ -158,7 +167,7 @@ export const ScaleRequest = requestBody('ScaleRequest', { replicas });
 
 export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(signal('Default: SIGKILL.')) });
 
-const app = { group: Name, app: Name };
+const app = { group: Name, app: AppName };
 /** The digest that the spec's image resolved to, on the member that received the request. */
 const resolvedImage = Type.Optional(ResolvedImageName);
 

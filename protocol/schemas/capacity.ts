@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
+import { APP_NAME } from '../names.ts';
 import { Bytes, CpuMilli, HostIdSchema, memoryLimit, Name } from './common.ts';
 import { codedDetail } from './message.ts';
 import { RefusalRule } from './operation.ts';
@@ -12,7 +13,7 @@ export const CapacityRequest = Type.Object(
     cluster: Type.Optional(Name),
     app: Type.Optional(
       Type.String({
-        pattern: '^[a-z0-9][a-z0-9-]{0,62}/[a-z0-9][a-z0-9-]{0,62}$',
+        pattern: `^[a-z0-9][a-z0-9-]{0,62}/${APP_NAME}$`,
         description:
           "GROUP/APP. Uses the size and placement rules of the app's latest version instead of `memoryBytes` and `cpuMilli`.",
       }),

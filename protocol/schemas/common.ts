@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import type { ContainerId, HostId, OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN } from '../names.ts';
 import { codedDetail } from './message.ts';
 
 /** Creates a string schema whose static type is a branded id. */
@@ -14,9 +15,9 @@ export const HostIdSchema = id<HostId>('^[1-9A-HJ-NP-Za-km-z]{20,80}$', 'The lib
 export const EventIdSchema = id<string>(`^ev_${ULID}$`, 'Event id.');
 export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'Join token id.');
 
-/** Matches the name of a group, app, cluster or host: lowercase letters, digits and dashes, with no dash at either end. */
-export const NAME_PATTERN = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$';
 export const Name = Type.String({ pattern: NAME_PATTERN, maxLength: 63 });
+/** The name of an app or a volume. */
+export const AppName = Type.String({ pattern: APP_NAME_PATTERN, maxLength: 63 });
 export const Description = Type.String({ maxLength: 2_048 });
 export const Timestamp = Type.String({ maxLength: 40, description: 'RFC 3339 UTC' });
 export const Bytes = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });

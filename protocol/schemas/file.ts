@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { Name } from './common.ts';
+import { AppName, Name } from './common.ts';
 
 const closed = { additionalProperties: false } as const;
 const BASE64 = '^[A-Za-z0-9+/]*={0,2}$';
@@ -66,7 +66,7 @@ const CHUNKS_MAX = limits.fileBytes / limits.fileChunkBytes;
 /** The content of a configuration file, or one chunk of it. It is stored once for all versions of an app. */
 export const FileRecord = Type.Object({
   group: Name,
-  app: Name,
+  app: AppName,
   sizeBytes: Type.Integer({ minimum: 0, maximum: limits.fileChunkBytes }),
   contentBase64: Type.String({ pattern: BASE64, maxLength: base64Length(limits.fileChunkBytes) }),
   /** Present if the content is too large for one record. `sha256` is the digest of the whole content. */

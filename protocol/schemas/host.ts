@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import {
+  AppName,
   Bytes,
   ContainerIdSchema,
   CpuMilli,
@@ -61,7 +62,7 @@ export const ContainerState = Type.Object(
     /** `group-app-replica-xxxx`. This is also the container's name in Docker. */
     name: Type.String({ maxLength: 200 }),
     group: Name,
-    app: Name,
+    app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     cluster: Name,
     version: Type.Integer({ minimum: 1 }),

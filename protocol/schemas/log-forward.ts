@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 
@@ -25,7 +25,7 @@ const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$
 
 /** Selects the logs to forward: those of one app, of one group, or (if empty) of all containers. */
 export const ForwardScope = Type.Object(
-  { group: Type.Optional(Name), app: Type.Optional(Name) },
+  { group: Type.Optional(Name), app: Type.Optional(AppName) },
   { additionalProperties: false },
 );
 export type ForwardScope = Type.Static<typeof ForwardScope>;

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 
 /** One line that a container wrote. */
@@ -109,7 +109,7 @@ export const LastOutput = Type.Object({
   /** The name of the container. */
   container: Type.String({ maxLength: 200 }),
   group: Name,
-  app: Name,
+  app: AppName,
   replica: Type.Integer({ minimum: 0 }),
   removedAt: Timestamp,
 });

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { Move } from './operation.ts';
 import { command, requestBody } from './request.ts';
@@ -17,7 +17,7 @@ export const StuckRecord = Type.Object({
   containerId: ContainerIdSchema,
   hostId: HostIdSchema,
   group: Name,
-  app: Name,
+  app: AppName,
   /** A placement rule, `volume`, or `no-room` if every host refuses the container. */
   rule: Type.String({ maxLength: 64 }),
   detail: Type.String({ maxLength: 2_048 }),

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command, requestBody } from './request.ts';
 
@@ -132,7 +132,7 @@ export type SubnetRecord = Type.Static<typeof SubnetRecord>;
 /** An app's claim to a virtual IP address. */
 export const ServiceAddressRecord = Type.Object({
   group: Name,
-  app: Name,
+  app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   address: Ipv4,
   /** If two apps claim the same address, the older claim wins. */
@@ -170,7 +170,7 @@ export type ServiceEndpoint = Type.Static<typeof ServiceEndpoint>;
 export const Service = Type.Object(
   {
     group: Name,
-    app: Name,
+    app: AppName,
     /** The virtual IP address. Absent for a moment after the app is created, and when the range is exhausted. */
     address: Type.Optional(Ipv4),
     networks: Type.Array(NetworkAttachment),

@@ -1,6 +1,15 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { Bytes, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Problem, Timestamp } from './common.ts';
+import {
+  AppName,
+  Bytes,
+  ContainerIdSchema,
+  HostIdSchema,
+  Name,
+  OperationIdSchema,
+  Problem,
+  Timestamp,
+} from './common.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
@@ -127,7 +136,7 @@ export const AppOperationRecord = Type.Object({
   ...common,
   kind: AppOperationKind,
   group: Name,
-  app: Name,
+  app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   cluster: Type.Optional(Name),
   version: Type.Optional(Type.Integer({ minimum: 1 })),
@@ -194,7 +203,7 @@ export const Move = Type.Object(
   {
     containerId: ContainerIdSchema,
     group: Name,
-    app: Name,
+    app: AppName,
     cluster: Name,
     replica: Type.Integer({ minimum: 0 }),
     /** The host that it is moving from. */
@@ -350,7 +359,7 @@ export const MoveStep = Type.Object({
   containerId: ContainerIdSchema,
   name: Type.String(),
   group: Name,
-  app: Name,
+  app: AppName,
   hostId: HostIdSchema,
   hostName: Type.String(),
   /** The host of its replacement. */

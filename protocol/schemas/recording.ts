@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 import { ShellIdSchema } from './shell.ts';
 
@@ -25,7 +25,7 @@ export const Recording = Type.Object(
     containerId: ContainerIdSchema,
     container: Type.String({ maxLength: 200 }),
     group: Name,
-    app: Name,
+    app: AppName,
     hostId: HostIdSchema,
     hostName: Name,
     command: Type.Array(Type.String()),

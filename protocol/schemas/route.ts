@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { Port, ServiceEndpoint } from './network.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
@@ -20,7 +20,7 @@ export const RouteId = Type.String({ pattern: '^[0-9a-f]{12}$', description: 'Ro
 
 /** Serves a route's requests when its app has no ready replica, or all their circuit breakers are open. */
 export const RouteFallback = Type.Union([
-  Type.Object({ app: Name, port: Port }, { ...closed, description: 'Another app of the same group.' }),
+  Type.Object({ app: AppName, port: Port }, { ...closed, description: 'Another app of the same group.' }),
   Type.Object(
     {
       status: Type.Integer({ minimum: 200, maximum: 599 }),
@@ -114,7 +114,7 @@ export type RouteRequest = Type.Static<typeof RouteRequest>;
 const routeFields = {
   id: RouteId,
   group: Name,
-  app: Name,
+  app: AppName,
   protocol: RouteProtocol,
   ...addressFields,
   /** Present on HTTP routes. */
@@ -233,11 +233,11 @@ export const HostPortKey = Type.String({ pattern: '^(tcp|udp)/[0-9]{1,5}$' });
 export const routeCommands = [
   command('route.put', {
     group: Name,
-    app: Name,
+    app: AppName,
     ...RouteRequest.properties,
     /** The ports that the route might need and that are in use, each with a host that uses it. The receiving member looks them up. */
     usedPorts: Type.Optional(Type.Record(HostPortKey, Name, { maxProperties: 4_096 })),
   }),
-  command('route.delete', { group: Name, app: Name, route: RouteId }),
+  command('route.delete', { group: Name, app: AppName, route: RouteId }),
   command('ingress.set', IngressChange.properties),
 ] as const;

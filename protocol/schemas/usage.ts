@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 
 /** One sample of the resource usage of a host or container. Rates are averages since the previous sample. */
 export const UsagePoint = Type.Object(
@@ -56,7 +56,7 @@ export const ContainerUsage = Type.Object(
     containerId: ContainerIdSchema,
     container: Type.String(),
     group: Name,
-    app: Name,
+    app: AppName,
     hostId: HostIdSchema,
     hostName: Name,
     /** 0 if the container has no limit. */

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { Name } from './common.ts';
+import { AppName, Name } from './common.ts';
 
 /** One difference between two versions. `from` or `to` is omitted if that version has no value at the path. */
 export const VersionChange = Type.Object({
@@ -16,7 +16,7 @@ export type VersionChange = Type.Static<typeof VersionChange>;
 export const VersionDiff = Type.Object(
   {
     group: Name,
-    app: Name,
+    app: AppName,
     from: Type.Integer({ minimum: 1 }),
     to: Type.Integer({ minimum: 1 }),
     changes: Type.Array(VersionChange, { description: 'Sorted by path. Empty if the versions are identical.' }),

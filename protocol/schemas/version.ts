@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { Bytes, Constraint, CpuMilli, Description, memoryLimit, Name, signal, Timestamp } from './common.ts';
+import { APP_NAME } from '../names.ts';
+import { AppName, Bytes, Constraint, CpuMilli, Description, memoryLimit, Name, signal, Timestamp } from './common.ts';
 import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { ResolvedImageName } from './image.ts';
@@ -35,7 +36,7 @@ export type PortSpec = Type.Static<typeof PortSpec>;
 
 const VolumeSpec = Type.Object(
   {
-    name: Name,
+    name: AppName,
     target: Type.String({
       pattern: '^/[^\\u0000]*$',
       maxLength: 1_024,
@@ -99,7 +100,7 @@ export type HealthSpec = Type.Static<typeof HealthSpec>;
 export const Affinity = Type.Object(
   {
     app: Type.String({
-      pattern: '^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/)?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$',
+      pattern: `^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/)?${APP_NAME}$`,
       maxLength: 127,
     }),
     rule: Type.Union([Type.Literal('with'), Type.Literal('apart')]),
@@ -213,7 +214,7 @@ export type ResolvedSpec = Type.Static<typeof ResolvedSpec>;
 export const Version = Type.Object(
   {
     group: Name,
-    app: Name,
+    app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     number: Type.Integer({ minimum: 1 }),
     spec: StoredSpec,

@@ -37,14 +37,20 @@ export function activeApp(view: CatalogView, group: string, name: string): { ok:
   return app.state === 'deleting' ? beingDeleted(app) : { ok: true, app };
 }
 
-/** Creates an app without versions or deployments. Refuses if the group has reached its limit of apps. */
+/** Creates an app without versions or deployments. Refuses if the group is full, or has an app with the same DNS name. */
 export function createApp(
   view: CatalogView,
   names: { readonly group: string; readonly app: string },
   context: DecideContext,
 ): { ok: true; app: App } | Refused {
   if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
-  if (view.list(appRecords.prefix(names.group)).length >= limits.appsPerGroup) {
+  const siblings = view.list(appRecords.prefix(names.group));
+  const existing = siblings.find(({ value }) => value.name.toLowerCase() === names.app.toLowerCase())?.value.name;
+  if (existing !== undefined) {
+    const detail = msg('apps.name-differs-in-case', { group: names.group, app: names.app, existing });
+    return refuse('conflict', detail, [{ pointer: '/app', detail }]);
+  }
+  if (siblings.length >= limits.appsPerGroup) {
     return refuse('conflict', msg('apps.too-many-apps', { group: names.group, max: limits.appsPerGroup }));
   }
   const now = timestamp(context);

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { msg } from '../../../protocol/messages/message.ts';
 import { App, AppChange } from '../../../protocol/schemas/app.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
@@ -11,7 +11,7 @@ import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts'
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
-const params = Type.Object({ group: Name, app: Name });
+const params = Type.Object({ group: Name, app: AppName });
 const tags = ['apps'];
 
 export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {

@@ -4,7 +4,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Deployment, DeployRequest, ScaleRequest } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import { actorOf } from '../../http/command.ts';
@@ -17,7 +17,7 @@ import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
-const params = Type.Object({ group: Name, app: Name });
+const params = Type.Object({ group: Name, app: AppName });
 const inCluster = Type.Object({ ...params.properties, cluster: Name });
 const tags = ['deployments'];
 const path = '/v1/groups/:group/apps/:app/deployments';

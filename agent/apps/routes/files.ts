@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { FileDigest } from '../../../protocol/schemas/file.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -37,7 +37,7 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         operationId: 'getFile',
         description: 'Returns the content of a configuration file by its SHA-256 digest.',
         tags: ['versions'],
-        params: Type.Object({ group: Name, app: Name, sha256: FileDigest }),
+        params: Type.Object({ group: Name, app: AppName, sha256: FileDigest }),
         response: responses({ 200: bytes }),
       },
     },

@@ -1,12 +1,11 @@
 import Type from 'typebox';
-import {
-  RestartRequest,
-  RollbackRequest,
-  RolloutAction,
-  RolloutRequest,
-  TrafficRequest,
-} from '../../../protocol/schemas/app.ts';
+import { AppName } from '../../../protocol/schemas/common.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
+import { RestartRequest } from '../../../protocol/schemas/app.ts';
+import { RollbackRequest } from '../../../protocol/schemas/app.ts';
+import { RolloutAction } from '../../../protocol/schemas/app.ts';
+import { RolloutRequest } from '../../../protocol/schemas/app.ts';
+import { TrafficRequest } from '../../../protocol/schemas/app.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -14,7 +13,7 @@ import { ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
-const params = Type.Object({ group: Name, app: Name });
+const params = Type.Object({ group: Name, app: AppName });
 const tags = ['rollouts'];
 
 export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { VersionRequest } from '../../../protocol/schemas/app.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
 import { run } from '../../http/command.ts';
@@ -14,7 +14,7 @@ import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts'
 import type { AppsPlatform } from '../api.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
-const params = Type.Object({ group: Name, app: Name });
+const params = Type.Object({ group: Name, app: AppName });
 const numberText = Type.String({ pattern: '^[1-9][0-9]{0,5}$' });
 const tags = ['versions'];
 const path = '/v1/groups/:group/apps/:app/versions';

@@ -3,7 +3,7 @@ import { parsePortMapping } from '../../../protocol/port-mapping.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Affinity, PortSpec, Spread, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { usageError } from '../cli-error.ts';
-import { parseName, parsePair } from './values.ts';
+import { parseAppName, parsePair } from './values.ts';
 
 type VolumeSpec = NonNullable<VersionSpec['volumes']>[number];
 
@@ -26,7 +26,7 @@ export function parseVolume(text: string): VolumeSpec {
   if (target === undefined || !target.startsWith('/') || rest.length > 0 || (mode !== 'ro' && mode !== 'rw')) {
     throw usageError(`invalid volume '${text}': expected NAME:/path or NAME:/path:ro`);
   }
-  return { name: parseName(name, 'volume'), target, ...(mode === 'ro' ? { readOnly: true } : {}) };
+  return { name: parseAppName(name, 'volume'), target, ...(mode === 'ro' ? { readOnly: true } : {}) };
 }
 
 const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9._/-]*[a-zA-Z0-9])?';
@@ -72,7 +72,7 @@ export function parseEnvFile(
 
 /** Parses `with=db` or `apart=shop/batch`. A trailing `!` makes the rule a requirement instead of a preference. */
 export function parseAffinity(text: string): Affinity {
-  const [, rule, app, must] = /^(with|apart)=([a-z0-9/-]+)(!?)$/.exec(text) ?? [];
+  const [, rule, app, must] = /^(with|apart)=([\w./-]+)(!?)$/.exec(text) ?? [];
   if ((rule !== 'with' && rule !== 'apart') || app === undefined) {
     throw usageError(`invalid affinity '${text}': expected with=APP or apart=GROUP/APP, optionally followed by !`);
   }

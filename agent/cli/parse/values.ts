@@ -1,5 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
-import type { AppMode } from '../../../protocol/schemas/app.ts';
+import { isAppName } from '../../../protocol/names.ts';
+import { isName } from '../../../protocol/names.ts';
+import { type AppMode } from '../../../protocol/schemas/app.ts';
 import * as units from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 
@@ -95,15 +97,21 @@ export function parsePair(text: string, what: string): readonly [string, string]
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-const NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-
 export function parseName(text: string, what: string): string {
-  if (!NAME.test(text)) {
+  if (!isName(text)) {
     throw usageError(
       `invalid ${what} name '${text}': use up to 63 lowercase letters, digits and dashes, with no dash at either end`,
     );
   }
   return text;
+}
+
+/** Parses the name of an app or a volume. */
+export function parseAppName(text: string, what: string): string {
+  if (isAppName(text)) return text;
+  throw usageError(
+    `invalid ${what} name '${text}': use up to 63 letters, digits, dashes, underscores and dots, start with a letter or digit, and do not end with a dash or dot`,
+  );
 }
 
 export interface AppName {
@@ -117,5 +125,5 @@ export function parseApp(text: string): AppName {
   if (group === undefined || app === undefined || rest.length > 0) {
     throw usageError(`invalid app '${text}': expected GROUP/APP, such as shop/web`);
   }
-  return { group: parseName(group, 'group'), app: parseName(app, 'app') };
+  return { group: parseName(group, 'group'), app: parseAppName(app, 'app') };
 }

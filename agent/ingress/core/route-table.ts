@@ -1,5 +1,6 @@
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { toDnsLabel } from '../../../protocol/names.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { type IngressSettings, type RouteRecord, routeLimits } from '../../../protocol/schemas/route.ts';
 import { appRecords } from '../../apps/records.ts';
@@ -127,9 +128,10 @@ export function assignAddress(
   const isFree = (what: string): boolean => (holders.get(what)?.id ?? id) === id;
   const assigned = { ...route };
   if (route.internal !== true) {
-    const unique = `${`${app}-${group}`.slice(0, LABEL_LENGTH_MAX - id.length - 1)}-${id}`;
+    const base = `${toDnsLabel(app)}-${group}`;
+    const unique = `${base.slice(0, LABEL_LENGTH_MAX - id.length - 1)}-${id}`;
     assigned.subdomain =
-      [route.subdomain ?? [], `${app}-${group}`, `${app}-${group}-${targetPort}`]
+      [route.subdomain ?? [], base, `${base}-${targetPort}`]
         .flat()
         .find((label) => label.length <= LABEL_LENGTH_MAX && isFree(subdomainClaim(label, domain))) ?? unique;
   }

@@ -3,7 +3,7 @@ import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schemas/logs.ts';
 import { parseDuration } from '../../../protocol/units.ts';
 import { eventText, HEARTBEAT_MS } from '../../http/event-stream.ts';
@@ -63,7 +63,7 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         operationId: 'readAppLogs',
         description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing.`,
         tags,
-        params: Type.Object({ group: Name, app: Name }),
+        params: Type.Object({ group: Name, app: AppName }),
         querystring: query({ ...logQuery, replica: Type.Optional(Type.Integer({ minimum: 0, maximum: 1_000_000 })) }),
         response,
       },

@@ -24,6 +24,9 @@ interface Entry {
   readonly form: 'short' | 'qualified' | 'internal' | 'alias';
 }
 
+/** An app name may contain dots, so one name can have several forms. The lowest rank wins. */
+const FORM_RANKS: Readonly<Record<Entry['form'], number>> = { internal: 0, short: 1, qualified: 2, alias: 3 };
+
 /** An entry that matches a query, after the prefix `tasks.` or `N.` was removed, if it has one. */
 type Match = Entry & { readonly prefix?: string };
 
@@ -59,7 +62,7 @@ export class NameResolver {
       if (this.#replicas.get(keyOf(service))?.some(({ isHostMode }) => isHostMode))
         networks.push(`${service.group}/default`);
       for (const form of ['short', 'qualified', 'internal'] as const)
-        this.#add(names[form], { service, networks, form });
+        this.#add(names[form].toLowerCase(), { service, networks, form });
       for (const { name, aliases = [] } of service.networks)
         for (const alias of aliases) this.#add(alias.toLowerCase(), { service, networks: [name], form: 'alias' });
     }
@@ -105,9 +108,17 @@ export class NameResolver {
       client === undefined ? form === 'internal' : networks.some((network) => client.networks.includes(network)),
     );
     const rankOf = ({ service, form, prefix }: Match): number =>
-      (service.group === client?.group ? 0 : 4) + (form === 'alias' ? 2 : 0) + (prefix === undefined ? 0 : 1);
+      (service.group === client?.group ? 0 : 8) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
     const best = Math.min(...visible.map(rankOf));
-    return visible.filter((match) => rankOf(match) === best);
+    const ranked = visible.filter((match) => rankOf(match) === best);
+    // Two stewards can create `Web` and `web` at the same time. Their traffic must never be mixed.
+    return ranked.filter(
+      ({ form, service }) =>
+        form === 'alias' ||
+        !ranked.some(
+          (other) => other.service.group === service.group && compareText(other.service.app, service.app) < 0,
+        ),
+    );
   }
 
   #addressesOf({ service, prefix }: Match, client: NetworkContainer | undefined): readonly string[] {

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { HostIdSchema, Name } from '../../../protocol/schemas/common.ts';
+import { AppName, HostIdSchema, Name } from '../../../protocol/schemas/common.ts';
 import { Recording, ShellSettings, ShellSettingsChange } from '../../../protocol/schemas/recording.ts';
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import { actorOf, run } from '../../http/command.ts';
@@ -30,7 +30,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
           ...pageQuery,
           id: Type.Optional(ShellIdSchema),
           group: Type.Optional(Name),
-          app: Type.Optional(Name),
+          app: Type.Optional(AppName),
           container: Type.Optional(Type.String({ maxLength: 200, description: 'A container id or name.' })),
           host: Type.Optional(Type.String({ maxLength: 128, description: 'A host id or name.' })),
         }),

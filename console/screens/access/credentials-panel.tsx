@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
+import { isName } from '../../../protocol/names.ts';
 import type { Credential, Role } from '../../../protocol/schemas/credential.ts';
 import { call } from '../../api/client.ts';
-import { isName } from '../../format/name.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';

@@ -1,6 +1,6 @@
 import type { ApiBody } from '../../../protocol/api-client.ts';
+import { isName } from '../../../protocol/names.ts';
 import type { ForwardScope, LogForward } from '../../../protocol/schemas/log-forward.ts';
-import { isName } from '../../format/name.ts';
 import type { StatusDisplay } from '../../format/state.ts';
 
 /** The form values of a log forward. */

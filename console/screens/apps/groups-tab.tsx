@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
+import { isName } from '../../../protocol/names.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import type { OnOff } from '../../../protocol/schemas/recording.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
 import { edit } from '../../api/edit.ts';
-import { isName } from '../../format/name.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useGroups, useShellSettings } from '../../store/lists.ts';
 import { refresh } from '../../store/resource.ts';

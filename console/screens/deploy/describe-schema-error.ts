@@ -1,6 +1,6 @@
 import { Locale } from 'typebox/system';
 import type { Errors } from 'typebox/value';
-import { NAME_PATTERN } from '../../../protocol/schemas/common.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../protocol/names.ts';
 import { formatBytes, formatCores, writeDuration } from '../../../protocol/units.ts';
 import { language, t } from '../../text/text.ts';
 
@@ -20,6 +20,7 @@ export function describeSchemaError(error: SchemaError): string {
 
 function describePattern(pattern: string | RegExp, pointer: string): string {
   if (pattern === NAME_PATTERN) return t('deploy.nameError');
+  if (pattern === APP_NAME_PATTERN) return t('deploy.appNameError');
   return t(pointer.endsWith('/image') ? 'deploy.imageError' : 'deploy.patternError');
 }
 

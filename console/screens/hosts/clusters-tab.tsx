@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
+import { isName } from '../../../protocol/names.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import { call } from '../../api/client.ts';
 import { edit } from '../../api/edit.ts';
-import { isName } from '../../format/name.ts';
 import { eachLine, parseConstraint, writeConstraint } from '../../format/rules.ts';
 import { linkTo } from '../../store/link.ts';
 import { useClusters } from '../../store/lists.ts';

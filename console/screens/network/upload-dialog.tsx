@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { isName } from '../../../protocol/names.ts';
 import { call } from '../../api/client.ts';
-import { isName } from '../../format/name.ts';
 import { refresh } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';

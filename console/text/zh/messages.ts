@@ -308,6 +308,7 @@ export const zh: Messages = {
   'deploy.memoryHint': '硬性上限：256m、1g',
   'deploy.minHealthy': '新副本稳定时间',
   'deploy.minHealthyHint': '之后才计入，默认 2s',
+  'deploy.appNameError': '1 到 63 个字母、数字、短横线、下划线或点；以字母或数字开头，不能以短横线或点结尾',
   'deploy.nameError': '1 到 63 个 a-z、0-9 和短横线；首尾不能是短横线',
   'deploy.names': '名称',
   'deploy.network': '路由和网络',

@@ -122,7 +122,7 @@ const others: readonly BadRequest[] = [
   },
   {
     name: 'an app with capitals',
-    path: '/v1/groups/team/apps/Web/deployments',
+    path: '/v1/groups/team/apps/-web/deployments',
     body: { replicas: 1, spec },
     code: 'invalid-request',
     pointer: '/app',

@@ -114,8 +114,12 @@ describe('web, Redis, a worker and PostgreSQL on three hosts', () => {
       'server { listen 80; resolver 127.0.0.11; set $backend http://web:8000; location / { proxy_pass $backend; } }';
     await Promise.all([
       deployed(h1, 'shop/musl', { spec: { image: 'test/musl:1' } }),
-      deployed(h1, 'shop/front', {
-        spec: { image: 'test/nginx:1', files: [{ path: '/etc/nginx/conf.d/default.conf', content: conf }] },
+      deployed(h1, 'shop/Front_end.v2', {
+        spec: {
+          image: 'test/nginx:1',
+          volumes: [{ name: 'Page_cache.1', target: '/cache' }],
+          files: [{ path: '/etc/nginx/conf.d/default.conf', content: conf }],
+        },
       }),
     ]);
     const [musl, db] = await Promise.all([firstContainer(h1, 'shop/musl'), firstContainer(h1, 'shop/db')]);
@@ -126,7 +130,10 @@ describe('web, Redis, a worker and PostgreSQL on three hosts', () => {
     expect(short).toMatch(/^10\./);
     expect(others).toEqual([short, short, db.address, db.address]);
     expect(short).not.toBe(db.address);
-    await waitFor('the page through nginx', async () => (await fetchFrom(cluster, musl, 'http://front/')) === 'cats');
+    await waitFor(
+      'the page through nginx',
+      async () => (await fetchFrom(cluster, musl, 'http://Front_end.v2/')) === 'cats',
+    );
   });
 });
 

@@ -99,6 +99,19 @@ describe('a route', () => {
   });
 });
 
+it('apps whose names differ only in punctuation get different host names, and a difference in case alone is refused', async () => {
+  await onMesh(three, async (mesh) => {
+    await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
+    const subdomains = [];
+    for (const app of ['My_api', 'my-api', 'my.api']) {
+      await deployed(mesh, 1, deployOf(app, 1));
+      subdomains.push((await add(mesh, 1, app, '80')).subdomain);
+    }
+    expect(subdomains).toEqual(['my-api-team', 'my-api-team-80', expect.stringMatching(/^my-api-team-[a-z0-9]{4,}$/)]);
+    await expect(mesh.run(2, deployOf('my_API', 1))).rejects.toMatchObject({ code: 'conflict' });
+  });
+});
+
 it('routes, containers and other programs never share a host port', async () => {
   await onMesh(three, async (mesh) => {
     await deployed(mesh, 1, deployOf('db', 1, { ports: [{ container: 1, host: 6379 }] }));

@@ -39,6 +39,10 @@ const resolver = new NameResolver(
       serviceOf('shop/cache', [], { address: '10.1.0.3', networks: [{ name: 'shared', aliases: ['pool'] }] }),
       serviceOf('com/example', [], { address: '10.1.0.4' }),
       serviceOf('shop/monitor', ['10.0.1.1'], { address: '10.1.0.5', networks: [] }),
+      serviceOf('shop/my_API', [], { address: '10.1.0.6' }),
+      serviceOf('shop/my-api', [], { address: '10.1.0.7' }),
+      serviceOf('shop/my_api', [], { address: '10.1.0.8' }),
+      serviceOf('shop/my-api.shop', [], { address: '10.1.0.9' }),
       serviceOf('shop/new', ['10.0.2.8']),
       { ...green, endpoints: green.endpoints.map((endpoint) => ({ ...endpoint, weight: 0 })) },
     ],
@@ -48,6 +52,10 @@ const resolver = new NameResolver(
 describe('NameResolver', () => {
   it.each<[keyof typeof clients, string, string | string[]]>([
     ['shop', 'db', ['10.1.0.1']],
+    ['shop', 'MY_api', ['10.1.0.6']],
+    ['shop', 'my-api', ['10.1.0.7']],
+    ['shop', 'my-api.shop', ['10.1.0.9']],
+    ['shop', 'my-api.shop.internal', ['10.1.0.7']],
     ['shop', 'db.shop', ['10.1.0.1']],
     ['shop', 'DB.Shop.Internal', ['10.1.0.1']],
     ['shop', 'tasks.db', ['10.0.2.2', '10.0.2.3']],

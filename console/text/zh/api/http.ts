@@ -54,6 +54,7 @@ export const http: Record<keyof typeof english, string> = {
   'http.field-object': '必须是对象',
   'http.field-id': '必须是以 {prefix} 开头的 id',
   'http.field-name': '必须为 1 到 63 个小写字母、数字或连字符，且首尾不能是连字符',
+  'http.field-app-name': '必须为 1 到 63 个字母、数字、连字符、下划线或点，以字母或数字开头，且不能以连字符或点结尾',
   'http.field-repository': '必须是小写的仓库名，如 team/app',
   'http.field-tag': '必须是标签：最多 128 个字母、数字、点、连字符或下划线',
   'http.field-image': '必须是镜像引用，例如 nginx:1.27 或 registry.example/team/web:2',

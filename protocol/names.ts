@@ -1,0 +1,20 @@
+/** The syntax of names. This file imports nothing, so that the console can check names without loading the schemas. */
+
+/** Matches a DNS label: lowercase letters, digits and dashes, with no dash at either end. Groups, clusters and hosts have such names. */
+export const NAME_PATTERN = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$';
+
+/** The name of an app or a volume, without anchors. Unlike a DNS label, it may contain capitals, underscores and single dots. */
+export const APP_NAME = '[A-Za-z0-9](?:(?:[A-Za-z0-9_-]|\\.(?!\\.)){0,61}[A-Za-z0-9_])?';
+export const APP_NAME_PATTERN = `^${APP_NAME}$`;
+
+const name = new RegExp(NAME_PATTERN);
+const appName = new RegExp(APP_NAME_PATTERN);
+
+/** Checks the name of a group, cluster or host. */
+export const isName = (text: string): boolean => name.test(text);
+
+/** Checks the name of an app or a volume. */
+export const isAppName = (text: string): boolean => appName.test(text);
+
+/** Converts an app's name to the characters of a DNS label. Different names can give the same result. */
+export const toDnsLabel = (app: string): string => app.toLowerCase().replaceAll(/[_.]/g, '-');
