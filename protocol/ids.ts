@@ -37,6 +37,7 @@ export const idPrefix = {
   token: 'tk_',
   event: 'ev_',
   app: 'ap_',
+  run: 'rn_',
 } as const;
 
 /** Creates a prefixed id that sorts by time. */

@@ -91,6 +91,13 @@ export const limits = {
   portsPerHost: 4_096,
   /** Versions in a deployment's rollback history. */
   reachedVersions: 16,
+  /** Runs of one job that are pending or running. */
+  activeRunsPerJob: 100,
+  /** Finished runs that a job keeps, by default and at most. */
+  runHistory: 10,
+  runHistoryMax: 100,
+  /** The first attempt of a run and its retries. */
+  attemptsPerRun: 21,
   /** Containers that one operation moves or lists. */
   moves: 500,
 

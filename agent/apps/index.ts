@@ -20,7 +20,7 @@ import { FileContents } from './file-contents.ts';
 import { MoveController } from './moves/move-controller.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
 import { appOperationPresenter } from './present-operation.ts';
-import { appRecords, fileRecords, groupRecords, stuckRecords, versionRecords } from './records.ts';
+import { appRecords, fileRecords, groupRecords, runRecords, stuckRecords, versionRecords } from './records.ts';
 import { appRoutes } from './routes/apps.ts';
 import { capacityRoutes } from './routes/capacity.ts';
 import { deploymentRoutes } from './routes/deployments.ts';
@@ -32,7 +32,7 @@ import { versionRoutes } from './routes/versions.ts';
 import { wakeControllersOnChange } from './wake-controllers.ts';
 
 export const appsModule = {
-  records: [groupRecords, appRecords, versionRecords, fileRecords, stuckRecords],
+  records: [groupRecords, appRecords, versionRecords, fileRecords, runRecords, stuckRecords],
   commands: appCommands,
   routes: [
     groupRoutes,

@@ -3,6 +3,7 @@ import { App } from '../../protocol/schemas/app.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
 import { Group } from '../../protocol/schemas/group.ts';
 import { StuckRecord } from '../../protocol/schemas/move.ts';
+import { Run } from '../../protocol/schemas/run.ts';
 import { Version } from '../../protocol/schemas/version.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
@@ -42,6 +43,16 @@ export const fileRecords = defineRecordKind({
     `${group}/${app}/${sha256}${chunk ? `.${chunk}` : ''}`,
   idOf: ({ group, app, chunk, contentBase64 }, sha256OfBase64) =>
     [group, app, chunk?.sha256 ?? sha256OfBase64(contentBase64), chunk?.index ?? 0] as const,
+  retention: { isBulk: true },
+});
+
+/** The runs of jobs. A deploy creates them and deleting the app removes them; the `jobs` module executes them. */
+export const runRecords = defineRecordKind({
+  name: 'runs',
+  schema: Run,
+  path: (group: string, app: string, id: string) => `${group}/${app}/${id}`,
+  idOf: (run) => [run.group, run.app, run.id] as const,
+  topics: ['apps'],
   retention: { isBulk: true },
 });
 

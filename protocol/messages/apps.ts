@@ -30,6 +30,12 @@ export const apps = {
   // Deploying
   'apps.mode-fixed':
     'App {group}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {group}/{app}',
+  'apps.job-has-no-replicas':
+    '{group}/{app} is a job, so it has no replicas or rollouts. Start a run with: shoal run {group}/{app}. Remove it with: shoal app rm {group}/{app}',
+  'apps.not-a-job-settings':
+    '{group}/{app} is not a job, so it cannot have retries, a timeout or the restart policy "never". Remove them, or deploy a new app with --mode job.',
+  'apps.too-many-runs':
+    '{group}/{app} already has {max} active runs. Wait for one to finish, or stop them: shoal job stop {group}/{app}',
   'apps.one-source': 'Specify only one of version, spec and image.',
   'apps.cluster-not-found':
     'Cluster "{cluster}" does not exist. Create it, or use "default", which contains all hosts.',
@@ -217,6 +223,8 @@ export const apps = {
   'apps.field-too-many-deployments': 'the app is deployed in too many clusters',
   'apps.field-current-operation': 'the current operation is {id}',
   'apps.field-mode-fixed': 'must be {mode} for this app',
+  'apps.field-not-for-jobs': 'does not apply to a job',
+  'apps.field-only-for-jobs': 'applies only to a job',
   'apps.field-one-source': 'only one of spec, image and version is allowed',
   'apps.field-surge-and-unavailable-zero': 'maxSurge and maxUnavailable cannot both be 0',
   'apps.field-nothing-to-roll-out': 'no other version is running',

@@ -59,6 +59,12 @@ export const AppMode = Type.Union(
 );
 export type AppMode = Type.Static<typeof AppMode>;
 
+export const RunHistory = Type.Integer({
+  minimum: 1,
+  maximum: limits.runHistoryMax,
+  description: `Jobs and cron jobs only: how many finished runs are kept. Default: ${limits.runHistory}.`,
+});
+
 export const App = Type.Object(
   {
     group: Name,
@@ -79,6 +85,7 @@ export const App = Type.Object(
     ),
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
+    history: Type.Optional(RunHistory),
     createdAt: Timestamp,
     updatedAt: Timestamp,
   },
@@ -92,6 +99,7 @@ export const AppChange = requestBody(
     description: Type.Optional(Description),
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
+    history: Type.Optional(RunHistory),
   },
   'Omitted fields keep their value. `rollout` is replaced as a whole.',
 );

@@ -14,6 +14,7 @@ import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
 import { RolloutView } from './rollout.ts';
+import { RunId } from './run.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -141,6 +142,8 @@ export const AppOperationRecord = Type.Object({
   cluster: Type.Optional(Name),
   version: Type.Optional(Type.Integer({ minimum: 1 })),
   replicas: Type.Optional(Type.Integer({ minimum: 0 })),
+  /** Jobs only: the run that the deploy started, or the earlier run of the same version that made another one unnecessary. */
+  runId: Type.Optional(RunId),
   /** The deployment before this operation, which is restored if the operation fails. Absent if there was none. */
   previous: Type.Optional(
     Type.Object({ version: Type.Integer({ minimum: 1 }), replicas: Type.Integer({ minimum: 0 }) }),

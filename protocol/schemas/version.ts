@@ -126,8 +126,10 @@ export const Spread = Type.Object(
 );
 export type Spread = Type.Static<typeof Spread>;
 
-/** What happens when the container exits on its own. `on-failure` restarts it only after a non-zero exit code. */
-const RestartPolicy = Type.Union([Type.Literal('always'), Type.Literal('on-failure'), Type.Literal('never')]);
+const RestartPolicy = Type.Union([Type.Literal('always'), Type.Literal('on-failure'), Type.Literal('never')], {
+  description:
+    '`never` makes a new app a job. A job with `on-failure` has 3 retries by default. Any other app is restarted after every exit.',
+});
 
 /** The complete configuration of an app's containers. It is immutable once it is stored as a version. */
 export const VersionSpec = Type.Object(
@@ -159,6 +161,21 @@ export const VersionSpec = Type.Object(
     secrets: Type.Optional(Type.Array(SecretRef, { maxItems: limits.secrets })),
     ...ContainerOptions.properties,
     restart: Type.Optional(RestartPolicy),
+    retries: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: limits.attemptsPerRun - 1,
+        description:
+          'Jobs only: how often a run is tried again after it fails, times out or loses its host. Default: 0.',
+      }),
+    ),
+    timeoutMs: Type.Optional(
+      Type.Integer({
+        minimum: 1_000,
+        maximum: 30 * 86_400_000,
+        description: 'Jobs only: how long each attempt may run before it is stopped. Default: no limit.',
+      }),
+    ),
     init: Type.Optional(
       Type.Boolean({
         description:

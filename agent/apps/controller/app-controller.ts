@@ -1,3 +1,4 @@
+import { isJob } from '../../../protocol/run-state.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/placed-container.ts';
@@ -91,6 +92,8 @@ export class AppController {
       if (plan.isSettled) await operations.finishDeletion(app);
       return [];
     }
+    // The `jobs` module starts and removes the containers of runs.
+    if (isJob(app)) return [];
     const deployed = new Set(app.deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);

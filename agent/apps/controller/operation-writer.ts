@@ -19,7 +19,7 @@ import { withoutDeployment } from '../core/deploy/volume-locations.ts';
 import { fileKeysOnlyUsedBy } from '../core/files.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
-import { appRecords, fileRecords, versionRecords } from '../records.ts';
+import { appRecords, fileRecords, runRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
 const MAX_FAILURES = 32;
@@ -282,10 +282,12 @@ export class OperationWriter {
     return [...writes, ...created.map((key) => ({ key, value: undefined }))];
   }
 
-  /** Returns the keys of the app's versions and file contents. */
+  /** Returns the keys of the app's versions, file contents and runs. */
   #keysBelow({ group, name }: App): string[] {
     const { catalog } = this.#deps;
-    const prefixes: KeyPrefix<unknown>[] = [versionRecords.prefix(group, name), fileRecords.prefix(group, name)];
+    const prefixes: KeyPrefix<unknown>[] = [versionRecords, fileRecords, runRecords].map((kind) =>
+      kind.prefix(group, name),
+    );
     return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
   }
 

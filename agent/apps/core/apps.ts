@@ -89,6 +89,7 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(command.onHostLoss === undefined ? {} : { onHostLoss: command.onHostLoss }),
     ...(command.rollout === undefined ? {} : { rollout: command.rollout }),
+    ...(command.history === undefined ? {} : { history: command.history }),
     updatedAt: timestamp(context),
   };
   const key = appRecords.key(app.group, app.name);

@@ -1,6 +1,7 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -21,6 +22,7 @@ import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
+import { deployJob } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
 import { withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
@@ -48,6 +50,7 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   if (!chosen.ok) return chosen;
   const forbidden = refuseHostAccess(chosen.version, context.actor);
   if (forbidden !== undefined) return forbidden;
+  if (isJob(chosen.app)) return deployJob(command, chosen, view, context);
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const replicas = command.replicas ?? current?.replicas ?? 1;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };
@@ -112,13 +115,16 @@ function chooseVersion(
   return refuse('not-found', message, [{ pointer: '/version', detail: msg('apps.field-no-version') }]);
 }
 
-/** Returns an app and its deployment in a cluster, or a refusal if it is not deployed there. */
+/** Returns an app and its deployment in a cluster, or a refusal if it is a job or is not deployed there. */
 export function deployedIn(
   command: { readonly group: string; readonly app: string; readonly cluster: string },
   view: CatalogView,
 ): { ok: true; app: App; deployment: Deployment } | Refused {
   const found = activeApp(view, command.group, command.app);
   if (!found.ok) return found;
+  if (isJob(found.app)) {
+    return refuse('conflict', msg('apps.job-has-no-replicas', { group: command.group, app: command.app }));
+  }
   const deployment = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   if (deployment !== undefined) return { ok: true, app: found.app, deployment };
   const { group, app, cluster } = command;

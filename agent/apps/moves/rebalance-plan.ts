@@ -1,4 +1,5 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { match } from '../../hosts/core/constraints.ts';
@@ -40,6 +41,7 @@ export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: nu
     if (
       !isMovable ||
       app === undefined ||
+      isJob(app) ||
       version === undefined ||
       selector === undefined ||
       (version.spec.volumes ?? []).length > 0

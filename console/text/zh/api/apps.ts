@@ -28,6 +28,12 @@ export const apps: Record<keyof typeof english, string> = {
   // Deploying
   'apps.mode-fixed':
     '应用 {group}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {group}/{app}',
+  'apps.job-has-no-replicas':
+    '{group}/{app} 是任务，没有副本和滚动发布。启动一次运行：shoal run {group}/{app}。删除任务：shoal app rm {group}/{app}',
+  'apps.not-a-job-settings':
+    '{group}/{app} 不是任务，不能设置重试、超时或重启策略“never”。请移除这些设置，或使用 --mode job 部署新应用。',
+  'apps.too-many-runs':
+    '{group}/{app} 已有 {max} 个未结束的运行。请等待其结束，或停止它们：shoal job stop {group}/{app}',
   'apps.one-source': 'version、spec 和 image 只能指定其中一个。',
   'apps.cluster-not-found': '集群“{cluster}”不存在。请先创建，或使用包含所有主机的“default”。',
   'apps.cluster-in-use': '应用“{group}/{app}”部署在集群“{cluster}”中，请先将其下线。',
@@ -196,6 +202,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-too-many-deployments': '该应用部署的集群过多',
   'apps.field-current-operation': '当前操作为 {id}',
   'apps.field-mode-fixed': '此应用的模式必须是 {mode}',
+  'apps.field-not-for-jobs': '不适用于任务',
+  'apps.field-only-for-jobs': '仅适用于任务',
   'apps.field-one-source': 'spec、image 和 version 只能指定其中一个',
   'apps.field-surge-and-unavailable-zero': 'maxSurge 和 maxUnavailable 不能同时为 0',
   'apps.field-nothing-to-roll-out': '没有运行其他版本',
