@@ -49,6 +49,7 @@ export const errors = {
   'container-exited': { status: 409, exit: 1, retryable: false, title: 'The container exited' },
   'container-unhealthy': { status: 409, exit: 1, retryable: false, title: 'The container is unhealthy' },
   'create-failed': { status: 409, exit: 1, retryable: false, title: 'Docker could not create the container' },
+  'disk-full': { status: 507, exit: 1, retryable: true, title: "The host's disk is full" },
   cancelled: { status: 409, exit: 1, retryable: false, title: 'Cancelled' },
   superseded: { status: 409, exit: 4, retryable: false, title: 'Replaced by a later request' },
   'drain-incomplete': { status: 409, exit: 8, retryable: false, title: 'Some containers could not be moved' },

@@ -84,6 +84,8 @@ export const limits = {
   deploymentsPerApp: 16,
   /** Replicas in one deployment. */
   replicas: 1_000,
+  /** The platforms that a version records of its image. */
+  platforms: 32,
   /** Containers that an auction can list as about to be removed. Any further ones count as staying. */
   leavingContainers: 2_000,
   containersPerHost: 1_000,

@@ -44,6 +44,8 @@ export interface ResolvedImage {
   /** The name in the mesh's registry, such as `team/app` or `docker.io/library/nginx`. */
   readonly repository: string;
   readonly digest: Digest;
+  /** For example `linux/arm64`. Absent if they are unknown. */
+  readonly platforms?: string[];
 }
 
 /** Pins image references. The `images` module provides it. */

@@ -18,7 +18,14 @@ import type { Clock } from '../lib/clock.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
-import { canStopOldFirst, hasVolume, isAllOrNothing, planStep, STOPS_FOR_VOLUMES } from './controller/plan-step.ts';
+import {
+  canStopOldFirst,
+  hasVolume,
+  isAllOrNothing,
+  planStep,
+  STOPS_FOR_VOLUMES,
+  stoppedBy,
+} from './controller/plan-step.ts';
 import type { PlaceAction, Plan } from './core/deploy/plan.ts';
 import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
@@ -45,6 +52,8 @@ interface DeploymentState {
   readonly policy: ReturnType<typeof resolvePolicy>;
 }
 
+type Removed = Parameters<Auctioneer['dryRun']>[2];
+
 const ALL_HOSTS = 'default';
 
 /** Computes the dry run of a deployment. It uses the same decisions and auctions as a real one, but writes and reserves nothing. */
@@ -64,7 +73,11 @@ export class DeploymentPlanner {
     const { app, deployment, containers } = state;
     const plan = this.#next(state, after);
     const places = plan.actions.filter((action) => action.type === 'place');
-    const auctions = await Promise.all(places.map((action) => this.#dryRun(state, action, after, context.signal)));
+    const dryRun = (action: PlaceAction, removed?: Removed) =>
+      this.#dryRun(state, action, after, context.signal, removed);
+    const auctions = await Promise.all(places.map((action) => dryRun(action)));
+    const afterStops = await Promise.all(plan.afterStops.map((action) => dryRun(action, stoppedBy(state, plan))));
+    const blocked = afterStops.filter(({ wanted, placed }) => placed.length < wanted.length);
     const rollout = rolloutOf(state, plan, auctions);
     const isPlaced = auctions.every(
       ({ wanted, placed, refusals }, index) =>
@@ -75,11 +88,12 @@ export class DeploymentPlanner {
       version: deployment.version,
       isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
       replicas: deployment.replicas,
-      fits: rollout?.canProceed ?? isPlaced,
+      fits: blocked.length === 0 && (rollout?.canProceed ?? isPlaced),
       ...this.#runningBefore(command, before, verdict),
-      auctions,
+      auctions: [...auctions, ...blocked],
       removals: plan.actions
         .filter((action) => action.type === 'remove')
+        .filter(({ why }) => blocked.length === 0 || why !== 'stop-first')
         .map(({ containerId, hostId, why }) => ({
           ...{ containerId, hostId, why },
           replica: containers.find(({ id }) => id === containerId)?.replica ?? 0,
@@ -147,9 +161,9 @@ export class DeploymentPlanner {
     action: PlaceAction,
     after: CatalogView,
     signal: AbortSignal,
+    removed: Removed,
   ): Promise<PlannedAuction> {
     const { app, deployment } = state;
-    const { replicas, volumeHost, avoid, leaving } = action;
     const version = after.get(versionRecords.key(app.group, app.name, action.version));
     const { cluster } = deployment;
     const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
@@ -158,11 +172,12 @@ export class DeploymentPlanner {
     if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));
     const allOrNothing = isAllOrNothing(state, action);
     const outcome = await this.#deps.auctioneer.dryRun(
-      { app, deployment, version, selector, replicas, volumeHost, avoid, leaving, allOrNothing },
+      { ...action, app, deployment, version, selector, allOrNothing },
       signal,
+      removed,
     );
     if (outcome.kind === 'cancelled') throw new ShoalError('timeout', msg('apps.dry-run-timed-out'));
-    return plannedAuction(action.version, replicas, outcome);
+    return plannedAuction(action.version, action.replicas, outcome);
   }
 
   /** Returns the running operation that the command would join or supersede, if there is one. */

@@ -171,7 +171,11 @@ function adviceFor(code: string, operation: AppOperation): string {
   // A version that this operation created was deleted when it failed.
   const version = operation.created?.version === true ? undefined : operation.version;
   switch (code) {
+    case 'disk-full':
+      return 'free up disk space on those hosts, for example with docker system prune, and deploy again';
     case 'unplaceable':
+      if (operation.decisions.at(-1)?.refusals.some(({ rule }) => rule === 'platform' || rule === 'low-disk'))
+        return `shoal why ${operation.id}   (then fix what the hosts name, or add a host)`;
       return operation.rollout === undefined
         ? `shoal why ${operation.id}   (then reduce --replicas or --memory, or add a host)`
         : `shoal why ${operation.id}   (then free up capacity for one more replica, or stop old containers first: --max-surge 0 --max-unavailable 1)`;

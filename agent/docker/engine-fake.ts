@@ -137,6 +137,10 @@ export class FakeEngine implements Engine {
     return this.#call('version', 0, signal, () => '20.10.24');
   }
 
+  dataRoot(signal: AbortSignal): Promise<string> {
+    return this.#call('dataRoot', 0, signal, () => '/var/lib/docker');
+  }
+
   async list(signal: AbortSignal): Promise<readonly EngineContainer[]> {
     const { listMs = 0 } = this.#options;
     const shown = await this.#call('list', 0, signal, () =>

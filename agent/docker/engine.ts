@@ -184,12 +184,14 @@ export interface Exec {
 
 /**
  * A Docker engine. Every method takes an abort signal and has its own timeout, because a frozen engine accepts connections but
- * never responds. Errors are ShoalErrors: `engine-unavailable`, `not-found`, `conflict`, `image-not-found`, `create-failed`,
+ * never responds. Errors are ShoalErrors: `engine-unavailable`, `not-found`, `conflict`, `image-not-found`, `disk-full`, `create-failed`,
  * `timeout`, and `cancelled` if the caller aborted.
  */
 export interface Engine {
   /** Returns the Docker version, such as 20.10.24. This is expensive: Docker runs its helper programs to get their versions. */
   version(signal: AbortSignal): Promise<string>;
+  /** Returns the directory in which Docker stores images and containers. This is as expensive as `version`. */
+  dataRoot(signal: AbortSignal): Promise<string>;
   /** Lists all containers, including stopped and unmanaged ones. */
   list(signal: AbortSignal): Promise<readonly EngineContainer[]>;
   /** Returns undefined if the container does not exist. */

@@ -1,6 +1,7 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import { DOCKER_HUB, fullName, parseImageReference, upstreamOf } from '../../protocol/image-reference.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
+import type { ManifestRecord } from '../../protocol/schemas/image.ts';
 import type { ResolvedImage } from '../apps/api.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { ImageCatalog } from './image-catalog.ts';
@@ -14,6 +15,7 @@ export interface ImageResolverDeps {
   readonly images: ImageCatalog;
   readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolvePushed'>;
   readonly view: Pick<MeshView, 'hosts'>;
+  readonly platformsOf: (record: ManifestRecord, signal: AbortSignal) => Promise<string[]>;
   /** The addresses that users may write for this mesh's registry, such as `127.0.0.1:5000`. */
   readonly ownHosts: readonly string[];
   /** Whether this host's Docker engine has an image with this name. */
@@ -41,7 +43,7 @@ export class ImageResolver {
     const { images, upstreams } = this.#deps;
     if (upstreamOf(name) === undefined) {
       const own = await upstreams.resolvePushed(name, parsed.digest ?? tag, signal);
-      if (own !== undefined) return { repository: name, digest: own.digest };
+      if (own !== undefined) return this.#resolved(own, signal);
     }
     if (upstreamOf(name) === undefined && (images.has(name) || name !== parsed.name)) {
       throw notFound(msg('images.not-in-repository', { image, repository: name, reference: parsed.digest ?? tag }));
@@ -68,9 +70,15 @@ export class ImageResolver {
 
   async #upstream(image: string, repository: string, reference: string, signal: AbortSignal): Promise<ResolvedImage> {
     const found = await this.#deps.upstreams.resolve(repository, reference, signal);
-    if (found !== undefined) return { repository, digest: found.record.digest };
+    if (found !== undefined) return this.#resolved(found.record, signal);
     const host = upstreamOf(repository)?.host ?? '';
     throw notFound(msg('images.not-in-upstream', { image, host, repository, reference }));
+  }
+
+  async #resolved(record: ManifestRecord, signal: AbortSignal): Promise<ResolvedImage> {
+    const { repository, digest } = record;
+    const platforms = await this.#deps.platformsOf(record, signal);
+    return { repository, digest, ...(platforms.length === 0 ? {} : { platforms }) };
   }
 
   #withoutOwnHost(name: string): string {

@@ -239,7 +239,7 @@ export class ImageViews implements ImagePlatform {
       digest,
       mediaType,
       sizeBytes: uniqueSizeBytes(manifests.flatMap(blobsOf)),
-      platforms: manifest.manifests.flatMap(({ platform }) => platform ?? []),
+      platforms: [manifest, ...manifest.manifests].flatMap(({ platform }) => platform ?? []),
       layers: manifest.layers.length,
       ...(shownRevision === undefined ? {} : { revision: shownRevision }),
       pushedAt,

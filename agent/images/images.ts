@@ -131,6 +131,7 @@ export class Images implements HostImages {
       upstreams,
       view,
       ownHosts,
+      platformsOf: (record, signal) => this.registry.platformsOf(record, signal),
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),
     });
     this.#localIndex = localIndex;

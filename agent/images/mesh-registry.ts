@@ -18,7 +18,8 @@ import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
 import type { Blobs } from './blobs.ts';
-import { artifactTypeOf, revisionOfConfig } from './core/manifest-facts.ts';
+import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
+import { isImageConfig } from './core/media-types.ts';
 import { countedIn } from './core/quotas.ts';
 import { blobsOf, uniqueSizeBytes } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
@@ -41,6 +42,8 @@ const RENEW_MS = 60_000;
 /** How long to wait for members to provide an upstream manifest. Its only holder may be unreachable from this host. */
 const MANIFEST_TIMEOUT_MS = 15_000;
 const CONFIG_BYTES_MAX = 1024 ** 2;
+/** How long a deploy waits for an image's config. Without it, the image is assumed to run on any host. */
+const CONFIG_TIMEOUT_MS = 3_000;
 
 export interface MeshRegistryDeps {
   readonly blobs: Blobs;
@@ -133,8 +136,9 @@ export class MeshRegistry implements RegistryBackend {
     await this.#ensureReferences(repository, facts);
     await blobs.write(bytes);
     await replication.replicate({ digest, sizeBytes: bytes.length });
-    const revision = facts.revision ?? (await this.#revisionOf(facts));
-    const manifest = revision === undefined ? facts : { ...facts, revision };
+    const config = await this.#readConfig(facts);
+    const [revision, platform] = [facts.revision ?? revisionOfConfig(config), platformText(config)];
+    const manifest = { ...facts, ...(revision && { revision }), ...(platform && { platform }) };
     await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) });
     this.#pending.referenced(
       repository,
@@ -271,6 +275,27 @@ export class MeshRegistry implements RegistryBackend {
     }
   }
 
+  /** Returns the platforms that an image is built for, or none if they are unknown. Downloads its config if the record does not have them. */
+  async platformsOf(record: ManifestRecord, signal: AbortSignal): Promise<string[]> {
+    const { localIndex, swarm, clock, log } = this.#deps;
+    const { repository, config, manifests } = record;
+    const listed = new Set([record, ...manifests].flatMap(({ platform }) => platform ?? []));
+    if (listed.size > 0) return listed.size > limits.platforms ? [] : [...listed];
+    if (config === undefined || !isImageConfig(config.mediaType) || config.sizeBytes > CONFIG_BYTES_MAX) return [];
+    const { digest, sizeBytes } = config;
+    if (localIndex.sizeOf(digest) === undefined) {
+      const origin = upstreamOf(repository) === undefined ? undefined : repository;
+      const timeout = new AbortController();
+      const cancel = clock.after(CONFIG_TIMEOUT_MS, () => timeout.abort());
+      await swarm
+        .download({ digest, sizeBytes, origin }, AbortSignal.any([signal, timeout.signal]))
+        .done.catch((error: unknown) => log.debug({ digest, error }, 'could not download the image config'))
+        .finally(cancel);
+    }
+    const platform = platformText(await this.#readConfig(record));
+    return platform === undefined ? [] : [platform];
+  }
+
   /** Touches the blobs of an unfinished push on all their holders, so that they are kept until the manifest arrives. */
   #renewPending(repository: string): void {
     const { replication, log } = this.#deps;
@@ -322,17 +347,17 @@ export class MeshRegistry implements RegistryBackend {
     });
   }
 
-  /** Reads the git commit from the label that builders put in the image config. This host usually has the config blob. */
-  async #revisionOf({ config }: ManifestFacts): Promise<string | undefined> {
+  /** Parses an image's config, if this host has it. After a push it usually does. */
+  async #readConfig({ config }: Pick<ManifestFacts, 'config'>): Promise<unknown> {
     const { localIndex, blobs, log } = this.#deps;
     if (config === undefined || config.sizeBytes > CONFIG_BYTES_MAX || localIndex.sizeOf(config.digest) === undefined) {
       return undefined;
     }
     try {
       const text = new TextDecoder().decode(await blobs.readAll(config.digest, CONFIG_BYTES_MAX));
-      return revisionOfConfig(JSON.parse(text));
+      return JSON.parse(text);
     } catch (error) {
-      log.debug({ digest: config.digest, error }, 'could not read the git revision from the image config');
+      log.debug({ digest: config.digest, error }, 'could not read the image config');
       return undefined;
     }
   }

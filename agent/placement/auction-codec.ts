@@ -109,6 +109,7 @@ const readAsk = sameShape(
   Type.Object({
     ...{ auctionId: shortText, requirement: Requirement, replicas },
     leaving: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.leavingContainers })),
+    stopped: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
     given: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.replicas })),
   }),
 );
@@ -117,7 +118,7 @@ const readAsk = sameShape(
 export const askCodec: BodyCodec<Ask> = {
   encode: (ask) => readAsk.encode(ask as Parameters<typeof readAsk.encode>[0]),
   decode(body) {
-    const { requirement, leaving = [], given = [], ...ask } = readAsk.decode(body);
+    const { requirement, leaving = [], given = [], stopped = [], ...ask } = readAsk.decode(body);
     const { affinity = [], spread = [], ...needs } = requirement;
     const targets = spread.map(({ label, weights = {} }) =>
       Object.keys(weights).length === 0 ? { label } : { label, weights },
@@ -125,6 +126,7 @@ export const askCodec: BodyCodec<Ask> = {
     return {
       ...ask,
       ...(leaving.length === 0 ? {} : { leaving }),
+      ...(stopped.length === 0 ? {} : { stopped }),
       ...(given.length === 0 ? {} : { given }),
       requirement: {
         ...needs,

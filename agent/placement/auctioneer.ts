@@ -1,4 +1,5 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../protocol/ids.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
@@ -7,15 +8,19 @@ import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
+import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { AuctionCalls } from './auction-calls.ts';
 import { Auction } from './core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AwardReply } from './core/auction-types.ts';
+import type { AuctionEffect, AuctionOutcome, AwardReply, Placement } from './core/auction-types.ts';
 import { chooseCandidates } from './core/filter.ts';
+import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { resolvedSpec } from './core/resolved-spec.ts';
 import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 
 const TICK_MS = 50;
+/** How many auctions of one request with `hosts` run at a time. */
+const PINNED_AT_ONCE = 16;
 
 /** The replicas to place in one auction. */
 export interface PlacementRequest {
@@ -26,6 +31,10 @@ export interface PlacementRequest {
   /** The cluster's selector. An empty selector matches all hosts. */
   readonly selector: Cluster['selector'];
   readonly replicas: readonly number[];
+  /** The only host that each of `replicas` may run on, in the same order. Each replica then has its own auction. */
+  readonly hosts?: readonly HostId[] | undefined;
+  /** The hosts on which the previous attempt failed, with the reasons. They are not asked. */
+  readonly failedOn?: ReadonlyMap<HostId, Message>;
   /** The host that holds the replicas' volumes. If undefined, any host may be used. */
   readonly volumeHost?: HostId | undefined;
   /** The hosts that the replicas are moving away from. */
@@ -56,29 +65,52 @@ export class Auctioneer {
 
   /** Places replicas of a deployment. The auction always ends within its own deadlines, even if hosts do not respond. */
   place(request: PlacementRequest): Promise<AuctionOutcome> {
-    return this.#run(this.#open(request), headOf(request), this.#deps.hosts);
+    return this.#runAll(request, this.#deps.hosts);
   }
 
-  /** Predicts the outcome of {@link place}. It runs the same auction with the same hosts, but they reserve and claim nothing. */
-  dryRun(request: PlacementRequest, signal: AbortSignal): Promise<AuctionOutcome> {
+  /**
+   * Predicts the outcome of {@link place}. It runs the same auction with the same hosts, but they reserve and claim nothing.
+   *
+   * @param removed the containers that hosts should treat as already removed
+   */
+  dryRun(
+    request: PlacementRequest,
+    signal: AbortSignal,
+    removed: readonly Pick<Placement, 'hostId' | 'containerId'>[] = [],
+  ): Promise<AuctionOutcome> {
     const given = new Map<HostId, readonly ContainerId[]>();
     const bidders: Bidders = {
-      ask: (hostId, ask) => this.#deps.hosts.quote(hostId, { ...ask, given: given.get(hostId) ?? [] }, signal),
+      ask: (hostId, ask) => {
+        const stopped = removed.filter((each) => each.hostId === hostId).map(({ containerId }) => containerId);
+        return this.#deps.hosts.quote(hostId, { ...ask, given: given.get(hostId) ?? [], stopped }, signal);
+      },
       award: async (hostId, { assignments: claims }) => {
         given.set(hostId, [...(given.get(hostId) ?? []), ...claims.map(({ containerId }) => containerId)]);
         return { ok: true, claims };
       },
       release: async () => {},
     };
-    return this.#run(this.#open(request), headOf(request), bidders, signal);
+    return this.#runAll(request, bidders, signal);
+  }
+
+  async #runAll(request: PlacementRequest, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
+    const head = headOf(request);
+    if (request.hosts === undefined) return this.#run(this.#open(request), head, bidders, signal);
+    const limiter = new Limiter(PINNED_AT_ONCE);
+    const outcomes = request.hosts.map((hostId, index) => {
+      const one = { ...request, hosts: [hostId], replicas: request.replicas.slice(index, index + 1) };
+      return limiter.run(() => this.#run(this.#open(one), head, bidders, signal));
+    });
+    return mergeOutcomes(await Promise.all(outcomes));
   }
 
   #open(request: PlacementRequest): Auction {
     const { view, hostId, clock } = this.#deps;
     const { app, deployment, version, selector } = request;
     const requirement = requirementOf(app, deployment, version, selector);
-    const hosts = view.hosts().map((host) => hostItem(host, hostId));
-    const limits = { volumeHost: request.volumeHost, avoid: request.avoid ?? [] };
+    const allowed = view.hosts().filter((host) => request.hosts?.includes(host.hostId) ?? true);
+    const hosts = allowed.map((host) => hostItem(host, hostId));
+    const limits = { volumeHost: request.volumeHost, avoid: request.avoid ?? [], failedOn: request.failedOn };
     const { candidates, refusals } = chooseCandidates(hosts, requirement, { selector, ...limits }, () =>
       clock.random(),
     );
@@ -223,6 +255,7 @@ export function requirementOf(
     cluster: deployment.cluster,
     image: spec.image,
     ...(version.resolvedImage === undefined ? {} : { resolvedImage: version.resolvedImage }),
+    ...(version.platforms === undefined ? {} : { platforms: version.platforms }),
     memoryBytes: version.memoryBytes,
     cpuMilli: spec.cpuMilli ?? 0,
     ports: spec.ports ?? [],

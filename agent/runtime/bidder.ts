@@ -47,6 +47,7 @@ export interface BidderDeps {
   readonly isEngineReady: () => boolean;
   readonly networkProblem: () => Message | undefined;
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
+  readonly diskFreeBytes: () => Promise<number | undefined>;
   readonly changed: () => void;
 }
 
@@ -102,8 +103,9 @@ export class Bidder {
   async #factsFor({ requirement }: Ask): Promise<HostFacts> {
     const { machine, hasImage, clock, identity, portRange } = this.#deps;
     const { appUid, ports } = requirement;
-    const [isPresent, listening] = await Promise.all([
+    const [isPresent, diskFreeBytes, listening] = await Promise.all([
       hasImage(requirement),
+      this.#deps.diskFreeBytes(),
       ports.length === 0 ? [] : machine.takenPorts(),
     ]);
     const labels = this.#deps.labels();
@@ -122,6 +124,7 @@ export class Bidder {
       takenPorts: new Set([...listening, ...this.#unmanagedPorts]),
       routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
       hasImage: isPresent,
+      diskFreeBytes,
       recentFailures: countFailures(this.#failures, appUid, clock.nowMs()),
     };
   }

@@ -12,6 +12,7 @@ import { ContainerFiles } from './container-files.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
 import type { PowerAction, TimelineKind } from './core/messages.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
+import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
 import { Executor } from './executor.ts';
 import { HealthChecker } from './health-checker.ts';
@@ -34,6 +35,7 @@ import { Supervisor } from './supervisor.ts';
 export class HostAgent implements HostService {
   readonly #options: HostAgentOptions;
   readonly #bidder: Bidder;
+  readonly #disk: EngineDisk;
   readonly #files: ContainerFiles;
   readonly #executor: Executor;
   readonly #checker: HealthChecker;
@@ -62,6 +64,7 @@ export class HostAgent implements HostService {
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
     this.#inventoryPoller = new InventoryPoller({ machine, clock, log, onChange: () => this.changed() });
     const images = new ImageFetcher(engine, clock, options.images);
+    this.#disk = new EngineDisk(engine, machine);
     this.#bidder = new Bidder({
       clock,
       machine,
@@ -72,6 +75,7 @@ export class HostAgent implements HostService {
       isCordoned: () => options.intent?.().isCordoned ?? false,
       isEngineReady: () => this.#engine === 'ready',
       networkProblem: () => options.containerNetwork?.()?.problem(),
+      diskFreeBytes: () => this.#disk.freeBytes(),
       hasImage: async (image) => {
         const name = images.engineName(image);
         const lookup = images.has(name);
@@ -154,6 +158,7 @@ export class HostAgent implements HostService {
     this.#checker.stop();
     this.#supervisor.stop();
     this.#bidder.stop();
+    this.#disk.stop();
     this.#feed.stop();
     this.#last.stop();
   }
@@ -317,6 +322,7 @@ export class HostAgent implements HostService {
     const { onEvent, identity } = this.#options;
     const before = this.#engine;
     this.#engine = isReady ? 'ready' : 'lost';
+    if (isReady) void this.#disk.locate();
     if (!isReady) {
       onEvent?.({ kind: 'engine.lost', message: msg('runtime.engine-lost', { host: identity.hostName }) });
     } else if (before === 'lost') {

@@ -7,6 +7,7 @@ export class FakeMachine implements Machine {
   readonly taken = new Set<PortKey>();
   readonly ownAddresses: string[] = [];
   busyTasks = 1;
+  diskFreeBytes = 100 * 1024 ** 3;
   inventory: HostInventory = {};
   readonly #facts: MachineFacts;
 
@@ -33,6 +34,10 @@ export class FakeMachine implements Machine {
 
   async takenPorts(): Promise<ReadonlySet<PortKey>> {
     return new Set(this.taken);
+  }
+
+  async freeDiskBytes(): Promise<number> {
+    return this.diskFreeBytes;
   }
 
   addresses(): readonly string[] {

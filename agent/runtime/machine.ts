@@ -22,6 +22,8 @@ export interface Machine {
   readInventory(section: keyof HostInventory): Promise<HostInventory>;
   /** Returns the TCP ports that a process listens on and the UDP ports that one is bound to, on any address. */
   takenPorts(): Promise<ReadonlySet<PortKey>>;
+  /** Returns the free space of the file system that holds a path, or undefined if the path cannot be read. */
+  freeDiskBytes(path: string): Promise<number | undefined>;
   /** Returns the IP addresses of all interfaces that are up. */
   addresses(): readonly string[];
   /** Returns the number of tasks that are currently running or waiting for a CPU. */

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import { cpus, networkInterfaces, release, totalmem } from 'node:os';
 import { readIfPresent } from '../lib/local-files.ts';
 import { distroOf, isVirtual } from '../lib/machine-files.ts';
@@ -14,7 +15,7 @@ const tables: readonly { readonly file: string; readonly protocol: Protocol }[] 
 ];
 
 /** Creates the Machine adapter for the local Linux host. */
-export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, addresses, runnable });
+export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, freeDiskBytes, addresses, runnable });
 
 /** Loads `systeminformation` on first use, so that it does not delay the agent's start. */
 const readInventory: Machine['readInventory'] = async (section) =>
@@ -48,6 +49,13 @@ async function takenPorts(): Promise<ReadonlySet<PortKey>> {
   });
   return new Set((await Promise.all(read)).flat());
 }
+
+/** Includes the blocks that are reserved for root, because Docker may use them. A file system without a size, such as ramfs, is unknown. */
+const freeDiskBytes: Machine['freeDiskBytes'] = (path) =>
+  statfs(path).then(
+    ({ blocks, bfree, bsize }) => (blocks === 0 ? undefined : bfree * bsize),
+    () => undefined,
+  );
 
 const addresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => address));

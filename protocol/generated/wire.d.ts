@@ -446,6 +446,9 @@ export namespace shoal {
             /** Ask given. */
             given: string[];
 
+            /** Ask stopped. */
+            stopped: string[];
+
             /**
              * Encodes the specified Ask message. Does not implicitly {@link shoal.auction.Ask.verify|verify} messages.
              * @param message Ask message or plain object to encode
@@ -484,6 +487,9 @@ export namespace shoal {
 
                 /** Ask given */
                 given?: (string[]|null);
+
+                /** Ask stopped */
+                stopped?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

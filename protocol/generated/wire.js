@@ -736,6 +736,7 @@ export const shoal = $root.shoal = (() => {
             const Ask = function (properties) {
                 this.leaving = [];
                 this.given = [];
+                this.stopped = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -747,6 +748,7 @@ export const shoal = $root.shoal = (() => {
             Ask.prototype.replicas = 0;
             Ask.prototype.leaving = $util.emptyArray;
             Ask.prototype.given = $util.emptyArray;
+            Ask.prototype.stopped = $util.emptyArray;
 
             Ask.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -767,6 +769,9 @@ export const shoal = $root.shoal = (() => {
                 if (message.given != null && message.given.length)
                     for (let i = 0; i < message.given.length; ++i)
                         writer.uint32(42).string(message.given[i]);
+                if (message.stopped != null && message.stopped.length)
+                    for (let i = 0; i < message.stopped.length; ++i)
+                        writer.uint32(50).string(message.stopped[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -838,6 +843,14 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.given && message.given.length))
                                 message.given = [];
                             message.given.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stopped && message.stopped.length))
+                                message.stopped = [];
+                            message.stopped.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -10,7 +10,7 @@ import {
   signal,
   Timestamp,
 } from './common.ts';
-import { ResolvedImageName } from './image.ts';
+import { Platforms, ResolvedImageName } from './image.ts';
 import { command, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Rollout, RolloutPolicy } from './rollout.ts';
 import { VersionSpec } from './version.ts';
@@ -176,14 +176,14 @@ export const ScaleRequest = requestBody('ScaleRequest', { replicas });
 export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(signal('Default: SIGKILL.')) });
 
 const app = { group: Name, app: AppName };
-/** The digest that the spec's image resolved to, on the member that received the request. */
-const resolvedImage = Type.Optional(ResolvedImageName);
+/** What the spec's image resolved to, on the member that received the request. */
+const resolved = { resolvedImage: Type.Optional(ResolvedImageName), platforms: Type.Optional(Platforms) };
 
 export const appCommands = [
   command('app.put', { ...app, ...AppChange.properties }),
   command('app.delete', app),
-  command('version.create', { ...app, ...VersionRequest.properties, resolvedImage }),
-  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, resolvedImage }),
+  command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
+  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved }),
   command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),

@@ -25,11 +25,19 @@ export const Descriptor = Type.Object(
 );
 export type Descriptor = Type.Static<typeof Descriptor>;
 
+const Platform = Type.String({ maxLength: 128 });
+
+/** The platforms that an image is built for. */
+export const Platforms = Type.Array(Platform, {
+  maxItems: limits.platforms,
+  description: 'The platforms that the image is built for, such as `linux/arm64`. Absent if they are unknown.',
+});
+
 /** One entry of an image index. */
 export const PlatformDescriptor = Type.Object({
   ...Descriptor.properties,
   /** For example `linux/amd64` or `linux/arm/v7`. Absent if the entry is not an image for a platform. */
-  platform: Type.Optional(Type.String({ maxLength: 128 })),
+  platform: Type.Optional(Platform),
 });
 export type PlatformDescriptor = Type.Static<typeof PlatformDescriptor>;
 
@@ -52,6 +60,8 @@ export const ManifestRecord = Type.Object(
     annotations: Type.Optional(
       Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 2_048 }), { maxProperties: 32 }),
     ),
+    /** The platform in the config of a pushed image. */
+    platform: Type.Optional(Platform),
     /** The Git commit, from the annotation or label `org.opencontainers.image.revision`. */
     revision: Type.Optional(Type.String({ maxLength: 128 })),
     pushedAt: Timestamp,

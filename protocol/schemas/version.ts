@@ -4,7 +4,7 @@ import { APP_NAME } from '../names.ts';
 import { AppName, Bytes, Constraint, CpuMilli, Description, memoryLimit, Name, signal, Timestamp } from './common.ts';
 import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
-import { ResolvedImageName } from './image.ts';
+import { Platforms, ResolvedImageName } from './image.ts';
 import { Ipv4, networkSpecFields } from './network.ts';
 import { SecretRef } from './secret-ref.ts';
 
@@ -240,6 +240,7 @@ export const Version = Type.Object(
     /** The memory limit: the spec's, or the group's default when the version was created. Absent if there is none. */
     memoryLimitBytes: Type.Optional(Bytes),
     resolvedImage,
+    platforms: Type.Optional(Platforms),
     /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),
     /** Present if a rolling restart created this version: the number of the version that it copies. */

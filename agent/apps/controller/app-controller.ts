@@ -18,7 +18,7 @@ import { type Stuck, StuckReporter } from './stuck-reporter.ts';
 export interface AppControllerDeps {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds'>;
-  readonly auctioneer: Pick<Auctioneer, 'place'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;
   readonly events: Pick<EventRecorder, 'record'>;

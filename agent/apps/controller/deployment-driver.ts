@@ -36,7 +36,9 @@ const RESTARTED_MS = 30_000;
 export interface DeploymentDriverDeps {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds'>;
-  readonly auctioneer: Pick<Auctioneer, 'place'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
+  /** Aborted when the agent stops. */
+  readonly signal: AbortSignal;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
@@ -119,7 +121,9 @@ export class DeploymentDriver {
     await this.#keepStopped(state);
     if (isRolling(deployment) && isSwitching(deployment.rollout, clock.nowMs())) requeueAfter(SWITCH_SETTLE_MS);
     const plan = this.#planOf(state);
-    await removals.execute(plan.actions.filter((action) => action.type === 'remove'));
+    const canStopFirst = await this.#placer.canStopFirst(state, plan);
+    const removes = plan.actions.filter((action) => action.type === 'remove');
+    await removals.execute(removes.filter(({ why }) => canStopFirst || why !== 'stop-first'));
     for (const container of plan.heldByVolumes)
       this.#placer.stuck.push({ container, rule: 'volume', reason: msg('apps.stuck-volumes') });
     if (await this.#placer.placeAll(state, plan)) return;
@@ -200,6 +204,7 @@ export class DeploymentDriver {
   async #recordFailures(state: DeploymentState, failed: readonly PlacedContainer[]): Promise<boolean> {
     const { operations, removals } = this.#deps;
     const { app, deployment, operation, activeRollout } = state;
+    this.#placer.failedHosts.record(failed);
     const own = failed.filter((c) => c.version === deployment.version);
     const all = operation === undefined || own.length === 0 ? [] : await operations.addFailures(operation, own);
     // A revert must not fail because of the failures of the version that it is leaving.

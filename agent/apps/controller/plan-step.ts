@@ -73,4 +73,10 @@ export function canStopOldFirst({ app, deployment, containers }: PlannedState, r
 export const isAllOrNothing = ({ deployment, operation }: PlannedState, { isReplacement }: PlaceAction): boolean =>
   operation !== undefined && deployment.rollout === undefined && !isReplacement;
 
+/** Returns the containers that will be gone when the plan's `afterStops` are placed. */
+export const stoppedBy = ({ containers }: PlannedState, { actions }: Plan) => [
+  ...actions.filter((action) => action.type === 'remove'),
+  ...containers.filter(({ phase }) => phase === 'removing').map(({ hostId, id }) => ({ hostId, containerId: id })),
+];
+
 export const hasVolume = (version: Version | undefined): boolean => (version?.spec.volumes ?? []).length > 0;

@@ -8,15 +8,16 @@ import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { Log } from '../../lib/log.ts';
-import type { Auctioneer } from '../../placement/auctioneer.ts';
+import type { Auctioneer, PlacementRequest } from '../../placement/auctioneer.ts';
 import type { AuctionOutcome, Placement } from '../../placement/core/auction-types.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
+import { FailedHosts } from './failed-hosts.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { PendingAwards } from './pending-awards.ts';
 import { PlacementBackoff } from './placement-backoff.ts';
-import { canStopOldFirst, isAllOrNothing } from './plan-step.ts';
+import { canStopOldFirst, isAllOrNothing, stoppedBy } from './plan-step.ts';
 import { unplaceableProblem, whyUnplaced } from './problems.ts';
 import type { RolloutDriver } from './rollout-driver.ts';
 import type { Stuck } from './stuck-reporter.ts';
@@ -26,7 +27,8 @@ const EVENT_LENGTH_MAX = 2_048;
 
 export interface ReplicaPlacerDeps {
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
-  readonly auctioneer: Pick<Auctioneer, 'place'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
+  readonly signal: AbortSignal;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
   readonly versionOf: (app: App, number: number) => Version | undefined;
@@ -40,6 +42,7 @@ export interface ReplicaPlacerDeps {
 export class ReplicaPlacer {
   readonly #deps: ReplicaPlacerDeps;
   readonly #pendingAwards: PendingAwards;
+  readonly failedHosts: FailedHosts;
   /** The backoff for missing replicas. */
   readonly #missingBackoff: PlacementBackoff;
   /** The backoff for replacements, whose old containers keep running meanwhile. */
@@ -54,6 +57,7 @@ export class ReplicaPlacer {
   constructor(deps: ReplicaPlacerDeps) {
     this.#deps = deps;
     this.#pendingAwards = new PendingAwards(deps.clock);
+    this.failedHosts = new FailedHosts(deps.clock);
     this.#missingBackoff = new PlacementBackoff(deps.clock);
     this.#replacementBackoff = new PlacementBackoff(deps.clock);
   }
@@ -90,6 +94,31 @@ export class ReplicaPlacer {
     this.#deps.requeueAfter(this.#missingBackoff.failed());
   }
 
+  /**
+   * Checks with a dry run that the replacements of the plan's `stop-first` removals would find a host. If not, it handles them as
+   * unplaced and returns false: stopping the old containers would only cause an outage.
+   */
+  async canStopFirst(state: DeploymentState, plan: Plan): Promise<boolean> {
+    const { auctioneer, signal, versionOf } = this.#deps;
+    const { app, deployment, selector } = state;
+    // A revert has no further fallback, so it always goes ahead.
+    if (selector === undefined || deployment.rollout?.reverting !== undefined) return true;
+    for (const action of plan.afterStops) {
+      const version = versionOf(app, action.version);
+      if (version === undefined) continue;
+      const request = { ...action, app, deployment, version, selector, allOrNothing: false };
+      const outcome = await auctioneer.dryRun(request, signal, stoppedBy(state, plan));
+      if (outcome.kind === 'cancelled') return false;
+      if (outcome.missing.length === 0 || outcome.isTransient) continue;
+      const refused = { ...outcome, placed: [], decisions: outcome.decisions.map((one) => ({ ...one, placed: [] })) };
+      await this.#addDecisions(state, version, refused);
+      const stops = plan.afterStops.flatMap(({ replicas }) => replicas).length;
+      await this.#unplaced(state, action, { ...plan, replacing: plan.replacing - stops }, refused);
+      return false;
+    }
+    return true;
+  }
+
   /** Runs the plan's placements. Returns true if the step must end, for example because the outcome changed the desired state. */
   async placeAll(state: DeploymentState, plan: Plan): Promise<boolean> {
     // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
@@ -103,14 +132,13 @@ export class ReplicaPlacer {
       else if (await this.#place(state, action, plan)) return true;
     }
     if (plan.isSettled) this.#missingBackoff.reset();
-    if (plan.starts === 0) this.#replacementBackoff.reset();
+    if (plan.starts + plan.afterStops.length === 0) this.#replacementBackoff.reset();
     return false;
   }
 
   /** Runs one placement. Returns true if the step must end. */
   async #place(state: DeploymentState, action: PlaceAction, plan: Plan): Promise<boolean> {
-    const { auctioneer, operations } = this.#deps;
-    const { app, deployment, selector, operation } = state;
+    const { app, deployment, selector } = state;
     const version = this.#deps.versionOf(app, action.version);
     if (version === undefined || selector === undefined) {
       const message =
@@ -120,19 +148,29 @@ export class ReplicaPlacer {
       await this.#giveUp(state, message);
       return true;
     }
-    const { replicas, volumeHost, avoid, leaving } = action;
-    const allOrNothing = isAllOrNothing(state, action);
-    const outcome = await auctioneer.place({
-      ...{ app, deployment, version, selector, replicas, volumeHost, avoid, leaving, allOrNothing },
-    });
+    const request = { ...action, app, deployment, version, selector, allOrNothing: isAllOrNothing(state, action) };
+    const failedOn = action.hosts === undefined ? this.failedHosts.of(version.number) : new Map();
+    let outcome = await this.#auction(state, { ...request, failedOn });
+    if (outcome.kind === 'unplaceable' && hasOnlyFailedHostsLeft(outcome)) {
+      const again = await this.#auction(state, { ...request, replicas: outcome.missing });
+      outcome = { ...again, placed: [...outcome.placed, ...again.placed] };
+    }
     // An auction is cancelled only when this agent stops. The next steward starts a new one.
     if (outcome.kind === 'cancelled') return true;
-    this.#pendingAwards.expect(app.uid, [...outcome.placed, ...outcome.unknown]);
-    if (operation !== undefined) {
-      const decisions = outcome.decisions.map((decision) => ({ ...decision, version: version.number }));
-      await operations.addDecisions(operation, decisions);
-    }
     return outcome.missing.length > 0 && this.#unplaced(state, action, plan, outcome);
+  }
+
+  async #auction(state: DeploymentState, request: PlacementRequest): Promise<AuctionOutcome> {
+    const outcome = await this.#deps.auctioneer.place(request);
+    if (outcome.kind === 'cancelled') return outcome;
+    this.#pendingAwards.expect(state.app.uid, [...outcome.placed, ...outcome.unknown]);
+    await this.#addDecisions(state, request.version, outcome);
+    return outcome;
+  }
+
+  async #addDecisions({ operation }: DeploymentState, { number }: Version, outcome: AuctionOutcome): Promise<void> {
+    const decisions = outcome.decisions.map((decision) => ({ ...decision, version: number }));
+    if (operation !== undefined) await this.#deps.operations.addDecisions(operation, decisions);
   }
 
   async #unplaced(state: DeploymentState, action: PlaceAction, plan: Plan, outcome: AuctionOutcome): Promise<boolean> {
@@ -220,6 +258,10 @@ export class ReplicaPlacer {
     operations.reportUnplaced(app, why);
   }
 }
+
+/** Checks that no other host will take the missing replicas. A host that failed before then gets another try. */
+const hasOnlyFailedHostsLeft = ({ isTransient, refusals }: AuctionOutcome): boolean =>
+  !isTransient && refusals.some(({ rule }) => rule === 'failed-before');
 
 /** Checks that nothing was awarded, and that capacity may become free when other auctions release their reservations. */
 const isContended = (outcome: AuctionOutcome): boolean =>

@@ -94,15 +94,15 @@ function chooseVersion(
   app: App,
   context: DecideContext,
 ): ChosenVersion | Refused {
-  const { spec, image, resolvedImage, cluster } = command;
-  if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage, cluster }, context);
+  const { spec, image, resolvedImage, platforms, cluster } = command;
+  if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage, platforms, cluster }, context);
   const latest = latestVersion(view, app);
   const deployed = app.deployments.find((deployment) => deployment.cluster === cluster);
   const base = deployed === undefined ? latest : readVersion(view, app, deployed.version);
   if (image !== undefined && base !== undefined) {
     // The description belongs to the old version, so it is not copied.
     const { description: _old, ...spec } = base.spec;
-    return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage, cluster }, context);
+    return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage, platforms, cluster }, context);
   }
   // The default is the deployed version rather than the latest, which may have failed.
   const version = command.version === undefined ? (base ?? latest) : readVersion(view, app, command.version);

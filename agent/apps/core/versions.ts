@@ -44,6 +44,7 @@ export interface ChosenVersion {
 export interface VersionRequest {
   readonly spec: VersionSpec;
   readonly resolvedImage?: string | undefined;
+  readonly platforms?: string[] | undefined;
   /** The cluster to deploy to. After a restart several versions are identical, and the one that runs there is preferred. */
   readonly cluster?: string;
 }
@@ -52,7 +53,7 @@ export interface VersionRequest {
 export function nextVersion(
   view: CatalogView,
   app: App,
-  { spec, resolvedImage, cluster }: VersionRequest,
+  { spec, resolvedImage, platforms, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
   const group = readGroup(view, app.group);
@@ -78,7 +79,7 @@ export function nextVersion(
       [{ pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') }],
     );
   }
-  return addVersion(app, { ...content, specHash }, contents, context);
+  return addVersion(app, { ...content, ...(platforms && { platforms }), specHash }, contents, context);
 }
 
 /** Creates the app's next version as a copy of another one, for a rolling restart. */

@@ -8,6 +8,7 @@ import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import { requirementOf } from '../../placement/auctioneer.ts';
 import { affinityLimits } from '../../placement/core/affinity.ts';
+import { platformMismatch } from '../../placement/core/platforms.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import type { Requirement } from '../../placement/core/types.ts';
 import { appRecords, versionRecords } from '../records.ts';
@@ -83,5 +84,6 @@ function mayMove(
 ): boolean {
   const isAlike = (rules.spread ?? []).every(({ label }) => from[label] === to[label]);
   const affinity = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
-  return isAlike && match(to, rules.constraints).ok && affinity.every(({ slots }) => slots > 0);
+  const isSuitable = match(to, rules.constraints).ok && platformMismatch(to, rules.platforms) === undefined;
+  return isAlike && isSuitable && affinity.every(({ slots }) => slots > 0);
 }

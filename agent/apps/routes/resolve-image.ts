@@ -33,7 +33,7 @@ export function versionToKeep(
 }
 
 /**
- * Resolves the image of a request to the `resolvedImage` field of a command. Returns no field if the request has no image, or if
+ * Resolves the image of a request to the `resolvedImage` and `platforms` of a command. Returns no field if the request has no image, or if
  * the image exists only in Docker engines.
  *
  * @param kept a version whose digest is used if it names the same image
@@ -44,13 +44,18 @@ export async function resolveSpec(
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
   signal: AbortSignal,
   kept?: Version,
-): Promise<{ readonly resolvedImage?: string }> {
+): Promise<Pick<Version, 'resolvedImage' | 'platforms'>> {
   const wanted = image ?? spec?.image;
-  if (kept?.resolvedImage !== undefined && kept.spec.image === wanted) return { resolvedImage: kept.resolvedImage };
+  if (kept?.resolvedImage !== undefined && kept.spec.image === wanted)
+    return { resolvedImage: kept.resolvedImage, ...platformsOf(kept) };
   const pointer = image === undefined ? '/spec/image' : '/image';
   const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, signal);
-  return found === undefined ? {} : { resolvedImage: resolvedImage(found.repository, found.digest) };
+  return found === undefined
+    ? {}
+    : { resolvedImage: resolvedImage(found.repository, found.digest), ...platformsOf(found) };
 }
+
+const platformsOf = ({ platforms }: Pick<Version, 'platforms'>) => (platforms === undefined ? {} : { platforms });
 
 /**
  * Resolves an image to its current digest. Returns undefined if the image exists only in Docker engines.

@@ -25,7 +25,7 @@ import {
 import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
 import { createOptions, isInit, networkOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
-import { type CallKind, isCorruptLayer, isErrorResponse, translate } from './errors.ts';
+import { type CallKind, isCorruptLayer, isDiskFull, isErrorResponse, translate } from './errors.ts';
 import { engineEventOf, eventFilter } from './events.ts';
 import { DockerExec } from './exec.ts';
 import { endExec } from './exec-end.ts';
@@ -64,6 +64,11 @@ export class DockerEngine implements Engine {
   async version(signal: AbortSignal): Promise<string> {
     const { Version } = await this.#read(signal, cancellable(this.#docker.version.bind(this.#docker)));
     return Version;
+  }
+
+  async dataRoot(signal: AbortSignal): Promise<string> {
+    const info = await this.#read(signal, cancellable<{ DockerRootDir: string }>(this.#docker.info.bind(this.#docker)));
+    return info.DockerRootDir;
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineContainer[]> {
@@ -196,7 +201,8 @@ export class DockerEngine implements Engine {
         stallTimer.refresh();
         stalls = 0;
         const failure = failureOf(event);
-        if (failure !== undefined) throw new ShoalError('image-not-found', verbatim(failure));
+        if (failure !== undefined)
+          throw new ShoalError(isDiskFull(failure) ? 'disk-full' : 'image-not-found', verbatim(failure));
         const progress = meter.take(event);
         if (progress !== undefined) onProgress(progress);
       }

@@ -24,6 +24,9 @@ const messagePatterns: readonly { readonly callKind: CallKind; readonly pattern:
     { callKind: 'start', pattern: /no such container/i, code: 'not-found' },
   ];
 
+/** Recognizes the operating system's texts for ENOSPC and EDQUOT, which Docker passes on. */
+export const isDiskFull = (text: string): boolean => /no space left on device|disk quota exceeded/i.test(text);
+
 /** Maps a failed call to a ShoalError by its HTTP status, or by its message where the status is ambiguous. */
 export function translate(error: unknown, callKind: CallKind): ShoalError {
   if (error instanceof ShoalError) return error;
@@ -32,6 +35,8 @@ export function translate(error: unknown, callKind: CallKind): ShoalError {
     return new ShoalError('engine-unavailable', messageOfError(error), { cause: error });
   }
   const detail = reasonOf(error);
+  if ((callKind === 'pull' || callKind === 'create') && isDiskFull(formatMessage(detail)))
+    return new ShoalError('disk-full', detail, { cause: error });
   const match = messagePatterns.find((each) => each.callKind === callKind && each.pattern.test(formatMessage(detail)));
   return new ShoalError(match?.code ?? codeOf(error.statusCode, callKind), detail, { cause: error });
 }

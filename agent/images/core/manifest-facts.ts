@@ -216,7 +216,7 @@ const guessed = (value: Json): string =>
   isSet(value.manifests) ? 'application/vnd.oci.image.index.v1+json' : 'application/vnd.oci.image.manifest.v1+json';
 
 /** Formats a platform, such as `linux/arm/v7`. Returns undefined for `unknown/unknown`, which builders use for attestations. */
-function platformText(value: unknown): string | undefined {
+export function platformText(value: unknown): string | undefined {
   if (!isObject(value)) return undefined;
   const { os, architecture, variant } = value;
   const isNamed = typeof os === 'string' && typeof architecture === 'string' && os !== 'unknown';

@@ -3,6 +3,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
@@ -10,6 +11,9 @@ import { award, expire, type Ledger, portsInUse, RESERVATION_MS, type Reservatio
 import { choosePorts, fitsSpecs, missingAddress, type PortKey, type PortRange, portKey } from './ports.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
 import type { Ask, Bid, Requirement } from './types.ts';
+
+/** A host with less free disk space than this takes only replicas whose image it already has. */
+const PULL_FREE_BYTES_MIN = 256 * 1024 ** 2;
 
 /** The state of the host that is not in its ledger. It is read again for each ask. */
 export interface HostFacts {
@@ -32,6 +36,8 @@ export interface HostFacts {
   readonly addresses: readonly string[];
   /** Whether the Docker engine already has the requested image. */
   readonly hasImage: boolean;
+  /** The disk space that Docker has left for images. Undefined if it is unknown. */
+  readonly diskFreeBytes?: number | undefined;
   /** Failures of the requested app on this host in the last five minutes. */
   readonly recentFailures: number;
 }
@@ -95,10 +101,13 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   };
 }
 
-/** Returns the bid that `ask` would return if the containers in `given` had been awarded. It does not change the ledger. */
-export function quote(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context): Bid {
+/** Returns the bid that `ask` would return if the containers in `given` had been awarded, and those in `stopped` removed. It does not change the ledger. */
+export function quote(ledger: Ledger, request: Ask, current: HostFacts, ctx: Context): Bid {
   const copy = { ...ledger, claims: new Map(ledger.claims), reservations: new Map(ledger.reservations) };
-  const { given = [], requirement } = request;
+  const { given = [], stopped = [], requirement } = request;
+  const freedPorts = new Set(stopped.flatMap((id) => copy.claims.get(id)?.ports.map(portKey) ?? []));
+  const facts = { ...current, takenPorts: current.takenPorts.difference(freedPorts) };
+  for (const id of stopped) copy.claims.delete(id);
   const before = given.length === 0 ? undefined : ask(copy, { ...request, replicas: given.length }, facts, ctx);
   if (before?.ok === true) {
     const { appUid, image, memoryBytes, cpuMilli, ports } = requirement;
@@ -165,7 +174,11 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   const address = missingAddress(requirement.ports, facts.addresses);
   if (address !== undefined) return never('constraint', msg('placement.address-missing', { address }));
   const matched = match(facts.labels, requirement.constraints);
-  return matched.ok ? undefined : never('constraint', matched.detail);
+  if (!matched.ok) return never('constraint', matched.detail);
+  const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;
+  if (hasImage || diskFreeBytes >= PULL_FREE_BYTES_MIN) return undefined;
+  const [free, needed] = [formatBytesRoundedDown(diskFreeBytes), formatBytesRoundedDown(PULL_FREE_BYTES_MIN)];
+  return never('low-disk', msg('placement.low-disk', { free, needed }));
 }
 
 /** Chooses ports for `count` replicas, reusing those already held. Also returns a limit if there are not enough ports. */

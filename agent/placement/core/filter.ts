@@ -6,6 +6,7 @@ import type { Host } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { platformMismatch } from './platforms.ts';
 import { cpuMessage, memoryMessage } from './slot-limits.ts';
 import type { Requirement } from './types.ts';
 
@@ -40,11 +41,13 @@ export interface HostLimits {
   readonly volumeHost?: HostId | undefined;
   /** The hosts that the replicas are moving away from. */
   readonly avoid?: readonly HostId[];
+  /** The hosts on which the previous attempt failed, with the reasons. */
+  readonly failedOn?: ReadonlyMap<HostId, Message> | undefined;
 }
 
 /**
  * Chooses the hosts to ask, using gossip only. Gossip may be stale, so up to {@link CANDIDATES_MAX} hosts that only look full
- * are asked last instead of being excluded. Every other refusal here is one that the host itself would return.
+ * are asked last instead of being excluded. Every other refusal here is final.
  */
 export function chooseCandidates(
   hosts: readonly HostView[],
@@ -69,14 +72,11 @@ const toCandidate = (host: HostView): Candidate => ({ hostId: host.id, hostName:
 
 /** Returns why a host must not be asked at all, based on gossip, or undefined if it may be asked. */
 export function refuseHost(host: HostView, requirement: Requirement, limited: HostLimits): Refusal | undefined {
-  const { selector, volumeHost, avoid = [] } = limited;
+  const { selector, volumeHost, avoid = [], failedOn } = limited;
   if (host.status === 'dead') return refusal(host, 'not-alive', msg('placement.host-dead'));
   if (host.status === 'left') return refusal(host, 'not-alive', msg('placement.host-left'));
-  const inCluster = match(host.labels, selector);
-  if (!inCluster.ok) {
-    const message = msg('placement.not-in-cluster', { cluster: requirement.cluster, mismatch: inCluster.detail });
-    return refusal(host, 'not-in-cluster', message);
-  }
+  const unsuitable = refuseAsUnsuitable(host, requirement, selector);
+  if (unsuitable?.rule === 'not-in-cluster') return unsuitable;
   if (volumeHost !== undefined && volumeHost !== host.id)
     return refusal(host, 'volume', msg('placement.volumes-elsewhere'));
   if (host.drainedBy !== undefined) return refusal(host, 'draining', msg('placement.draining'));
@@ -85,8 +85,23 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
   if (host.engine.state === 'unreachable') {
     return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }
-  const matched = match(host.labels, requirement.constraints);
-  return matched.ok ? undefined : refusal(host, 'constraint', matched.detail);
+  const failure = failedOn?.get(host.id);
+  return unsuitable ?? (failure && refusal(host, 'failed-before', failure));
+}
+
+/** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, or has the wrong CPU. */
+export function refuseAsUnsuitable(
+  host: Pick<HostView, 'id' | 'name' | 'labels'>,
+  { cluster, constraints, platforms }: Requirement,
+  selector: HostLimits['selector'],
+): Refusal | undefined {
+  const inCluster = match(host.labels, selector);
+  if (!inCluster.ok)
+    return refusal(host, 'not-in-cluster', msg('placement.not-in-cluster', { cluster, mismatch: inCluster.detail }));
+  const matched = match(host.labels, constraints);
+  if (!matched.ok) return refusal(host, 'constraint', matched.detail);
+  const mismatch = platformMismatch(host.labels, platforms);
+  return mismatch && refusal(host, 'platform', mismatch);
 }
 
 /** Counts claims only, because other auctions may release their reservations at any moment. */
@@ -105,8 +120,8 @@ function refuseAsFull(host: HostView, { memoryBytes, cpuMilli }: Requirement): R
   return refusal(host, 'too-many-containers', message, { containers: host.containers });
 }
 
-const refusal = (
-  host: HostView,
+export const refusal = (
+  host: Pick<HostView, 'id' | 'name'>,
   rule: RefusalRule,
   message: Message,
   numbers: Record<string, number> = {},

@@ -6,7 +6,7 @@ import type { Placement } from './auction-types.ts';
 import type { Offer } from './types.ts';
 
 /** The most refusals kept in one decision, so that its record stays small in a large mesh. */
-const DECISION_REFUSALS_MAX = 64;
+export const DECISION_REFUSALS_MAX = 64;
 
 export interface AskTarget {
   readonly hostId: HostId;

@@ -13,6 +13,8 @@ export interface Requirement {
   readonly image: string;
   /** The digest that `image` resolved to, as `repository@digest` in the mesh's registry. */
   readonly resolvedImage?: string;
+  /** The platforms that the image is built for. The auctioneer checks them, so they are not sent to hosts. */
+  readonly platforms?: readonly string[];
   readonly memoryBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PortSpec[];
@@ -34,6 +36,8 @@ export interface Ask {
   readonly leaving?: readonly ContainerId[];
   /** Dry runs only: the containers that a real auction would already have awarded to this host. */
   readonly given?: readonly ContainerId[];
+  /** Dry runs only: the containers that would have been removed, so that their memory, CPU and ports are free. */
+  readonly stopped?: readonly ContainerId[];
 }
 
 /** A host's offer. Its reservation holds the memory, CPU and ports for `slots` replicas until it expires. */

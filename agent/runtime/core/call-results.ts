@@ -100,13 +100,17 @@ function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Cont
       return toFailed(
         c,
         {
-          code: 'image-not-found',
+          code: code === 'disk-full' ? code : 'image-not-found',
           detail: msg('runtime.pull-failed', { image: c.identity.spec.image, reason: detail }),
         },
         ctx,
       );
     case 'creating':
-      return toFailed(c, { code: code === 'image-not-found' ? code : 'create-failed', detail }, ctx);
+      return toFailed(
+        c,
+        { code: code === 'image-not-found' || code === 'disk-full' ? code : 'create-failed', detail },
+        ctx,
+      );
     case 'starting':
       return onStartRefused(c, lifecycle.engineId, detail, ctx);
     // The call is retried if the next container list shows that it is still needed.

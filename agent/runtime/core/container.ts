@@ -29,7 +29,7 @@ export type DesiredState = ContainerState['wanted'];
 
 /** Explains why a container failed or is restarting. */
 export interface Reason {
-  readonly code: 'container-exited' | 'container-unhealthy' | 'image-not-found' | 'create-failed';
+  readonly code: 'container-exited' | 'container-unhealthy' | 'image-not-found' | 'disk-full' | 'create-failed';
   readonly detail: Message;
 }
 

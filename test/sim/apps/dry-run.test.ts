@@ -4,15 +4,10 @@ import { isAppOperation } from '../../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, MiB, onEngines, onMesh, seeds } from '../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, MiB, onEngines, onMesh, planOf, seeds } from '../framework/agent-scenario.ts';
 import { makeRng } from '../framework/rng.ts';
 
 type Deploy = CommandOf<'app.deploy'>;
-
-const planOf = (mesh: MemoryMesh, via: number, command: Deploy, withGroup = false): Promise<DeploymentPlan> => {
-  const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal, withGroup };
-  return mesh.settle(mesh.host(via).platform.plan(command, context));
-};
 
 /** Returns what users can see of a mesh: the records in the API, and the memory that each host holds for auctions. */
 const visible = (mesh: MemoryMesh) => {

@@ -2,6 +2,7 @@ import { labelKeys } from '../../../agent/runtime/labels.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
+import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { MemoryMesh, type MemoryMeshOptions } from '../../framework/memory-mesh.ts';
 import { seedCount } from './seeds.ts';
@@ -63,6 +64,17 @@ export async function deployed(mesh: MemoryMesh, via: number, command: Command):
   if (operation.state !== 'succeeded')
     throw new Error(`${command.kind} ${operation.state}: ${operation.problem?.detail}`);
 }
+
+/** Returns the dry run of a deploy. */
+export const planOf = (
+  mesh: MemoryMesh,
+  via: number,
+  command: CommandOf<'app.deploy'>,
+  withGroup = false,
+): Promise<DeploymentPlan> => {
+  const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal, withGroup };
+  return mesh.settle(mesh.host(via).platform.plan(command, context));
+};
 
 /** Lists the app's running containers directly from the engines, as sorted `replica@host vVERSION` strings. */
 export function onEngines(mesh: MemoryMesh, app: string, hosts = mesh.hosts): string[] {

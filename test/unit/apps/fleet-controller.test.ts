@@ -17,6 +17,8 @@ interface Step {
   end(): void;
 }
 
+const nothingToPlace = () => Promise.reject(new Error('nothing to place'));
+
 /** Creates apps that are being deleted, with one container each. A step starts, waits for the test, and asks a host to remove it. */
 function world(apps: readonly string[]) {
   const clock = new FakeClock();
@@ -59,7 +61,7 @@ function world(apps: readonly string[]) {
       stewardOf: (key) => stewardOf(key, state.alive),
       appsOn: () => [],
     },
-    auctioneer: { place: () => Promise.reject(new Error('nothing to place')) },
+    auctioneer: { place: nothingToPlace, dryRun: nothingToPlace },
     hosts: { power: () => (state.isHostAway ? Promise.reject(new Error('away')) : Promise.resolve()) },
   });
   const seen = () => steps.map(({ app }) => app).sort();

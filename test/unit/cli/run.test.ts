@@ -91,7 +91,7 @@ describe('deploy --dry-run', () => {
     expect(stdout).toContain('h1: 2 replicas (0, 1)');
     expect(stdout).toMatch(/h2 +port-taken +port tcp\/80 is taken +port=80/);
     expect(stderr).toContain('the deployment fits on the current hosts');
-    expect(api.asked(`${deployments}/plan`)[0]?.body).toEqual({ cluster: 'default', replicas: 4, version: 2 });
+    expect(api.asked(`${deployments}/plan`)[0]?.body).toEqual({ cluster: 'default', version: 2 });
     expect(api.asked(deployments)).toHaveLength(0);
   });
 
@@ -197,11 +197,11 @@ describe('deploy', () => {
     expect(stdout).toContain('shop/web/1 on h2 healthy\n');
   });
 
-  test('keeps the current replica count by default', async () => {
+  test('leaves the replica count to the server by default', async () => {
     api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     const { exitCode, stdout } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--detach']);
     expect([exitCode, stdout]).toEqual([0, `${OP}\n`]);
-    expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', replicas: 4, version: 2 });
+    expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', version: 2 });
   });
 
   test('refuses to supersede a running operation with --no-supersede', async () => {

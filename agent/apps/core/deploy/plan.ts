@@ -21,6 +21,8 @@ export interface PlaceAction {
   readonly type: 'place';
   readonly version: number;
   readonly replicas: readonly number[];
+  /** Global apps only: the host of each of `replicas`, in the same order. */
+  readonly hosts?: readonly HostId[];
   /** The host that holds the volumes of these replicas. If absent, any host will do. */
   readonly volumeHost?: HostId;
   /** The hosts that these replicas are moving away from. */
@@ -69,6 +71,8 @@ export interface Plan {
   /** The number of open replicas that have been ready for at least `minHealthyMs`. */
   readonly proven: number;
   readonly open: number;
+  /** The placements that will follow the `stop-first` removals among `actions`. */
+  readonly afterStops: readonly PlaceAction[];
   /** The desired replicas, in the order in which a rollout opens them. */
   readonly order: readonly number[];
   /** The number of replicas being replaced, including `starts`. */
@@ -143,6 +147,8 @@ export function planDeployment(input: PlanInput): Plan {
     ...removing.map(({ id }) => id),
   ].slice(0, limits.leavingContainers);
   actions.push(...placements(healed, input, leaving, false), ...placements(moves.starts, input, leaving, true));
+  const stops = new Set(moves.removals.filter(({ why }) => why === 'stop-first').map(({ container }) => container));
+  const stopping = slots.filter(({ outgoing }) => outgoing !== undefined && stops.has(outgoing));
   const isClean = [...excess.map(({ container }) => container), ...removing].every((c) => !isReachable(c));
   const isDone = (slot: Slot): boolean => {
     const upToDate = upToDateOf(slot);
@@ -156,6 +162,7 @@ export function planDeployment(input: PlanInput): Plan {
     isSettled: slots.every(isDone) && isClean,
     proven: openSlots.filter(isProven).length,
     open: openSlots.length,
+    afterStops: placements(stopping, input, leaving, true),
     order: slots.map(({ replica }) => replica),
     replacing: moves.replacing,
     starts: moves.starts.length,
@@ -239,6 +246,10 @@ export type FailureVerdict = 'retry' | 'give-up';
 /** The number of times a replica is placed before host-specific failures end the operation. */
 const PLACEMENT_ATTEMPTS = 3;
 
+/** Checks whether a failure may be the fault of its host, such as a failed pull, as opposed to the fault of the app. */
+export const isLocalFailure = ({ code }: { readonly code: string }): boolean =>
+  code !== 'container-exited' && code !== 'container-unhealthy';
+
 /**
  * Decides whether to retry after containers failed. A container that exits or stays unhealthy would do so on any host, and its
  * host has already tried three times, so the operation gives up. A failed pull or an engine error may not recur on another host.
@@ -246,7 +257,7 @@ const PLACEMENT_ATTEMPTS = 3;
 export function evaluateFailures(
   failures: readonly { readonly code: string; readonly replica: number }[],
 ): FailureVerdict {
-  if (failures.some((f) => f.code === 'container-exited' || f.code === 'container-unhealthy')) return 'give-up';
+  if (!failures.every(isLocalFailure)) return 'give-up';
   const perReplica = new Map<number, number>();
   for (const f of failures) perReplica.set(f.replica, (perReplica.get(f.replica) ?? 0) + 1);
   return Math.max(0, ...perReplica.values()) >= PLACEMENT_ATTEMPTS ? 'give-up' : 'retry';
