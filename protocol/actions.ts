@@ -3,6 +3,7 @@ import { type CommandKind, commandKinds } from './schemas/commands.ts';
 /** Actions that need permission but are not commands of the API. */
 const plainActions = [
   'read',
+  'config.read',
   'image.pull',
   'container.host-access',
   'shell.open',

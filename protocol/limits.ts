@@ -80,6 +80,13 @@ export const limits = {
   clusters: 256,
   joinTokens: 1_000,
   credentials: 1_000,
+  secretsPerGroup: 500,
+  /** The value of a secret. */
+  secretBytes: 64 * KiB,
+  /** Versions that are kept of one secret. */
+  secretVersions: 10,
+  /** How long a deleted secret can be restored, in case an app on the other side of a partition uses it. */
+  deletedSecretMs: 7 * 24 * 3_600_000,
   versionsPerApp: 1_000,
   deploymentsPerApp: 16,
   /** Replicas in one deployment. */

@@ -31,7 +31,7 @@ export const tooLong = (what: string, maxBytes: number): CliError =>
   usageError(`${what} is larger than the limit of ${formatBytes(maxBytes)}`);
 
 /** Reads all of standard input. Throws a `CliError` if it is larger than `maxBytes`. */
-export async function readInput(input: Io['in'], maxBytes: number): Promise<string> {
+export async function readInputBytes(input: Io['in'], maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of input) {
@@ -40,5 +40,9 @@ export async function readInput(input: Io['in'], maxBytes: number): Promise<stri
     if (size > maxBytes) throw tooLong('standard input', maxBytes);
     chunks.push(bytes);
   }
-  return Buffer.concat(chunks).toString('utf8');
+  return Buffer.concat(chunks);
 }
+
+/** Reads all of standard input as text. Throws like `readInputBytes`. */
+export const readInput = async (input: Io['in'], maxBytes: number): Promise<string> =>
+  (await readInputBytes(input, maxBytes)).toString('utf8');

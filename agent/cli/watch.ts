@@ -20,6 +20,8 @@ export interface WatchOptions {
   readonly isCancelExpected?: boolean | undefined;
   /** Fields that --json adds to the operation, such as the URLs of a deployed app. */
   readonly extra?: object | undefined;
+  /** Shows no progress, because the caller prints its own result. */
+  readonly isSilent?: boolean | undefined;
 }
 
 /** How often the elapsed time in the live view is redrawn. */
@@ -33,10 +35,10 @@ const TICK_MS = 1_000;
 export async function watchOperation(
   session: Session,
   id: string,
-  { untilHeld, isCancelExpected, extra }: WatchOptions = {},
+  { untilHeld, isCancelExpected, extra, isSilent }: WatchOptions = {},
 ): Promise<Operation> {
   const api = await session.api();
-  const display = chooseDisplay(session, extra);
+  const display = isSilent === true ? { show() {}, end() {} } : chooseDisplay(session, extra);
   const again = `shoal op watch ${id}`;
   let isInterrupted = false;
   const release = session.io.onInterrupt(() => {

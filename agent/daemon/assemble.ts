@@ -15,6 +15,7 @@ import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
+import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { ModuleChain } from './module-chain.ts';
 import { commandTable, recordKinds } from './modules.ts';
@@ -24,6 +25,7 @@ import type { Platform } from './platform.ts';
 export type Adapters = MeshModuleDeps &
   Pick<CatalogModuleDeps, 'meshKey'> &
   RuntimeAdapters &
+  SecretsAdapters &
   ImagesAdapters &
   NetworkAdapters &
   CertificatesAdapters &
@@ -45,13 +47,14 @@ export interface Services {
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
   const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
-    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork' | 'routePorts'> = {
+    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork' | 'containerSecrets' | 'routePorts'> = {
     authorize,
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
+    containerSecrets: () => services.containerSecrets,
     routePorts: (): readonly PortKey[] => services.routePorts(),
   };
   const { services, api, instances } = ModuleChain.from({
@@ -68,6 +71,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createOperationsModule)
     .add((deps) => createRuntimeModule({ ...deps, ...upcalls }))
     .add(createAppsModule)
+    .add(createSecretsModule)
     .add(createImagesModule)
     .add(createNetworkModule)
     .add(createCertificatesModule)

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { resolve } from 'node:path';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
@@ -44,6 +45,8 @@ export interface AgentConfig {
   };
   /** The runtime directory of the `shoal-ingress` service, which holds its socket. */
   readonly ingressDir: string;
+  /** The directory on a tmpfs from which secrets are mounted into containers. */
+  readonly secretsDir: string;
   /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
   /** The range of the container network. It is used only when a mesh is created. */
@@ -94,6 +97,7 @@ export function readConfig(
     },
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
     ingressDir: env.SHOAL_INGRESS_DIR ?? '/run/shoal-ingress',
+    secretsDir: resolve(env.SHOAL_SECRETS_DIR ?? '/run/shoal-secrets'),
     advertise: flags.advertise ?? env.SHOAL_ADVERTISE,
     networkRange: readNetworkRange(env, flags.networkRange),
     capacity: {

@@ -14,6 +14,7 @@ import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
 import { operationsModule } from '../operations/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
+import { secretsModule } from '../secrets/index.ts';
 import { terminalModule } from '../terminal/index.ts';
 import type { Platform } from './platform.ts';
 
@@ -32,6 +33,7 @@ const modules: readonly ModuleDeclaration[] = [
   operationsModule,
   runtimeModule,
   appsModule,
+  secretsModule,
   imagesModule,
   networkModule,
   certificatesModule,

@@ -10,6 +10,7 @@ import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
+import type { SecretsApi } from '../secrets/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
 
 /** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */
@@ -20,6 +21,7 @@ export interface Platform
     HostsApi,
     OperationsApi,
     AppsApi,
+    SecretsApi,
     ImagesApi,
     NetworkApi,
     CertificatesApi,

@@ -28,6 +28,7 @@ import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
+import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
 import { createApi } from './api.ts';
 import { apiAddress } from './api-address.ts';
 import { assemble } from './assemble.ts';
@@ -80,6 +81,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       machine: createMachine(),
       prober: new NetProber(),
       mountFiles: new DiskMountFiles(dataFiles.files(config.dataDir)),
+      secretFiles: new TmpfsSecretFiles(config.secretsDir),
       meter: createUsageMeter(),
       zone: config.zone,
       labels: config.labels,

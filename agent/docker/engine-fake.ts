@@ -46,6 +46,7 @@ interface Entry {
   /** Callbacks to run when a log message is added or the log ends. */
   readonly logReaders: Set<() => void>;
   readonly execs: Set<FakeExec>;
+  mounted?: ReadonlyMap<string, string>;
 }
 
 const CALL_DEADLINE_MS = 10_000;
@@ -119,6 +120,12 @@ export class FakeEngine implements Engine {
     if (entry.container.health === health) return;
     entry.container = { ...entry.container, health };
     this.#emit(entry, 'health_status', { health });
+  }
+
+  /** Returns a container's environment, and its mounted files as they were at its last start. */
+  startedWith(engineId: string) {
+    const { request, mounted = new Map<string, string>() } = this.#get(engineId);
+    return { env: request.env, files: mounted };
   }
 
   /** All containers. Tests can read this even while the engine is down or frozen. */
@@ -270,6 +277,7 @@ export class FakeEngine implements Engine {
       if (entry.container.state === 'running') return;
       this.#refusePortsInUse(entry);
       const mounted = this.#mount(entry.request);
+      entry.mounted = mounted;
       const health = this.#checkOf(entry.request) === undefined ? 'none' : 'starting';
       this.#started += 1;
       entry.container = {

@@ -4,7 +4,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import type { Actor } from '../catalog/core/permission.ts';
+import type { Actor, VisibleTo } from '../catalog/core/permission.ts';
 import type { Authenticator } from './auth.ts';
 
 /** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
@@ -27,9 +27,12 @@ export class EventStream extends Readable {
   readonly #heartbeat = setInterval(() => this.#write(': still here\n\n'), HEARTBEAT_MS);
   #onRead: (() => void) | undefined;
   #isEnded = false;
+  readonly #filter: (data: unknown) => unknown;
 
-  constructor() {
+  /** @param filter removes from an event's data what the client may not see */
+  constructor(filter = (data: unknown) => data) {
     super();
+    this.#filter = filter;
     // Send a first byte now. Otherwise the client would not receive the status and headers until the first event.
     this.#write(': begin\n\n');
   }
@@ -46,7 +49,7 @@ export class EventStream extends Readable {
   }
 
   send({ id, event, data }: StreamEvent): void {
-    this.#write(eventText({ ...(id === undefined ? {} : { id }), event, data }));
+    this.#write(eventText({ ...(id === undefined ? {} : { id }), event, data: this.#filter(data) }));
   }
 
   /** Signals backpressure. A sender with a backlog should stop, and continue from `whenRead`. */
@@ -77,13 +80,15 @@ export class EventStream extends Readable {
 /** Tracks a server's open streams, limits their number, and ends them when the server stops. */
 export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
+  readonly #visibleTo: VisibleTo;
   /** The open streams and the actor of each. */
   readonly #open = new Map<EventStream | Readable, Actor | undefined>();
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>) {
+  constructor(platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>, visibleTo: VisibleTo) {
     this.#platform = platform;
+    this.#visibleTo = visibleTo;
   }
 
   /**
@@ -92,8 +97,9 @@ export class EventStreams {
    * @param begin sends the first events and returns a cleanup function, which is called when the stream closes
    */
   sendEvents(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
-    this.#checkCanOpen(reply.request.actor);
-    const stream = new EventStream();
+    const { actor } = reply.request;
+    this.#checkCanOpen(actor);
+    const stream = new EventStream(actor && ((data) => this.#visibleTo(actor, data)));
     this.#track(stream, reply);
     stream.once('close', begin(stream));
     return reply.type('text/event-stream').header('cache-control', 'no-store').send(stream);

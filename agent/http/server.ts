@@ -6,7 +6,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import type { Authorize } from '../catalog/core/permission.ts';
+import type { Authorize, VisibleTo } from '../catalog/core/permission.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -34,6 +34,7 @@ export interface ServerOptions<P> {
   readonly platform: P;
   readonly routes: readonly Routes<P>[];
   readonly authorize: Authorize;
+  readonly visibleTo: VisibleTo;
   readonly log: Log;
   /** The built console. If absent, only the API is served. */
   readonly console?: ConsoleFiles;
@@ -41,9 +42,9 @@ export interface ServerOptions<P> {
 
 /** Creates a member's HTTP server. Call `listen()` or `inject()` on it. `close()` ends all streams and connections. */
 export async function createServer<P extends ServerPlatform>(options: ServerOptions<P>): Promise<Api> {
-  const { platform, routes, authorize, log, console = new Map() } = options;
+  const { platform, routes, authorize, visibleTo, log, console = new Map() } = options;
   const app = newServer(log);
-  const streams = new EventStreams(platform);
+  const streams = new EventStreams(platform, visibleTo);
   app.addHook('preClose', async () => streams.close());
   app.addHook('onRequest', async (request, reply) => {
     setMemberHeaders(platform, reply);
@@ -52,6 +53,9 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
   await registerAuth(app, platform, authorize);
   app.addHook('preValidation', async (request) => normalizeInput(request));
+  app.addHook('preSerialization', async ({ actor }, _reply, body) =>
+    actor === undefined ? body : visibleTo(actor, body),
+  );
   await app.register(swagger, openApiOptions);
   for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
   for (const schema of namedSchemas()) app.addSchema(schema);

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { specCommands } from '../apps/core/command-spec.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -10,7 +11,7 @@ import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerNetwork } from '../runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import { networkCommands } from './commands.ts';
-import { attachingCommands, checkAttachments } from './core/check-attachments.ts';
+import { checkAttachments } from './core/check-attachments.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
 import { LanContainers } from './lan-containers.ts';
@@ -91,7 +92,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
 
   const catalogView = catalogViewOf(catalog);
-  for (const kind of attachingCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
+  for (const kind of specCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
 
   const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
   const network: NetworkHandle = controller;

@@ -9,6 +9,7 @@ import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { ContainerFiles } from './container-files.ts';
 import type { ContainerNetwork, NetworkSetup } from './container-network.ts';
+import type { ContainerSecrets } from './container-secrets.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
@@ -40,6 +41,7 @@ export interface ExecutorDeps {
   readonly engine: Engine;
   readonly images: ImageFetcher;
   readonly files: Pick<ContainerFiles, 'prepare'>;
+  readonly secrets: () => ContainerSecrets | undefined;
   readonly network: () => ContainerNetwork | undefined;
   readonly meshId: MeshId;
   /** Returns the host's CPU count. */
@@ -117,15 +119,20 @@ export class Executor {
   async #create(identity: ContainerIdentity): Promise<Result> {
     const { engine, images, files, meshId } = this.#deps;
     const { signal } = this.#stopped;
-    const { mounts } = await files.prepare(identity, signal);
+    const secrets = this.#deps.secrets();
+    const mounts = [
+      ...(await files.prepare(identity, signal)).mounts,
+      ...((await secrets?.writeFiles(identity, signal)) ?? []),
+    ];
+    const env = { ...identity.spec.env, ...(await secrets?.variables(identity, signal)) };
     const network = this.#deps.network();
     const setup = (await network?.attach(identity, signal)) ?? {};
     const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
-    const wanted = createRequest(identity, images.engineName(identity.spec), mounts, labels, setup);
+    const wanted = { ...createRequest(identity, images.engineName(identity.spec), mounts, labels, setup), env };
     return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
   }
 
-  /** Verifies the container's files before every start, because they may have been modified on disk. */
+  /** Verifies the container's files before every start, because they may have been modified on disk, and writes its secrets, which a reboot erases. */
   async #start(identity: ContainerIdentity, engineId: string): Promise<void> {
     const { engine, files, log } = this.#deps;
     const { signal } = this.#stopped;
@@ -134,6 +141,7 @@ export class Executor {
       const fields = { container: identity.containerId, files: written };
       log.warn(fields, 'restored missing or modified container files');
     }
+    await this.#deps.secrets()?.writeFiles(identity, signal);
     await this.#deps.network()?.beforeStart(identity, engineId, signal);
     await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
     await this.#deps.network()?.afterStart(identity, engineId, signal);
@@ -260,14 +268,13 @@ function createRequest(
   files: CreateContainer['files'],
   labels: CreateContainer['labels'],
   setup: NetworkSetup,
-): CreateContainer {
+): Omit<CreateContainer, 'env'> {
   const { spec } = identity;
   return {
     name: identity.name,
     image,
     ...(spec.command === undefined ? {} : { command: spec.command }),
     ...(spec.entrypoint === undefined ? {} : { entrypoint: spec.entrypoint }),
-    env: spec.env ?? {},
     labels,
     ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
     ...setup,

@@ -95,6 +95,7 @@ export class HostAgent implements HostService {
       engine,
       images,
       files: this.#files,
+      secrets: () => options.containerSecrets?.(),
       network: () => options.containerNetwork?.(),
       meshId: identity.meshId,
       processors: () => this.#facts?.cores ?? 1,
@@ -334,7 +335,7 @@ export class HostAgent implements HostService {
   #free(container: ContainerIdentity): void {
     this.#bidder.free(container);
     this.#options.containerNetwork?.()?.release(container.containerId);
-    if (container.spec.files !== undefined) this.#collectFiles();
+    if ((container.spec.files ?? container.spec.secrets) !== undefined) this.#collectFiles();
     this.#save(this.#wanted.set(container.containerId, 'running'));
   }
 
@@ -344,11 +345,14 @@ export class HostAgent implements HostService {
     this.#options.onEvent?.({ kind, message, container: containerId, group, app, operation: operationId });
   }
 
-  /** Deletes unused configuration files. A failure is retried after the next full resync. */
+  /** Deletes unused configuration files and secrets. A failure is retried after the next full resync. */
   #collectFiles(): void {
-    this.#files.collect().catch((error: unknown) => {
-      this.#options.log.warn({ error }, 'failed to delete unused container files');
-    });
+    const isWanted = (id: ContainerId) => this.#supervisor.get(id) !== undefined;
+    Promise.all([this.#files.collect(), this.#options.containerSecrets?.().retain(isWanted)]).catch(
+      (error: unknown) => {
+        this.#options.log.warn({ error }, 'failed to delete unused container files');
+      },
+    );
   }
 
   /** Logs a failed write. The data is written with the next change, or a stale entry remains until the next start. */

@@ -29,6 +29,7 @@ export interface RuntimeAdapters
     | 'images'
     | 'contentOf'
     | 'containerNetwork'
+    | 'containerSecrets'
     | 'routePorts'
     | 'beforeRemove'
   > {
@@ -40,8 +41,10 @@ export interface RuntimeAdapters
   readonly transport: Transport;
 }
 
-/** Functions of the `apps`, `images`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
-type FromLaterModules = Required<Pick<HostAgentOptions, 'contentOf' | 'containerNetwork' | 'routePorts'>> & {
+/** Functions of the `apps`, `secrets`, `images`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
+type FromLaterModules = Required<
+  Pick<HostAgentOptions, 'contentOf' | 'containerNetwork' | 'containerSecrets' | 'routePorts'>
+> & {
   readonly images: () => HostImages;
 };
 

@@ -9,6 +9,7 @@ import type { Store } from '../mesh/store.ts';
 import type { PortKey, PortRange } from '../placement/core/ports.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
 import type { ContainerNetwork } from './container-network.ts';
+import type { ContainerSecrets } from './container-secrets.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { TimelineKind } from './core/messages.ts';
 import type { Machine, MachineFacts } from './machine.ts';
@@ -65,6 +66,8 @@ export interface HostAgentOptions {
   readonly images?: HostImages;
   /** Connects to the network module. Without it, containers use Docker's default bridge. Not called before `start`. */
   readonly containerNetwork?: () => ContainerNetwork | undefined;
+  /** Connects to the secrets module. Not called before `start`. */
+  readonly containerSecrets?: () => ContainerSecrets;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */

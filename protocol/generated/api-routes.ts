@@ -67,6 +67,9 @@ interface Schemas {
   RoutePlanRequest: Static<typeof import('../schemas/route.ts').RoutePlanRequest>;
   RouteRequest: Static<typeof import('../schemas/route.ts').RouteRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
+  Secret: Static<typeof import('../schemas/secret.ts').Secret>;
+  SecretChange: Static<typeof import('../schemas/secret.ts').SecretChange>;
+  SecretUpdate: Static<typeof import('../schemas/secret.ts').SecretUpdate>;
   Service: Static<typeof import('../schemas/network.ts').Service>;
   ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/shell.ts').ShellSession>;
@@ -195,6 +198,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteSecret: {
+    request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: undefined;
@@ -308,6 +315,10 @@ export interface RouteTypes {
   getRoute: {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['Route'];
+  };
+  getSecret: {
+    request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
+    response: Schemas['Secret'];
   };
   getService: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
@@ -441,6 +452,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; stats?: boolean }; body?: never };
     response: { items: Array<Schemas['Route']>; nextCursor?: string };
     item: Schemas['Route'];
+  };
+  listSecrets: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    response: { items: Array<Schemas['Secret']>; nextCursor?: string };
+    item: Schemas['Secret'];
   };
   listServices: {
     request: { params?: never; query?: { group?: string; limit?: number; cursor?: string }; body?: never };
@@ -581,6 +597,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
     response: Schemas['Operation'];
   };
+  setSecret: {
+    request: { params: { group: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
+    response: Schemas['SecretUpdate'];
+  };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
@@ -643,6 +663,7 @@ export const routes = {
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
+  deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
@@ -672,6 +693,7 @@ export const routes = {
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
+  getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getUsage: { method: 'GET', path: '/v1/usage' },
@@ -700,6 +722,7 @@ export const routes = {
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
+  listSecrets: { method: 'GET', path: '/v1/secrets' },
   listServices: { method: 'GET', path: '/v1/services' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
@@ -733,6 +756,7 @@ export const routes = {
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
+  setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },

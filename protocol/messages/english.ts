@@ -21,6 +21,7 @@ import { placement } from './placement.ts';
 import { proxy } from './proxy.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
+import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
 
 /** The English template of every message, by code. */
@@ -38,6 +39,7 @@ export const english = {
   ...placement,
   ...runtime,
   ...apps,
+  ...secrets,
   ...images,
   ...registry,
   ...network,

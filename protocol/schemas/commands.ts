@@ -13,11 +13,13 @@ import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
+import { secretCommands } from './secret.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
   ...groupCommands,
   ...appCommands,
+  ...secretCommands,
   ...clusterCommands,
   ...hostCommands,
   ...moveCommands,

@@ -37,7 +37,7 @@ purge() {
     if change "remove the Docker network $network"; then quietly docker -H "unix://$(engine_socket)" network rm "$network"; fi
   done
   purge_network
-  for path in "$STATE" "$ETC" /var/log/shoal /run/shoal-network /run/shoal-ingress; do
+  for path in "$STATE" "$ETC" /var/log/shoal /run/shoal-network /run/shoal-ingress /run/shoal-secrets; do
     if [ -e "$path" ] && change "remove $path"; then rm -rf "$path"; fi
   done
 }

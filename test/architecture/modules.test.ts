@@ -17,6 +17,7 @@ const moduleOrder = [
   'placement',
   'runtime',
   'apps',
+  'secrets',
   'images',
   'network',
   'certificates',

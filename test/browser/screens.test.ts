@@ -22,6 +22,7 @@ const screens = [
   'apps/shop/web?tab=versions',
   'apps/shop/web?tab=operations',
   'apps?tab=groups',
+  'apps?tab=secrets',
   'apps?tab=forwarding',
   'apps?tab=recordings',
   `apps?tab=recordings&recording=sh_${'0'.repeat(26)}`,
@@ -461,6 +462,27 @@ it("removes a group's default memory limit when the field is cleared", async () 
   await page.getByRole('button', { name: 'Save' }).click();
   await row.getByText('256 MiB').waitFor({ state: 'detached' });
   expect(mesh.group('media')?.item.defaultMemoryBytes).toBeUndefined();
+  await page.close();
+});
+
+it('creates a secret, changes it and deletes it', async () => {
+  const { page, visit } = await openSignedIn();
+  await visit('apps?tab=secrets');
+  const dialog = page.getByRole('dialog');
+  await page.getByRole('button', { name: 'New secret' }).click();
+  await dialog.getByLabel('Group').fill('shop');
+  await dialog.getByLabel('Name').fill('db_password');
+  await dialog.getByLabel('Value').fill('hunter2');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  const row = page.getByRole('row').filter({ hasText: 'db_password' });
+  await row.getByRole('button', { name: 'Edit' }).click();
+  await dialog.getByLabel('Source').selectOption('file');
+  await dialog.locator('input[type=file]').setInputFiles({ name: 'key', mimeType: '', buffer: Buffer.of(0, 255) });
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await row.getByText('v2').waitFor();
+  await row.getByRole('button', { name: 'Delete' }).click();
+  await dialog.getByRole('button', { name: 'Delete' }).click();
+  await page.getByText('No secrets yet').waitFor();
   await page.close();
 });
 

@@ -11,6 +11,7 @@ import type { Transport } from '../../agent/mesh/transport.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
+import type { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
 import type { FakeDisk } from './disk-fake.ts';
@@ -25,6 +26,8 @@ export class MemoryHost {
   readonly layers: FakeBlobStore;
   /** The config files that are mounted into containers. */
   readonly files: FakeMountFiles;
+  /** The secrets that are mounted into containers. */
+  readonly secretFiles: FakeSecretFiles;
   readonly #folders = new Map<string, FakeFolder>();
   /** Its network service, which outlives the agent. */
   readonly dataplane: FakeDataplane;
@@ -54,6 +57,7 @@ export class MemoryHost {
     layers: FakeBlobStore,
     files: FakeMountFiles,
     dataplane: FakeDataplane,
+    secretFiles: FakeSecretFiles,
   ) {
     this.number = number;
     this.identity = identity;
@@ -62,6 +66,7 @@ export class MemoryHost {
     this.disk = disk;
     this.layers = layers;
     this.files = files;
+    this.secretFiles = secretFiles;
     this.dataplane = dataplane;
   }
 

@@ -10,7 +10,7 @@ import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
-import { silentLog } from '../../agent/lib/log.ts';
+import { type Log, silentLog } from '../../agent/lib/log.ts';
 import { FakeCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
 import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
@@ -25,6 +25,7 @@ import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
+import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
@@ -44,6 +45,8 @@ const STEP_MS = 50;
 const SETTLED_MS = 3_000;
 
 export interface MemoryMeshOptions {
+  /** Receives the log of every agent. */
+  readonly log?: Log;
   readonly hosts: number;
   /** Memory of each host. */
   readonly memoryBytes?: number;
@@ -78,7 +81,8 @@ export class MemoryMesh {
   /** The ACME server. */
   readonly acme: FakeAcme;
   readonly hosts: readonly MemoryHost[];
-  readonly #options: MemoryMeshOptions & Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned'>>;
+  readonly #options: MemoryMeshOptions &
+    Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
 
   private constructor(options: MemoryMeshOptions) {
@@ -99,6 +103,7 @@ export class MemoryMesh {
     const contents = new Map<string, Uint8Array>();
     this.hosts = Array.from({ length: hosts }, (_, index) => {
       const files = new FakeMountFiles();
+      const secretFiles = new FakeSecretFiles();
       const engine = new FakeEngine({
         clock: this.clock,
         images: ['test:1', 'test:2'],
@@ -107,12 +112,22 @@ export class MemoryMesh {
         startMs: 100,
         pullMs: 400,
         listMs: 20,
-        readFile: (path) => files.read(path),
+        readFile: (path) => files.read(path) ?? secretFiles.files.get(path),
       });
       const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
       const identity = new FakeIdentity(`${seed}/${index + 1}`);
       const dataplane = new FakeDataplane(identity.hostId, (subnet) => this.#canReach(identity.hostId, subnet));
-      return new MemoryHost(index + 1, identity, engine, memoryBytes, new FakeDisk(contents), layers, files, dataplane);
+      return new MemoryHost(
+        index + 1,
+        identity,
+        engine,
+        memoryBytes,
+        new FakeDisk(contents),
+        layers,
+        files,
+        dataplane,
+        secretFiles,
+      );
     });
   }
 
@@ -195,10 +210,11 @@ export class MemoryMesh {
       machine: host.machine,
       prober: this.prober,
       mountFiles: process.wrap(host.files),
+      secretFiles: process.wrap(host.secretFiles),
       meter: new FakeUsageMeter(),
       disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,
-      log: silentLog,
+      log: this.#options.log ?? silentLog,
       zone: '',
       labels: {},
       capacity: { memoryBytes: host.memoryBytes, reserveBytes: 0, cpuMilli: 8_000 },

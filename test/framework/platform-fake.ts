@@ -16,6 +16,7 @@ import { tokenView } from '../../agent/hosts/core/tokens.ts';
 import { composeImageOperation, type ObservedHost } from '../../agent/images/core/image-operation-view.ts';
 import type { NetworkService } from '../../agent/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/network/create-api.ts';
+import { listSecrets } from '../../agent/secrets/core/secrets.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -79,6 +80,7 @@ export class FakePlatform implements Platform {
   shells = {} as ShellPlatform;
   recordings = {} as Platform['recordings'];
   certificates = {} as Platform['certificates'];
+  secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   ingress = {} as Platform['ingress'];
   forwards = {} as Platform['forwards'];
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });

@@ -32,7 +32,7 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/groups/:group/apps/:app/files/:sha256',
     {
-      config: requires('read', 'app'),
+      config: requires('config.read', 'app'),
       schema: {
         operationId: 'getFile',
         description: 'Returns the content of a configuration file by its SHA-256 digest.',

@@ -28,6 +28,9 @@ export type ResourceType = Resource['type'];
 /** Checks a permission. @throws ShoalError forbidden */
 export type Authorize = (actor: Actor, action: AccessAction, resource: Resource) => void;
 
+/** Removes from a response body or a stream event what the actor may not see. */
+export type VisibleTo = (actor: Actor, body: unknown) => unknown;
+
 /** Returns the resource of a mesh-wide action. */
 export const meshResource = (): Resource => ({ type: 'mesh' });
 

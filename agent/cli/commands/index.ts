@@ -26,6 +26,7 @@ import { operationCommands } from './operation.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
 import { routeCommands } from './route.ts';
+import { secretCommands } from './secret.ts';
 import { shellCommands } from './shell.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
@@ -50,6 +51,7 @@ export const commandModules: readonly CommandModule[] = [
   appCommands,
   versionCommands,
   groupCommands,
+  secretCommands,
   networkCommands,
   certificateCommands,
   operationCommands,

@@ -18,12 +18,14 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 
 const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
+const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
 const ForwardsTab = lazy(async () => (await import('./forwards-tab.tsx')).ForwardsTab);
 const RecordingsTab = lazy(async () => (await import('./recordings-tab.tsx')).RecordingsTab);
 
 const tabs = {
   apps: 'nav.apps',
   groups: 'group.many',
+  secrets: 'secret.many',
   forwarding: 'forward.many',
   recordings: 'replay.recordings',
 } as const;
@@ -33,7 +35,7 @@ const names = Object.keys(tabs) as readonly Tab[];
 /** Recordings can contain secrets, so their tab needs its own permission. */
 const isShown = (tab: Tab): boolean => tab !== 'recordings' || can('recording.read');
 
-/** Lists the apps, with tabs for groups, log forwarding and shell recordings. */
+/** Lists the apps, with tabs for groups, secrets, log forwarding and shell recordings. */
 export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab') && isShown(name)) ?? 'apps';
@@ -66,6 +68,7 @@ export function AppsScreen() {
       />
       {tab === 'apps' && <AppList search={search.toLowerCase()} />}
       {tab === 'groups' && <GroupsTab />}
+      {tab === 'secrets' && <SecretsTab />}
       {tab === 'forwarding' && <ForwardsTab />}
       {tab === 'recordings' && <RecordingsTab />}
     </>

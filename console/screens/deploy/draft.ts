@@ -4,6 +4,7 @@ import type { RouteEntry } from '../../../protocol/route-settings.ts';
 import type { DeployRequest } from '../../../protocol/schemas/app.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { parseSecretRef, writeSecretRef } from '../../../protocol/secret-refs.ts';
 import {
   parseBytes,
   parseCores,
@@ -51,6 +52,7 @@ export interface Form extends OptionDraft {
   readonly networkMode: '' | 'host' | 'none';
   readonly networks: string;
   readonly env: string;
+  readonly secrets: string;
   readonly command: string;
   readonly volumes: string;
   readonly restart: '' | 'always' | 'on-failure' | 'never';
@@ -109,6 +111,7 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic,
     env: Object.entries(env)
       .map((pair) => pair.join('='))
       .join('\n'),
+    secrets: (spec?.secrets ?? []).map(writeSecretRef).join('\n'),
     command: command.join('\n'),
     volumes: (spec?.volumes ?? []).map(writeVolume).join('\n'),
     restart: spec?.restart ?? '',
@@ -210,6 +213,7 @@ const trafficOf = (read: Read, before: Request['traffic']) => ({
 const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
+  'secrets' as const,
   ...optionNames,
 ];
 
@@ -223,6 +227,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('networkMode', form.networkMode || undefined),
     ...defined('networks', read('networks', eachLine(parseNetwork), before.networks)),
     ...defined('env', read('env', unlessSplit(Object.values(before.env ?? {}), parseEnv), before.env)),
+    ...defined('secrets', read('secrets', eachLine(parseSecretRef), before.secrets)),
     ...defined('command', read('command', unlessSplit(before.command, lines), before.command)),
     ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),
     ...readOptions(before, read),

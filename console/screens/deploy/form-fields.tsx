@@ -31,6 +31,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   routes: '/routes',
   networks: '/spec/networks',
   env: '/spec/env',
+  secrets: '/spec/secrets',
   command: '/spec/command',
   volumes: '/spec/volumes',
   description: '/spec/description',

@@ -43,10 +43,11 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
       <Collapsible
         title={t('deploy.environment')}
         summary={describeEnvironment(form)}
-        hasError={hasError('env', 'command', 'volumes', 'description')}
+        hasError={hasError('env', 'secrets', 'command', 'volumes', 'description')}
       >
         <div class="form-grid">
           {area('env', 'deploy.env', 'deploy.envHint', 4)}
+          {area('secrets', 'secret.many', 'secret.refsHint', 2)}
           {area('command', 'deploy.command', 'deploy.argumentsHint', 3)}
           {area('volumes', 'deploy.volumes', 'deploy.volumesHint', 2)}
           {choice('restart', 'deploy.restart', 'deploy.restartHint', [
@@ -66,10 +67,11 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
   );
 }
 
-function describeEnvironment({ env, command, volumes }: Form): string {
+function describeEnvironment({ env, secrets, command, volumes }: Form): string {
   const count = (text: string): number => text.split('\n').filter((line) => line.trim() !== '').length;
   const parts = [
     env.trim() === '' ? '' : t('deploy.variables', { count: count(env) }),
+    secrets.trim() === '' ? '' : t('secret.count', { count: count(secrets) }),
     command.trim() === '' ? '' : t('deploy.ownCommand'),
     volumes.trim() === '' ? '' : t('deploy.volumesCount', { count: count(volumes) }),
   ].filter((label) => label !== '');

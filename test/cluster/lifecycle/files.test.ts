@@ -11,6 +11,7 @@ import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const path = '/etc/app/app.conf';
+const secretPath = '/run/secrets/db';
 const sha256 = (content: string) => createHash('sha256').update(content).digest('hex');
 const DEADLINE_MS = 60_000;
 
@@ -107,6 +108,22 @@ describe('configuration files on real hosts', () => {
     await cluster.host(1).api('DELETE', '/v1/groups/team/apps/tree');
   });
 
+  it('can be secrets, which are mounted from memory and roll their app when they change', async () => {
+    const shoal = (input: string, ...args: string[]) => runInCluster(cluster, 'h1', ['shoal', ...args], input);
+    expect(await shoal('old-horse', 'secret', 'set', 'team/db')).toMatchObject({ exitCode: 0 });
+    const flags = ['--secret', 'db,uid=7,mode=0400', '--secret', 'db,env=DB', '--read-only', '--tmpfs', '/run'];
+    expect(await shoal('', 'deploy', 'team/web', '--from', 'latest', ...flags)).toMatchObject({ exitCode: 0 });
+    expect(await shoal('new-horse', 'secret', 'set', 'team/db', '--restart')).toMatchObject({ exitCode: 0 });
+    for (const container of await running(cluster.host(1))) {
+      expect(await inContainer(container, `cat ${secretPath}; echo " $DB"`)).toBe('new-horse new-horse\n');
+      expect(await inContainer(container, `ls -n ${secretPath}`)).toMatch(/^-r-------- +1 7 +0 /);
+      expect(await inContainer(container, 'cat /proc/mounts')).toContain(`${secretPath} tmpfs ro`);
+      const { Config, Mounts } = await hostOf(container).docker.getContainer(container.name).inspect();
+      expect(JSON.stringify([Config.Labels, Mounts]) + (await hostOf(container).logs('agent'))).not.toContain('-horse');
+    }
+    expect((await shoal('', 'secret', 'rm', 'team/db', '--yes')).err).toContain('is used by 1 app: web');
+  });
+
   it('are restored at the next container restart if they were modified on disk', async () => {
     const container = await onHost(2);
     const source = await sourceOf(container);
@@ -138,6 +155,7 @@ describe('configuration files on real hosts', () => {
         return (await inContainer(container, `cat ${path}`).catch(() => '')) === 'two\n' && container;
       };
       expect((await waitFor('the content after the power cut', read, DEADLINE_MS)).id).toBe(before.id);
+      expect(await inContainer(before, `cat ${secretPath}`)).toBe('new-horse');
     }
   });
 

@@ -10,6 +10,7 @@ describe('readConfig', () => {
       api: { address: '127.0.0.1', port: 7420 },
       mesh: { address: '0.0.0.0', port: 7421 },
       network: { directory: '/run/shoal-network', tunnelPort: 7423 },
+      secretsDir: '/run/shoal-secrets',
       advertise: undefined,
       capacity: {},
       labels: {},

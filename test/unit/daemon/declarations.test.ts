@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { authorize } from '../../../agent/access/authorize.ts';
+import { visibleTo } from '../../../agent/access/core/hide-config.ts';
 import { allRoutes, commandDefinitions, commandTable, recordKinds } from '../../../agent/daemon/modules.ts';
 import type { Platform } from '../../../agent/daemon/platform.ts';
 import type { RoutePermission } from '../../../agent/http/permission.ts';
@@ -53,7 +54,7 @@ describe('record kinds', () => {
 
 describe('routes', () => {
   const serve = (...routes: Routes<Platform>[]) =>
-    createServer({ platform: new FakePlatform(), log: silentLog, authorize, routes });
+    createServer({ platform: new FakePlatform(), log: silentLog, authorize, visibleTo, routes });
 
   async function permissions(): Promise<[route: string, permission: RoutePermission | undefined][]> {
     const found: [string, RoutePermission | undefined][] = [];

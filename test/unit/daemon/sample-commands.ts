@@ -57,6 +57,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'upstream.put', host: 'ghcr.io' },
   { kind: 'upstream.delete', host: 'ghcr.io' },
   { kind: 'images.set' },
+  { kind: 'secret.set', group: 'shop', secret: 'db', encrypted: 'AAAA' },
+  { kind: 'secret.delete', group: 'shop', secret: 'db' },
   { kind: 'network.create', network: 'backend' },
   { kind: 'network.delete', network: 'backend' },
   { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },

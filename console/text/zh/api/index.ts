@@ -22,6 +22,7 @@ import { placement } from './placement.ts';
 import { proxy } from './proxy.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
+import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
 
 /** The Chinese template of every message that the API sends, by code. */
@@ -39,6 +40,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...placement,
   ...runtime,
   ...apps,
+  ...secrets,
   ...images,
   ...registry,
   ...network,

@@ -1,0 +1,104 @@
+import Type from 'typebox';
+import { Compile } from 'typebox/compile';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { Name } from '../../protocol/schemas/common.ts';
+import { SecretVersionRecord } from '../../protocol/schemas/secret.ts';
+import { SecretName } from '../../protocol/schemas/secret-ref.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import type { SecretCipher } from '../catalog/secret-cipher.ts';
+import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
+import type { Transport } from '../mesh/transport.ts';
+import { secretVersionRecords, stewardKeyOf } from './records.ts';
+
+const CALL_MS = 2_000;
+/** A missing secret may still be replicating, so it is looked up several times. */
+const ROUNDS = 3;
+const PAUSE_MS = 1_000;
+
+/** Asks for the current versions that are newer than the caller's. `id` is empty if the caller has none. */
+const NewerRequest = Type.Object({
+  group: Name,
+  known: Type.Array(Type.Object({ name: SecretName, id: Type.String({ maxLength: 26 }) }), {
+    maxItems: limits.secrets,
+  }),
+});
+type NewerRequest = Type.Static<typeof NewerRequest>;
+const newerRequest = Compile(NewerRequest);
+const newerResponse = Compile(Type.Array(SecretVersionRecord, { maxItems: limits.secrets }));
+
+/** Binds a ciphertext to its secret, so that it cannot be copied to another name or group. */
+const purposeOf = (group: string, name: string): string => `secret ${group}/${name}`;
+
+export interface SecretValuesDeps {
+  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly catalog: Pick<Catalog, 'list'>;
+  readonly cipher: SecretCipher;
+  readonly view: { stewardOf(key: string): HostId | undefined };
+  readonly clock: Clock;
+}
+
+/** Encrypts the values of secrets, and decrypts the current ones. */
+export class SecretValues {
+  readonly #deps: SecretValuesDeps;
+
+  constructor(deps: SecretValuesDeps) {
+    this.#deps = deps;
+    deps.transport.handle('secrets.newer', async (_from, body) => {
+      const { group, known } = decodeJson<NewerRequest>(body, (value) => newerRequest.Check(value), 'secret names');
+      return encodeJson(known.flatMap(({ name, id }) => this.#local(group, name).filter((current) => current.id > id)));
+    });
+  }
+
+  encrypt(group: string, name: string, value: Buffer): string {
+    return this.#deps.cipher.encrypt(value.toString('base64'), purposeOf(group, name));
+  }
+
+  /** @throws ShoalError not-ready if this host has no mesh key, or another one */
+  decrypt({ group, name, encrypted }: SecretVersionRecord): Buffer {
+    return Buffer.from(this.#deps.cipher.decrypt(encrypted, purposeOf(group, name)), 'base64');
+  }
+
+  /** Returns the current version of each secret, by name. @throws ShoalError create-failed if one is missing */
+  async current(
+    group: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, SecretVersionRecord>> {
+    for (let round = 1; ; round++) {
+      const local = new Map(names.flatMap((name) => this.#local(group, name).map((one) => [name, one] as const)));
+      const known = names.map((name) => ({ name, id: local.get(name)?.id ?? '' }));
+      const newer = await this.#askSteward({ group, known }, signal);
+      const found = new Map([...local, ...newer.map((one) => [one.name, one] as const)]);
+      const missing = names.find((name) => !found.has(name));
+      if (missing === undefined) return found;
+      if (round === ROUNDS || signal.aborted)
+        throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));
+      await pause(this.#deps.clock, PAUSE_MS, signal);
+    }
+  }
+
+  /** Returns this member's newest version of a secret, in a list that is empty if it has none. */
+  #local(group: string, name: string): readonly SecretVersionRecord[] {
+    const versions = this.#deps.catalog.list(secretVersionRecords.prefix(group, name));
+    return versions.slice(-1).map(({ value }) => value);
+  }
+
+  /** Returns nothing if the steward does not respond, so that containers can start on an isolated host. */
+  async #askSteward(request: NewerRequest, signal: AbortSignal): Promise<readonly SecretVersionRecord[]> {
+    const { transport, view } = this.#deps;
+    const steward = view.stewardOf(stewardKeyOf(request.group));
+    if (steward === undefined || steward === transport.hostId) return [];
+    try {
+      const body = await transport.call(steward, 'secrets.newer', encodeJson(request), { timeoutMs: CALL_MS, signal });
+      return decodeJson<SecretVersionRecord[]>(body, (value) => newerResponse.Check(value), 'secret versions');
+    } catch (error) {
+      if (error instanceof ShoalError) return [];
+      throw error;
+    }
+  }
+}
