@@ -114,6 +114,13 @@ export class FakeEngine implements Engine {
     this.#emit(entry, 'update');
   }
 
+  /** Simulates a Docker command that changes a container, such as `docker pause` or `docker rename`, with its event. */
+  change(engineId: string, action: string, fields: Partial<EngineContainer>): void {
+    const entry = this.#get(engineId);
+    entry.container = { ...entry.container, ...fields };
+    this.#emit(entry, action);
+  }
+
   /** Sets the container's health status. */
   setHealth(engineId: string, health: 'healthy' | 'unhealthy'): void {
     const entry = this.#get(engineId);
@@ -304,6 +311,7 @@ export class FakeEngine implements Engine {
     return this.#call('stop', ignoresTerm ? graceMs : 0, signal, () => {
       const entry = this.#get(engineId);
       if (entry.container.state !== 'running') return;
+      this.#emit(entry, 'kill');
       this.#end(entry, ignoresTerm ? KILLED : 143, true);
       this.#emit(entry, 'stop');
     });
@@ -314,6 +322,7 @@ export class FakeEngine implements Engine {
       const entry = this.#get(engineId);
       if (entry.container.state !== 'running')
         throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
+      this.#emit(entry, 'kill');
       const isTerm = /^(SIG)?TERM$/.test(killSignal);
       if (!(isTerm && entry.script?.ignoresTerm)) this.#end(entry, isTerm ? 143 : KILLED, true);
     });
@@ -323,7 +332,8 @@ export class FakeEngine implements Engine {
     return this.#call('remove', 0, signal, () => {
       const entry = this.#entries.get(engineId);
       if (entry === undefined) return;
-      if (entry.container.state === 'running') this.#end(entry, KILLED, true);
+      if (entry.container.state === 'running') this.#emit(entry, 'kill');
+      this.#end(entry, KILLED, true);
       this.#entries.delete(engineId);
       this.#emit(entry, 'destroy');
     });

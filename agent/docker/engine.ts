@@ -21,6 +21,8 @@ export interface EngineContainer {
   readonly hasHealthcheck: boolean;
   /** The container's IP address on a Docker network. Empty if it has none or is not running. */
   readonly address: string;
+  /** Its addresses on all Docker networks. Set only if it is running and has a network stack of its own that Docker connects. */
+  readonly addresses?: readonly string[];
   readonly exitCode: number;
   /** Docker's error message, such as "executable not found". Empty if there is none. */
   readonly error: string;
@@ -115,10 +117,10 @@ export interface CreateContainer {
 /** A Docker event about a container. The first event of every stream is {@link SUBSCRIBED}. */
 export interface EngineEvent {
   readonly engineId: string;
-  /** create, start, die, oom, health_status, destroy, stop, update, pause, unpause, or {@link SUBSCRIBED}. */
+  /** create, start, die, oom, health_status, destroy, stop, kill, update, rename, pause, unpause, disconnect, or {@link SUBSCRIBED}. */
   readonly action: string;
   readonly atMs: number;
-  /** The container's labels, so that managed containers can be recognized without an inspect call. */
+  /** The container's labels, so that managed containers can be recognized without an inspect call. Empty for `disconnect`. */
   readonly labels: Readonly<Record<string, string>>;
   /** Set for `die`. */
   readonly exitCode?: number;

@@ -100,7 +100,8 @@ export class UsageSampler {
       this.#addReading(this.#host, await meter.host());
       for (const container of containers()) {
         if (this.#stopped.signal.aborted) return;
-        if (container.phase === 'running' && container.engineId !== undefined) await this.#sampleContainer(container);
+        if (['running', 'paused'].includes(container.phase) && container.engineId !== undefined)
+          await this.#sampleContainer(container);
       }
       for (const [id, { readAtMs }] of this.#containers) {
         if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) this.#containers.delete(id);

@@ -15,7 +15,7 @@ import { Auction } from './core/auction.ts';
 import type { AuctionEffect, AuctionOutcome, AwardReply, Placement } from './core/auction-types.ts';
 import { chooseCandidates } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
-import { resolvedSpec } from './core/resolved-spec.ts';
+import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
 import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 
 const TICK_MS = 50;
@@ -233,7 +233,7 @@ const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   cluster: deployment.cluster,
   version: version.number,
   specHash: version.specHash,
-  spec: resolvedSpec(version),
+  spec: { ...resolvedSpec(version), ...healthyDeadlineOf(app, deployment, version.number) },
 });
 
 /** Qualifies the app of an affinity rule. A name without a group refers to the same group. */

@@ -21,13 +21,17 @@ export interface ClassifiedContainers {
   readonly unmanagedPorts: ReadonlySet<PortKey>;
 }
 
-/** Splits containers into managed and unmanaged ones. Ids cannot repeat, because a managed container must also have the expected name. */
-export function classifyContainers(containers: readonly EngineContainer[], meshId: MeshId): ClassifiedContainers {
+/** Splits containers into managed and unmanaged ones. Ids cannot repeat, because a managed container must also have the expected Docker id or name. */
+export function classifyContainers(
+  containers: readonly EngineContainer[],
+  meshId: MeshId,
+  engineIdOf: (id: ContainerId) => string | undefined,
+): ClassifiedContainers {
   const own = new Map<ContainerId, OwnContainer>();
   const unmanaged: UnmanagedContainer[] = [];
   const unmanagedPorts = new Set<PortKey>();
   for (const container of containers) {
-    const identity = decodeLabels(container, meshId);
+    const identity = decodeLabels(container, meshId, engineIdOf);
     if (identity !== undefined) {
       own.set(identity.containerId, {
         identity,

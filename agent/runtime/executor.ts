@@ -97,6 +97,8 @@ export class Executor {
         return this.#create(identity);
       case 'start':
         return this.#start(identity, effect.engineId).then(nothing);
+      case 'after-start':
+        return Promise.resolve(this.#deps.network()?.afterStart(identity, effect.engineId, signal)).then(nothing);
       case 'stop':
         return this.#afterWithdrawal(identity, effect.graceMs, () =>
           engine.stop(effect.engineId, effect.graceMs, signal).then(nothing),

@@ -7,7 +7,7 @@ import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
 import { Bidder, defaultPortRange, defaultReserveBytes } from './bidder.ts';
 import { classifyContainers } from './classify-containers.ts';
-import { containerEventOf } from './container-events.ts';
+import { containerEventOf, needsList } from './container-events.ts';
 import { ContainerFiles } from './container-files.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
 import type { PowerAction, TimelineKind } from './core/messages.ts';
@@ -275,7 +275,14 @@ export class HostAgent implements HostService {
   }
 
   #onSnapshot(snapshot: EngineSnapshot, mark: number, isAfterLoss: boolean): void {
-    const { own, unmanaged, unmanagedPorts } = classifyContainers(snapshot.containers, this.#options.identity.meshId);
+    const { own, unmanaged, unmanagedPorts } = classifyContainers(
+      snapshot.containers,
+      this.#options.identity.meshId,
+      (id) => {
+        const known = this.#supervisor.get(id);
+        return known === undefined ? this.#last.engineIdOf(id) : engineIdOf(known.lifecycle);
+      },
+    );
     this.#engineVersion = snapshot.engineVersion ?? this.#engineVersion;
     this.#images = snapshot.images ?? this.#images;
     this.#unmanaged = unmanaged;
@@ -284,7 +291,11 @@ export class HostAgent implements HostService {
     const toAdopt = [...own.values()].filter(({ identity }) => this.#supervisor.isNew(identity.containerId, mark));
     this.#bidder.adopt(toAdopt.map(({ identity }) => identity));
     this.#bidder.refresh([...own.values()].map(({ identity }) => identity));
+    for (const { identity } of own.values()) this.#supervisor.refresh(identity);
+    const stopped = this.#supervisor.containers.filter(({ wanted }) => wanted === 'stopped');
     this.#supervisor.reconcile(new Map([...own].map(([id, { observed }]) => [id, observed])), mark, isAfterLoss);
+    for (const { identity, wanted } of stopped)
+      if (wanted === 'running') this.#save(this.#wanted.set(identity.containerId, wanted));
     for (const { identity, observed, addresses } of toAdopt) {
       this.#options.containerNetwork?.()?.adopt(identity, addresses);
       this.#supervisor.adopt(
@@ -301,22 +312,22 @@ export class HostAgent implements HostService {
   }
 
   #onEngineEvent(event: EngineEvent): void {
-    const id = this.#ownIdOf(event);
-    if (id === undefined) {
+    const container = this.#containerOf(event);
+    if (container === undefined ? event.action !== 'disconnect' : needsList(event, container))
       this.#watcher.resyncSoon();
-      return;
-    }
     const containerEvent = containerEventOf(event);
-    if (containerEvent !== undefined) this.#supervisor.apply(id, containerEvent);
+    if (container !== undefined && containerEvent !== undefined)
+      this.#supervisor.apply(container.identity.containerId, containerEvent);
   }
 
-  /** Returns the id of the managed container that the event is about, provided that the Docker id matches too. */
-  #ownIdOf(event: EngineEvent): ContainerId | undefined {
+  /** Returns the managed container that the event is about, provided that the Docker id matches too. */
+  #containerOf(event: EngineEvent): ManagedContainer | undefined {
+    if (event.action === 'disconnect')
+      return this.#supervisor.containers.find(({ lifecycle }) => engineIdOf(lifecycle) === event.engineId);
     if (event.labels[labelKeys.mesh] !== this.#options.identity.meshId) return undefined;
     const container = this.#supervisor.get(event.labels[labelKeys.container] as ContainerId);
-    if (container === undefined) return undefined;
-    const engineId = engineIdOf(container.lifecycle);
-    return engineId === undefined || engineId === event.engineId ? container.identity.containerId : undefined;
+    const engineId = container && engineIdOf(container.lifecycle);
+    return engineId === undefined || engineId === event.engineId ? container : undefined;
   }
 
   #onEngineState(isReady: boolean): void {

@@ -1,10 +1,8 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
-import { AppName } from '../../protocol/schemas/common.ts';
-import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
-import { Name } from '../../protocol/schemas/common.ts';
 import { reservationOf } from '../../protocol/memory.ts';
+import { AppName, ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
 import { ResolvedSpec } from '../../protocol/schemas/version.ts';
 import type { EngineContainer } from '../docker/engine.ts';
@@ -32,6 +30,8 @@ export const labelKeys = {
 } as const;
 
 const RESERVED = 'shoal.';
+/** The `maxLength` of a container's name in the host record. */
+const NAME_MAX = 200;
 
 /** Validates labels read from the engine, because any user with Docker access can set them. */
 const OwnLabels = Type.Object({
@@ -114,6 +114,7 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     secrets,
     restart,
     health,
+    healthyDeadlineMs,
     stopGraceMs,
     stopSignal,
     networks,
@@ -132,6 +133,7 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
     ...(secrets === undefined ? {} : { secrets }),
     ...(restart === undefined ? {} : { restart }),
     ...(health === undefined ? {} : { health }),
+    ...(healthyDeadlineMs === undefined ? {} : { healthyDeadlineMs }),
     ...(stopGraceMs === undefined ? {} : { stopGraceMs }),
     ...(stopSignal === undefined ? {} : { stopSignal }),
     ...(networks === undefined ? {} : { networks }),
@@ -145,8 +147,14 @@ function keptSpec(spec: ResolvedSpec): ResolvedSpec {
 /**
  * Reads a container's identity from its labels. Returns undefined if it belongs to another mesh, has invalid labels or has an
  * unexpected name. The name is checked because a manual copy of a managed container has the same labels.
+ *
+ * @param engineIdOf returns the Docker id of a known container, which identifies it even after `docker rename`
  */
-export function decodeLabels(container: EngineContainer, meshId: MeshId): ContainerIdentity | undefined {
+export function decodeLabels(
+  container: EngineContainer,
+  meshId: MeshId,
+  engineIdOf: (id: ContainerId) => string | undefined,
+): ContainerIdentity | undefined {
   const { labels } = container;
   if (labels[labelKeys.mesh] !== meshId || !Check(OwnLabels, labels)) return undefined;
   const containerId = labels[labelKeys.container];
@@ -154,10 +162,15 @@ export function decodeLabels(container: EngineContainer, meshId: MeshId): Contai
   const app = labels[labelKeys.app];
   const replica = Number(labels[labelKeys.replica]);
   const spec = parseSpec(labels[labelKeys.spec]);
-  if (spec === undefined || container.name !== engineName(group, app, replica, containerId)) return undefined;
+  const known = engineIdOf(containerId);
+  const isOriginal =
+    known === undefined
+      ? container.name === engineName(group, app, replica, containerId)
+      : known === container.engineId;
+  if (spec === undefined || !isOriginal) return undefined;
   return {
     containerId,
-    name: container.name,
+    name: container.name.slice(0, NAME_MAX),
     group,
     app,
     appUid: labels[labelKeys.appUid],

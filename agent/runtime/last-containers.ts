@@ -21,6 +21,7 @@ export class LastContainers {
   readonly #save: (write: Promise<void>) => void;
   #written = '';
   #readyAtLoad: ReadonlySet<ContainerId> = new Set();
+  #engineIdsAtLoad: ReadonlyMap<ContainerId, string | undefined> = new Map();
   #containers: readonly ContainerState[] = [];
   #cancel: (() => void) | undefined;
 
@@ -38,12 +39,18 @@ export class LastContainers {
     const read: unknown = JSON.parse(this.#written);
     if (!states.Check(read)) return [];
     this.#readyAtLoad = new Set(read.flatMap(({ id, ready }) => (ready ? id : [])));
+    this.#engineIdsAtLoad = new Map(read.map(({ id, engineId }) => [id, engineId]));
     return read.map((container) => ({ ...container, ready: false }));
   }
 
   /** Checks whether the previous agent process last saved this container as ready. */
   wasReady(containerId: ContainerId): boolean {
     return this.#readyAtLoad.has(containerId);
+  }
+
+  /** Returns the Docker id that the previous agent process last saved for this container. */
+  engineIdOf(containerId: ContainerId): string | undefined {
+    return this.#engineIdsAtLoad.get(containerId);
   }
 
   keep({ containers }: HostRecord): void {

@@ -1,11 +1,16 @@
 import type { EngineContainer } from '../docker/engine.ts';
 import type { ObservedState } from './core/messages.ts';
+import { decodeAddresses } from './labels.ts';
 
 /** Extracts the fields that the state machine needs from an engine container. */
 export function observedStateOf(container: EngineContainer): ObservedState {
   return {
     engineId: container.engineId,
     state: upOrDown(container.state),
+    isPaused: container.state === 'paused',
+    isDisconnected: Object.values(decodeAddresses(container)).some(
+      (address) => container.addresses?.includes(address) === false,
+    ),
     health: container.health,
     exitCode: container.exitCode,
     isOomKilled: container.isOomKilled,

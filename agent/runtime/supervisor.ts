@@ -116,6 +116,13 @@ export class Supervisor {
     }
   }
 
+  /** Takes over the name and the limits that a container has on the engine. */
+  refresh({ containerId, name, spec }: ContainerIdentity): void {
+    const container = this.get(containerId);
+    if (container === undefined || engineIdOf(container.lifecycle) === undefined) return;
+    container.identity = { ...container.identity, name, spec: { ...container.identity.spec, ...spec } };
+  }
+
   /** Cancels all timers. The containers keep running. */
   stop(): void {
     for (const entry of this.#entries.values()) entry.timer?.cancel();

@@ -18,6 +18,7 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
   creating: 'busy',
   starting: 'busy',
   running: 'ok',
+  paused: 'warn',
   stopping: 'busy',
   stopped: 'idle',
   backoff: 'warn',

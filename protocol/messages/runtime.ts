@@ -12,6 +12,8 @@ export const runtime = {
   'runtime.stopped': '{name} stopped',
   'runtime.stopped-externally':
     '{name} was stopped outside Shoal and will restart. To keep it stopped, stop it through Shoal',
+  'runtime.paused': '{name} was paused outside Shoal and gets no traffic until it is unpaused',
+  'runtime.unpaused': '{name} was unpaused',
   'runtime.completed': '{name} completed',
   'runtime.failed': '{name} failed: {reason}',
   'runtime.removed': '{name} was removed ({reason})',
@@ -36,6 +38,7 @@ export const runtime = {
   'runtime.removal-drain-deadline': 'the drain deadline passed',
   'runtime.removal-address-conflict': 'another container has its LAN address',
   'runtime.removal-subnet-changed': "the host's subnet changed",
+  'runtime.removal-disconnected': 'it was disconnected from its network outside Shoal',
   'runtime.removal-evicted': 'the host was evicted from the mesh',
   // Status reasons
   'runtime.exit-code': 'exited with code {code}',
@@ -45,7 +48,9 @@ export const runtime = {
   'runtime.exited-once': '{exit} within {seconds} s of starting',
   'runtime.exited-repeatedly': '{exit} within {seconds} s of starting, {count} times in a row',
   'runtime.exited-in-outage': '{exit} while Docker or the agent was down, and its restart policy is "never"',
-  'runtime.never-healthy': 'failed too many health checks in a row and never became healthy',
+  'runtime.never-healthy':
+    'did not pass a health check within {seconds} s. If it needs longer to start, raise --healthy-deadline',
+  'runtime.not-healthy-yet': 'has not passed a health check since it started',
   'runtime.became-unhealthy': 'became unhealthy',
   'runtime.unhealthy-no-restart': 'became unhealthy and has no restarts left',
   'runtime.pull-failed': 'cannot pull {image}: {reason}',

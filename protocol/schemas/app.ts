@@ -12,7 +12,7 @@ import {
 } from './common.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
 import { command, requestBody } from './request.ts';
-import { Canary, CanaryTraffic, Rollout, RolloutPolicy } from './rollout.ts';
+import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
@@ -32,6 +32,11 @@ export const Deployment = Type.Object(
     rollout: Type.Optional(Rollout),
     /** The versions that were fully rolled out in this cluster, newest last. A rollback picks its target from this list. */
     reached: Type.Optional(Type.Array(Type.Integer({ minimum: 1 }), { maxItems: limits.reachedVersions })),
+    probation: Type.Optional(Probation),
+    /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
+    healthyDeadlinesMs: Type.Optional(
+      Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), Type.Integer({ minimum: 0 })),
+    ),
     homes: Type.Optional(VolumeLocations),
   },
   { $id: 'Deployment' },

@@ -25,6 +25,8 @@ export const ContainerPhase = Type.Union([
   Type.Literal('creating'),
   Type.Literal('starting'),
   Type.Literal('running'),
+  /** Frozen by `docker pause`. */
+  Type.Literal('paused'),
   Type.Literal('stopping'),
   Type.Literal('stopped'),
   Type.Literal('backoff'),
@@ -92,7 +94,9 @@ export const ContainerState = Type.Object(
     ready: Type.Boolean(),
     restarts: Type.Integer({ minimum: 0 }),
     exitCode: Type.Optional(Type.Integer()),
-    /** Why the container is not running: an error code and an explanation. */
+    /** The last exit that was not caused by a signal sent through Docker or Shoal, or by an outage of the engine. */
+    lastCrash: Type.Optional(Type.Object({ at: Timestamp, detail: Type.String({ maxLength: 256 }), codedDetail })),
+    /** Why the container is not running or not healthy: an error code and an explanation. */
     reason: Type.Optional(
       Type.Object({ code: Type.String({ maxLength: 64 }), detail: Type.String({ maxLength: 4_096 }), codedDetail }),
     ),

@@ -29,10 +29,13 @@ export const RolloutPolicy = Type.Object(
       ms(DAY_MS, 'How long a new replica must stay ready to count as updated. Default: 2 s.'),
     ),
     healthyDeadlineMs: Type.Optional(
-      ms(DAY_MS, 'The time within which a batch must become ready. Default: 5 minutes.'),
+      ms(DAY_MS, 'The time within which a new container must become healthy. Default: 5 minutes.'),
     ),
     progressDeadlineMs: Type.Optional(
-      ms(7 * DAY_MS, 'The time within which the next replica must become ready. Default: 10 minutes.'),
+      ms(
+        7 * DAY_MS,
+        'The time within which the next replica must become ready. Default: 10 minutes, or twice `healthyDeadlineMs` if that is longer.',
+      ),
     ),
     onFailure: Type.Optional(OnFailure),
   },
@@ -135,6 +138,17 @@ export const Rollout = Type.Object(
   { $id: 'Rollout' },
 );
 export type Rollout = Type.Static<typeof Rollout>;
+
+/** The time after an upgrade in which a crash rolls the version back. It stays in the deployment after it has ended. */
+export const Probation = Type.Object({
+  version: Type.Integer({ minimum: 1 }),
+  /** The version to roll back to. */
+  previous: Type.Integer({ minimum: 1 }),
+  until: Timestamp,
+  /** Crashes during the rollout, as container id and time. The rollout has already taken them into account. */
+  earlierCrashes: Type.Array(Type.String({ maxLength: 128 }), { maxItems: 2 * limits.replicas }),
+});
+export type Probation = Type.Static<typeof Probation>;
 
 /** The phase of a rollout that is shown to users. */
 export const RolloutPhase = Type.Union([

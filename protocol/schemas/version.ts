@@ -224,7 +224,15 @@ export type StoredSpec = Type.Static<typeof StoredSpec>;
 const resolvedImage = Type.Optional(ResolvedImageName);
 
 /** The spec that a host runs, with the memory defaults and the image resolved. `reservationOf` returns its reservation. */
-export const ResolvedSpec = Type.Object({ ...StoredSpec.properties, resolvedImage }, closed);
+export const ResolvedSpec = Type.Object(
+  {
+    ...StoredSpec.properties,
+    resolvedImage,
+    /** The time within which a new container must become healthy. It comes from the rollout policy, not from the version. */
+    healthyDeadlineMs: Type.Optional(Type.Integer({ minimum: 0 })),
+  },
+  closed,
+);
 export type ResolvedSpec = Type.Static<typeof ResolvedSpec>;
 
 /** One immutable, numbered version of an app. */

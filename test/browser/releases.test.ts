@@ -71,7 +71,9 @@ it('pauses and aborts a rollout, which restores the previous version', async () 
   await page.getByText('Rollout', { exact: true }).click();
   await page.getByLabel('Batch size').fill('1');
   await page.getByLabel('Min healthy time').fill('4s');
+  const sent = page.waitForRequest(/\/deployments\?keepImageOf=2$/);
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+  await sent;
   const panel = region(/^Rollout: v2 to v3/);
   await panel.getByText('rolling out').waitFor();
   await press('Pause');
@@ -98,6 +100,13 @@ it('rolls back to the previous version', async () => {
   expect((await sent).postDataJSON()).toMatchObject({ to: 1, rollout: { batch: 1 } });
   await title().getByText('succeeded').waitFor();
   await expect.poll(() => versionsOf('shop/web')).toEqual([1]);
+});
+
+it('offers a rolling restart', async () => {
+  await page.goto(`${proxy.url}/#/apps/shop/web`);
+  await page.getByRole('button', { name: 'Rolling restart' }).click();
+  await dialog().getByText('replaced batch by batch').waitFor();
+  await page.keyboard.press('Escape');
 });
 
 it('adds a canary of another version from the topology, and removes it on abort', async () => {

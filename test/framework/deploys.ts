@@ -1,5 +1,6 @@
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { AppOperation } from '../../protocol/schemas/operation.ts';
+import type { RolloutPolicy } from '../../protocol/schemas/rollout.ts';
 import type { VersionSpec } from '../../protocol/schemas/version.ts';
 import type { RealCluster } from './real-cluster.ts';
 import type { ApiResponse, RealHost } from './real-host.ts';
@@ -13,6 +14,7 @@ export interface DeployOptions {
   readonly replicas?: number;
   readonly version?: number;
   readonly cluster?: string;
+  readonly rollout?: RolloutPolicy;
 }
 
 /** Returns the API path of an app named like `team/web`. */

@@ -10,11 +10,13 @@ import { clusterRecords } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
+import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
 import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import { updateVolumeLocations } from '../core/deploy/volume-locations.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
+import { probationFailure } from '../core/rollout/probation.ts';
 import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
 import { versionRecords } from '../records.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
@@ -28,7 +30,7 @@ import type { Stuck } from './stuck-reporter.ts';
 
 /** The built-in cluster of all hosts. It has no record. */
 const ALL_HOSTS = 'default';
-/** An operation without a rollout fails and is undone if one steward has worked on it for this long. */
+/** An operation without a rollout fails and is undone if one steward has worked on it for this long, or for twice the health deadline. */
 const OPERATION_MS = 15 * 60_000;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
@@ -57,7 +59,7 @@ export class DeploymentDriver {
    * The current operation, and when this steward first saw it. The timeout counts from then, not from `createdAt`, so that a
    * wrong clock or a suspended host cannot fail an operation that other members have completed.
    */
-  #watched = { id: '', sinceMs: 0 };
+  #watched = { id: '', sinceMs: 0, limitMs: 0 };
   readonly #rollout: RolloutDriver;
 
   constructor(deps: DeploymentDriverDeps) {
@@ -113,6 +115,7 @@ export class DeploymentDriver {
     if (activeRollout !== undefined && this.#deps.view.conditions().isolated) return;
     if (operation !== undefined && (await this.#endIfCancelledOrLate(state, operation))) return;
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
+    if (await this.#rollBackIfCrashed(state)) return;
     if (await this.#syncVolumes(state)) return;
     const failed = containers.filter((c) => c.phase === 'failed' && c.hostStatus === 'alive');
     if (failed.length > 0 && (await this.#recordFailures(state, failed))) return;
@@ -128,7 +131,7 @@ export class DeploymentDriver {
       this.#placer.stuck.push({ container, rule: 'volume', reason: msg('apps.stuck-volumes') });
     if (await this.#placer.placeAll(state, plan)) return;
     requeueAfter(readyTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
-    if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan);
+    if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan, containers);
     else if (operation === undefined) return;
     else if (plan.isSettled) await operations.succeed(app, operation);
     else requeueAfter(this.#leftMs());
@@ -175,7 +178,7 @@ export class DeploymentDriver {
   }
 
   async #endIfCancelledOrLate(
-    { app, activeRollout }: DeploymentState,
+    { app, deployment, activeRollout }: DeploymentState,
     operation: AppOperationRecord,
   ): Promise<boolean> {
     const { operations, clock } = this.#deps;
@@ -186,9 +189,11 @@ export class DeploymentDriver {
       else await this.#rollout.abort(activeRollout, problem);
       return true;
     }
-    if (this.#watched.id !== operation.id) this.#watched = { id: operation.id, sinceMs: clock.monotonicMs() };
+    const { healthyDeadlineMs = 0 } = healthyDeadlineOf(app, deployment, deployment.version);
+    const limitMs = Math.max(OPERATION_MS, 2 * healthyDeadlineMs);
+    if (this.#watched.id !== operation.id) this.#watched = { id: operation.id, sinceMs: clock.monotonicMs(), limitMs };
     if (activeRollout === undefined && this.#leftMs() < 0) {
-      const message = msg('apps.operation-timed-out', { minutes: OPERATION_MS / 60_000 });
+      const message = msg('apps.operation-timed-out', { minutes: Math.round(limitMs / 60_000) });
       await operations.fail(app, operation, problemOf('timeout', message, operation.id));
       return true;
     }
@@ -197,7 +202,7 @@ export class DeploymentDriver {
 
   /** Returns the time left until the operation times out. */
   #leftMs(): number {
-    return this.#watched.sinceMs + OPERATION_MS - this.#deps.clock.monotonicMs();
+    return this.#watched.sinceMs + this.#watched.limitMs - this.#deps.clock.monotonicMs();
   }
 
   /** Records failed containers, removes them and backs off. Returns true if the failures are fatal for the operation. */
@@ -235,6 +240,16 @@ export class DeploymentDriver {
         ? msg('apps.crash-loop', { name, restarts })
         : msg('apps.crash-loop-reason', { name, restarts, reason: fromDetail(reason) });
     await this.#rollout.giveUp(activeRollout, problemOf('container-exited', message, operation.id));
+    return true;
+  }
+
+  /** Rolls back a version that crashed soon after its rollout. Returns true if it did. */
+  async #rollBackIfCrashed({ app, deployment, containers }: DeploymentState): Promise<boolean> {
+    const { operations, clock, view } = this.#deps;
+    const reason = probationFailure(deployment, containers, clock.nowMs());
+    const previous = reason && deployment.probation && this.#version(app, deployment.probation.previous);
+    if (reason === undefined || previous === undefined || view.conditions().isolated) return false;
+    await operations.rollBackCrashed(app, deployment, previous.number, reason);
     return true;
   }
 

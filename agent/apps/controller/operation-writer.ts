@@ -1,10 +1,12 @@
 import type { OperationId } from '../../../protocol/ids.ts';
+import { newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { type AppOperationRecord, type Decision, isAppOperation } from '../../../protocol/schemas/operation.ts';
+import type { Probation } from '../../../protocol/schemas/rollout.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { historyOf, type KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
@@ -16,8 +18,11 @@ import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { withoutDeployment } from '../core/deploy/volume-locations.ts';
+import { withDeployment } from '../core/deployments.ts';
 import { fileKeysOnlyUsedBy } from '../core/files.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
+import { newOperation, supersede } from '../core/operations.ts';
+import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
 import { appRecords, fileRecords, runRecords, versionRecords } from '../records.ts';
 
@@ -53,14 +58,19 @@ export class OperationWriter {
     return operation?.state === 'running' && isAppOperation(operation) ? operation : undefined;
   }
 
-  async succeed(app: App, operation: AppOperationRecord): Promise<void> {
+  async succeed(app: App, operation: AppOperationRecord, probation?: Probation): Promise<void> {
     await this.#finish(app, operation, 'succeeded', (current) => {
       const reached = current.deployments.find(({ operationId }) => operationId === operation.id);
       if (reached === undefined) return [];
       const changed =
         operation.kind === 'undeploy'
           ? withoutDeployment(current, reached)
-          : { ...current, deployments: current.deployments.map((d) => (d === reached ? reachedNow(d, operation) : d)) };
+          : {
+              ...current,
+              deployments: current.deployments.map((d) =>
+                d === reached ? { ...reachedNow(d, operation), ...(probation && { probation }) } : d,
+              ),
+            };
       return [{ key: appKey(app), value: { ...changed, updatedAt: this.#now() } }];
     });
   }
@@ -80,6 +90,40 @@ export class OperationWriter {
       if (operation.state === 'succeeded') return reachedNow(current, operation);
       return withoutRollout({ ...current, ...(current.rollout.reverting === undefined ? current.rollout.from : {}) });
     });
+  }
+
+  /** Starts the rollback of a version that crashed soon after its rollout, unless the deployment has changed since `seen` was read. */
+  async rollBackCrashed(app: App, seen: Deployment, previous: number, reason: Message): Promise<void> {
+    const { catalog, steward, clock } = this.#deps;
+    const id = newId<OperationId>('operation', clock.nowMs(), () => clock.random());
+    let started: AppOperationRecord | undefined;
+    await steward.change(appKey(app), () => {
+      const current = catalog.get(appKey(app))?.value;
+      const deployment = current?.deployments.find((d) => d.operationId === seen.operationId);
+      const last = catalog.get(operationRecords.key(seen.operationId as OperationId))?.value;
+      if (current?.state !== 'active' || deployment === undefined || last === undefined) return [];
+      const context = { nowMs: clock.nowMs(), actor: { id: 'shoal' }, acceptedBy: last.acceptedBy };
+      const { cluster, version, replicas } = deployment;
+      const fields = {
+        id,
+        kind: 'rollback',
+        cluster,
+        version: previous,
+        replicas,
+        previous: { version, replicas },
+      } as const;
+      started = newOperation(current, fields, context);
+      const failure = { previous, reason, operationId: id, policy: current.rollout ?? {}, nowMs: context.nowMs };
+      const running = this.running(seen.operationId);
+      return [
+        withDeployment(current, failProbation(deployment, failure), context),
+        { key: operationRecords.key(id), value: started },
+        ...(running === undefined ? [] : [supersede(running, id, context)]),
+      ];
+    });
+    if (started === undefined) return;
+    const message = msg('apps.event-rollback-crashed', { app: `${app.group}/${app.name}`, version: previous, reason });
+    this.reportRollout(started, 'app.rolled-back', message);
   }
 
   /** Ends an operation as failed or cancelled with `problem`, after its rollout has reverted. */
@@ -311,7 +355,8 @@ function reachedNow(deployment: Deployment, { kind, previous }: AppOperationReco
   const { reached = [], version } = deployment;
   const original = kind === 'restart' ? previous?.version : undefined;
   const all = [...reached.filter((number) => number !== version && number !== original), version];
-  return { ...withoutRollout(deployment), reached: all.slice(-limits.reachedVersions) };
+  const { probation: _ended, ...rest } = withoutRollout(deployment);
+  return { ...(deployment.rollout === undefined ? deployment : rest), reached: all.slice(-limits.reachedVersions) };
 }
 
 const appKey = (app: App) => appRecords.key(app.group, app.name);

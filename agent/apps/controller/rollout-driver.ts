@@ -4,10 +4,12 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
+import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import type { Plan } from '../core/deploy/plan.ts';
 import { appOperationName } from '../core/messages.ts';
+import { startProbation } from '../core/rollout/probation.ts';
 import {
   advance,
   fail,
@@ -58,7 +60,11 @@ export class RolloutDriver {
   }
 
   /** Opens the next batch, completes the rollout, or fails it. */
-  async step({ app, deployment, operation }: ActiveRollout, plan: Plan): Promise<void> {
+  async step(
+    { app, deployment, operation }: ActiveRollout,
+    plan: Plan,
+    containers: readonly PlacedContainer[],
+  ): Promise<void> {
     const { operations, clock } = this.#deps;
     const { rollout, replicas } = deployment;
     const isDone = plan.isSettled && plan.proven >= replicas && rollout.paused === undefined;
@@ -66,14 +72,15 @@ export class RolloutDriver {
     const isWanted = rollout.reverting === undefined || operation.version === deployment.version;
     if (isDone && rollout.reverting !== undefined && !isWanted)
       return operations.endRevert(app, operation, rollout.reverting);
-    if (isDone && rollout.open >= replicas) return operations.succeed(app, operation);
+    if (isDone && rollout.open >= replicas)
+      return operations.succeed(app, operation, startProbation(deployment, operation.kind, containers, clock.nowMs()));
     const next = advance(
       rollout,
       {
         replicas,
         proven: plan.proven,
         onLostHosts: plan.onLostHosts,
-        ...this.#watch(deployment, plan.proven),
+        ...this.#watch(deployment, plan.proven, containers),
         nowMs: clock.nowMs(),
       },
       operation.id,
@@ -147,12 +154,26 @@ export class RolloutDriver {
     return true;
   }
 
-  #watch({ operationId, rollout }: Rolling, proven: number): { batchMs: number; noProgressMs: number } {
+  #watch(
+    { operationId, rollout }: Rolling,
+    proven: number,
+    containers: readonly PlacedContainer[],
+  ): { batchMs: number; noProgressMs: number } {
     const nowMs = this.#deps.clock.monotonicMs();
     const batch = `${operationId} ${rollout.open} ${rollout.openedAt} ${rollout.paused === undefined}`;
     const progress = `${batch} ${proven}`;
-    if (this.#batch.key !== batch) this.#batch = { key: batch, sinceMs: nowMs };
+    // While a new container waits for its first health check to pass, its host enforces the deadline, and knows why it was missed.
+    const isWaiting = containers.some((c) => c.operationId === operationId && isAwaitingHealth(c));
+    const key = `${batch} ${isWaiting}`;
+    if (this.#batch.key !== key || isWaiting) this.#batch = { key, sinceMs: nowMs };
     if (this.#lastProgress.key !== progress) this.#lastProgress = { key: progress, sinceMs: nowMs };
     return { batchMs: nowMs - this.#batch.sinceMs, noProgressMs: nowMs - this.#lastProgress.sinceMs };
   }
+}
+
+function isAwaitingHealth({ hostStatus, restarts, phase, health, reason }: PlacedContainer): boolean {
+  if (hostStatus !== 'alive' || restarts > 0) return false;
+  return (
+    phase === 'creating' || phase === 'starting' || health === 'starting' || reason?.code === 'container-unhealthy'
+  );
 }

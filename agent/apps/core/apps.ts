@@ -17,6 +17,7 @@ import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
+import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
 
 export const readApp = (view: CatalogView, group: string, app: string): App | undefined =>
   view.get(appRecords.key(group, app));
@@ -84,11 +85,14 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
   if (!found.ok) return found;
   const refused = refusePolicy(command.rollout ?? {});
   if (refused !== undefined) return refused;
+  const isNewDeadline =
+    command.rollout !== undefined && command.rollout.healthyDeadlineMs !== found.app.rollout?.healthyDeadlineMs;
   const app: App = {
     ...found.app,
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(command.onHostLoss === undefined ? {} : { onHostLoss: command.onHostLoss }),
     ...(command.rollout === undefined ? {} : { rollout: command.rollout }),
+    ...(isNewDeadline ? { deployments: found.app.deployments.map(withoutHealthyDeadlines) } : {}),
     ...(command.history === undefined ? {} : { history: command.history }),
     updatedAt: timestamp(context),
   };

@@ -26,6 +26,7 @@ import { deployJob } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
 import { withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
+import { withHealthyDeadline } from './rollout/healthy-deadlines.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
 
@@ -204,6 +205,7 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   const wanted: Deployment = {
     ...kept,
     ...targetOf(target),
+    ...withHealthyDeadline(current, target.version, change.options?.rollout?.healthyDeadlineMs),
     operationId: operation.id,
     ...(rollout === undefined ? {} : { rollout: isRollback ? { ...rollout, onFailure: 'pause' } : rollout }),
   };

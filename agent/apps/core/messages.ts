@@ -40,6 +40,7 @@ const phaseCodes = {
   creating: 'apps.phase-creating',
   starting: 'apps.phase-starting',
   running: 'apps.phase-running',
+  paused: 'apps.phase-paused',
   stopping: 'apps.phase-stopping',
   stopped: 'apps.phase-stopped',
   backoff: 'apps.phase-backoff',

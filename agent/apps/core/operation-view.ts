@@ -231,6 +231,7 @@ function stepName(container: LocatedContainer): OperationStep['step'] {
       return container.pull === undefined ? 'reserved' : 'pulling';
     case 'starting':
     case 'running':
+    case 'paused':
     case 'stopping':
     case 'stopped':
     case 'completed':

@@ -33,7 +33,11 @@ type OperationFields = Pick<AppOperationRecord, 'id' | 'kind'> &
   Partial<Pick<AppOperationRecord, 'cluster' | 'version' | 'replicas' | 'previous' | 'created' | 'toRemove'>>;
 
 /** Creates the record of an app operation that has just started. */
-export function newOperation(app: App, fields: OperationFields, context: DecideContext): AppOperationRecord {
+export function newOperation(
+  app: App,
+  fields: OperationFields,
+  context: Pick<DecideContext, 'nowMs' | 'acceptedBy'> & { readonly actor: { readonly id: string } },
+): AppOperationRecord {
   return {
     ...fields,
     state: 'running',
@@ -49,7 +53,11 @@ export function newOperation(app: App, fields: OperationFields, context: DecideC
 }
 
 /** Fails a running operation because a newer request for the same app and cluster has a different goal. */
-export function supersede(operation: AppOperationRecord, by: OperationId, context: DecideContext): Write {
+export function supersede(
+  operation: AppOperationRecord,
+  by: OperationId,
+  context: Pick<DecideContext, 'nowMs'>,
+): Write {
   const problem = problemOf('superseded', msg('apps.superseded', { id: by }), operation.id);
   const value: AppOperationRecord = { ...operation, state: 'failed', finishedAt: timestamp(context), problem };
   return { key: operationRecords.key(operation.id), value };

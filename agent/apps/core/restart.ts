@@ -1,6 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import { applyChange, deployedIn } from './deployments.ts';
 import { operationKindName } from './messages.ts';
 import { modeOf } from './modes.ts';
@@ -29,6 +30,7 @@ export function restart(command: CommandOf<'app.restart'>, view: CatalogView, co
   const copy = copyVersion(app, deployed, context);
   if (!copy.ok) return copy;
   const target = { ...deployment, version: copy.version.number };
-  const change = { kind: 'restart', target, app: copy.app, versionWrites: copy.writes, options: command } as const;
+  const options = { rollout: { ...healthyDeadlineOf(app, deployment, deployment.version), ...command.rollout } };
+  const change = { kind: 'restart', target, app: copy.app, versionWrites: copy.writes, options } as const;
   return applyChange(change, view, context);
 }

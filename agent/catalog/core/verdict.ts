@@ -68,7 +68,7 @@ export const refuse = (code: ErrorCode, message: Message, fieldErrors: readonly 
 });
 
 /** Returns the time of a decision as an RFC 3339 timestamp in UTC. */
-export const timestamp = (context: Context): string => new Date(context.nowMs).toISOString();
+export const timestamp = (context: Pick<Context, 'nowMs'>): string => new Date(context.nowMs).toISOString();
 
 const utf8 = new TextEncoder();
 

@@ -37,7 +37,11 @@ export function withRolloutFlags(command: Command): Command {
     .addOption(option('--max-surge <number>', 'Maximum number of extra replicas', parseReplicas))
     .addOption(option('--min-healthy <duration>', 'Time a new replica must stay healthy (default: 2s)', parseDuration))
     .addOption(
-      option('--healthy-deadline <duration>', 'Time limit for a batch to become healthy (default: 5m)', parseDuration),
+      option(
+        '--healthy-deadline <duration>',
+        'Time limit for a new container to become healthy (default: 5m)',
+        parseDuration,
+      ),
     )
     .addOption(
       option(

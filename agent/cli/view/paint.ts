@@ -47,6 +47,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   started: 'busy',
   reserved: 'busy',
   backoff: 'busy',
+  paused: 'busy',
   stopping: 'busy',
   cordoned: 'busy',
   draining: 'busy',

@@ -21,6 +21,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
     health: healthOf(state.Health?.Status),
     hasHealthcheck: hasHealthcheck(config.Healthcheck?.Test),
     address: addressOf(container.NetworkSettings?.Networks),
+    ...addressesOf(container),
     exitCode: state.ExitCode,
     error: state.Error,
     isOomKilled: state.OOMKilled,
@@ -51,7 +52,10 @@ export function canonicalFromList(line: Docker.ContainerInfo, seen: EngineContai
     exitCode: Number(/^Exited \((\d+)\)/.exec(Status)?.[1] ?? 0),
     address: addressOf(NetworkSettings?.Networks),
   };
-  if (seen !== undefined) return { ...seen, ...now };
+  if (seen !== undefined) {
+    const { addresses: _stale, ...kept } = seen;
+    return { ...kept, ...now };
+  }
   const createdAt = new Date(Created * 1_000).toISOString();
   const published = Ports.filter(({ PublicPort }) => PublicPort > 0).map(
     ({ IP, PrivatePort, PublicPort, Type }) =>
@@ -123,6 +127,16 @@ function addressOf(networks: Readonly<Record<string, { readonly IPAddress: strin
   const named = Object.entries(networks).sort(([a], [b]) => compareText(a, b));
   const addresses = [networks.bridge?.IPAddress ?? '', ...named.map(([, { IPAddress }]) => IPAddress)];
   return addresses.find((address) => address !== '') ?? '';
+}
+
+function addressesOf({
+  State,
+  HostConfig,
+  NetworkSettings,
+}: Docker.ContainerInspectInfo): Pick<EngineContainer, 'addresses'> {
+  if (State.Status !== 'running' || /^(host$|none$|container:)/.test(HostConfig.NetworkMode ?? 'none')) return {};
+  const networks = Object.values(NetworkSettings?.Networks ?? {});
+  return { addresses: networks.flatMap(({ IPAddress }) => IPAddress || []).sort(compareText) };
 }
 
 export function healthOf(health: string | undefined): EngineContainer['health'] {

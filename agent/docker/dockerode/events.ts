@@ -4,14 +4,32 @@ import { healthOf } from './canonical.ts';
 
 /** The events to subscribe to. exec_* events are excluded because every health check causes three of them. */
 export const eventFilter = {
-  type: ['container' as const],
-  event: ['create', 'start', 'die', 'oom', 'health_status', 'destroy', 'stop', 'update', 'pause', 'unpause'],
+  type: ['container' as const, 'network' as const],
+  event: [
+    'create',
+    'start',
+    'die',
+    'oom',
+    'health_status',
+    'destroy',
+    'stop',
+    'kill',
+    'update',
+    'rename',
+    'pause',
+    'unpause',
+    'disconnect',
+  ],
 };
 
-/** Parses one line of `GET /events`. Returns undefined if it is not a container event. */
+/** Parses one line of `GET /events`. Returns undefined if it is not about a container. */
 export function engineEventOf(line: Record<string, unknown>): EngineEvent | undefined {
   const { Type: type, Action: action, Actor: actor, timeNano } = line;
-  if (type !== 'container' || typeof action !== 'string' || !isActor(actor)) return undefined;
+  if (typeof action !== 'string' || !isActor(actor)) return undefined;
+  const atMs = Math.floor(Number(timeNano) / 1e6);
+  if (type === 'network' && action === 'disconnect')
+    return { engineId: actor.Attributes?.container ?? '', action, atMs, labels: {} };
+  if (type !== 'container') return undefined;
   const labels = sortedByKey(actor.Attributes ?? {});
   // `health_status: healthy`
   const [verb = '', detail] = action.split(': ');
@@ -19,7 +37,7 @@ export function engineEventOf(line: Record<string, unknown>): EngineEvent | unde
   return {
     engineId: actor.ID,
     action: verb,
-    atMs: Math.floor(Number(timeNano) / 1e6),
+    atMs,
     labels,
     ...(verb === 'die' && Number.isInteger(exitCode) ? { exitCode } : {}),
     ...(verb === 'health_status' ? { health: healthOf(detail) } : {}),

@@ -1,3 +1,4 @@
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { ResolvedSpec, Version } from '../../../protocol/schemas/version.ts';
 
 /** Returns the spec that hosts run for a version, with its memory defaults and its image digest filled in. */
@@ -12,3 +13,13 @@ export const resolvedSpec = ({
   ...(memoryBytes === memoryLimitBytes ? {} : { memoryReservationBytes: memoryBytes }),
   ...(resolvedImage === undefined ? {} : { resolvedImage }),
 });
+
+/** Returns the health deadline of a version's containers, if a deploy or the app's policy has set one. */
+export function healthyDeadlineOf(
+  app: Pick<App, 'rollout'>,
+  deployment: Pick<Deployment, 'healthyDeadlinesMs'>,
+  version: number,
+): Pick<ResolvedSpec, 'healthyDeadlineMs'> {
+  const healthyDeadlineMs = deployment.healthyDeadlinesMs?.[version] ?? app.rollout?.healthyDeadlineMs;
+  return healthyDeadlineMs === undefined ? {} : { healthyDeadlineMs };
+}

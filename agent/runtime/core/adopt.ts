@@ -10,6 +10,8 @@ import {
 import { firstCheck } from './health-check.ts';
 import type { Effect, ObservedState } from './messages.ts';
 import { onStoppedInOutage } from './observed.ts';
+import { healthyDeadlineMs, startupEndMs } from './startup.ts';
+import { toStopping } from './transitions.ts';
 
 /**
  * A container that never becomes ready fails within its first few restarts. So if its last start or exit is at least this long
@@ -41,6 +43,9 @@ export function adopt(
   if (seen.state === 'created') return { container: c, effects: onCreated(c, seen.engineId, ctx) };
   if (seen.state === 'down') return { container: c, effects: onStoppedInOutage(c, seen, ctx) };
 
+  // The previous agent process ended before it had carried out the stop.
+  if (wanted === 'stopped') return { container: c, effects: toStopping(c, seen.engineId, 'stopped') };
+
   const ranMs = ctx.nowMs - seen.startedAtMs;
   if (c.checkedBy === 'agent') return { container: adoptAgentChecked(c, seen, ctx), effects: [] };
   const isReady = seen.health === 'healthy' || (seen.health === 'none' && ranMs >= SETTLE_MS);
@@ -52,16 +57,19 @@ export function adopt(
     startedAtMs: seen.startedAtMs,
     health: seen.health,
     isReady,
+    ...(seen.isPaused === true && { isPaused: true }),
+    ...(seen.health !== 'none' &&
+      !isReady && { startupEndMs: startupEndMs(c, wasReady ? ctx.nowMs : seen.startedAtMs) }),
   };
   return { container: c, effects: [] };
 }
 
 /**
  * Adopts a running container whose health the agent checks. Earlier check results are lost, so a container that has been running
- * for a long time counts as healthy until a check fails.
+ * past its health deadline counts as healthy until a check fails.
  */
 function adoptAgentChecked(c: ManagedContainer, seen: ObservedState, ctx: Context): ManagedContainer {
-  c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= ASSUME_READY_MS;
+  c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= healthyDeadlineMs(c) && seen.isPaused !== true;
   c.lifecycle = {
     phase: 'running',
     engineId: seen.engineId,
@@ -70,6 +78,8 @@ function adoptAgentChecked(c: ManagedContainer, seen: ObservedState, ctx: Contex
     health: c.hasBeenReady ? 'healthy' : 'starting',
     isReady: c.hasBeenReady,
     check: firstCheck(c.identity.spec.health ?? {}, ctx),
+    ...(seen.isPaused === true && { isPaused: true }),
+    ...(!c.hasBeenReady && { startupEndMs: startupEndMs(c, seen.startedAtMs) }),
   };
   return c;
 }

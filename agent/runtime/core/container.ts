@@ -73,6 +73,14 @@ export interface Running {
   readonly startedAtMs: number;
   readonly health: Health;
   readonly isReady: boolean;
+  /** Set while the container is paused. It is then reported as not ready, whatever `isReady` says. */
+  readonly isPaused?: boolean;
+  /** Set from the start of a run with a health check until its first pass. Failed checks are tolerated until this time. */
+  readonly startupEndMs?: number | undefined;
+  /** The result of the agent's last health check in this run. */
+  readonly lastCheck?: Message;
+  /** When a user or Docker last sent the container a signal. An exit that follows is not a crash. */
+  readonly signalledAtMs?: number;
   /** Set if the agent runs the container's health checks. */
   readonly check?: CheckState;
 }
@@ -92,7 +100,8 @@ type CheckedBy = 'none' | 'engine' | 'agent';
 
 /** The state of a container that Shoal manages. `step` updates it in place. */
 export interface ManagedContainer {
-  readonly identity: ContainerIdentity;
+  /** Only the name and the limits change, when a user runs `docker rename` or `docker update`. */
+  identity: ContainerIdentity;
   lifecycle: Lifecycle;
   wanted: DesiredState;
   lastCall: Call;
@@ -102,6 +111,8 @@ export interface ManagedContainer {
   /** The longest run that ended in one of those exits. */
   longestFailedRunMs: number;
   hasBeenReady: boolean;
+  /** The longest that it has taken to become healthy, or undefined if this agent process has not seen that. */
+  startupMs: number | undefined;
   checkedBy: CheckedBy;
   /** Exits, health failures and failed starts since the container was first ready. A long run resets the count. */
   failuresAfterReady: number;
@@ -112,6 +123,7 @@ export interface ManagedContainer {
   /** True if Docker has reported an OOM kill in the container since its last start. */
   isOomSeen: boolean;
   lastExit: { readonly code: number; readonly isOomKilled: boolean } | undefined;
+  lastCrash: { readonly atMs: number; readonly detail: Message } | undefined;
 }
 
 /** A container without a health check is ready after running this long. */
@@ -137,12 +149,14 @@ export function newContainer(identity: ContainerIdentity, wanted: DesiredState =
     failures: 0,
     longestFailedRunMs: 0,
     hasBeenReady: false,
+    startupMs: undefined,
     checkedBy: checkedBy(identity.spec.health),
     failuresAfterReady: 0,
     restartReason: undefined,
     backoffSteps: 0,
     isOomSeen: false,
     lastExit: undefined,
+    lastCrash: undefined,
   };
 }
 
@@ -166,8 +180,11 @@ export function deadlineOf({ lifecycle }: ManagedContainer): number | undefined 
     case 'failed':
       return lifecycle.untilMs;
     case 'running':
+      if (lifecycle.isPaused === true) return undefined;
       if (lifecycle.check !== undefined) return lifecycle.check.dueMs;
-      return lifecycle.health === 'none' && !lifecycle.isReady ? lifecycle.startedAtMs + SETTLE_MS : undefined;
+      return lifecycle.health === 'none' && !lifecycle.isReady
+        ? lifecycle.startedAtMs + SETTLE_MS
+        : lifecycle.startupEndMs;
     default:
       return undefined;
   }

@@ -9,10 +9,12 @@ import {
   type Running,
 } from './container.ts';
 import type { Effect } from './messages.ts';
-import { seconds, timelineEvent, toBackoff, toCompleted, toDiscarding, toStopped } from './transitions.ts';
+import { graceMs, seconds, timelineEvent, toBackoff, toCompleted, toDiscarding, toStopped } from './transitions.ts';
 
 /** The exit code for SIGKILL. After an OOM event, it means that the kernel killed the main process rather than a child. */
 const KILLED = 137;
+/** An exit counts as the effect of a signal until the stop grace period and this much more have passed. */
+const SIGNAL_SLACK_MS = 5_000;
 
 /** What happens to a container after it exits. */
 export type RestartDecision = 'restart' | 'completed' | 'failed';
@@ -40,6 +42,11 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   if (c.wanted === 'stopped') return [...events, ...toStopped(c, engineId)];
   const next = restartDecision(c.identity.spec.restart ?? 'always', exitCode);
   if (next === 'completed') return [...events, ...toCompleted(c, engineId)];
+  const isSignalled = ctx.nowMs - (running.signalledAtMs ?? Number.NEGATIVE_INFINITY) <= graceMs(c) + SIGNAL_SLACK_MS;
+  if (!isSignalled) {
+    const detail = isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: exitCode });
+    c.lastCrash = { atMs: ctx.nowMs, detail };
+  }
   if (next === 'failed') return [...events, ...toDiscarding(c, engineId, exitReason(c, 1, ranMs))];
 
   if (ranMs >= BACKOFF_RESET_MS) {

@@ -7,6 +7,9 @@ export interface ObservedState {
   readonly engineId: string;
   /** `created` means that it has never started. */
   readonly state: 'created' | 'up' | 'down';
+  readonly isPaused?: boolean;
+  /** True if it runs without an address that Shoal gave it, after `docker network disconnect`. */
+  readonly isDisconnected?: boolean;
   readonly health: Health;
   readonly exitCode: number;
   readonly isOomKilled: boolean;
@@ -50,6 +53,9 @@ export type ContainerEvent =
   // Docker events
   | { readonly type: 'engine-start'; readonly atMs: number }
   | { readonly type: 'engine-die'; readonly exitCode: number; readonly atMs: number }
+  /** The container was sent a signal, by `docker kill`, `stop`, `restart` or `rm -f`. */
+  | { readonly type: 'engine-kill' }
+  | { readonly type: 'engine-pause'; readonly isPaused: boolean }
   | { readonly type: 'engine-oom' }
   /** A stop has completed, whether Shoal requested it or not. */
   | { readonly type: 'engine-stop' }
@@ -71,6 +77,8 @@ export type TimelineKind =
   | 'container.oom'
   | 'container.healthy'
   | 'container.unhealthy'
+  | 'container.paused'
+  | 'container.unpaused'
   | 'container.restarting'
   | 'container.stopped'
   | 'container.stopped-externally'
@@ -87,6 +95,8 @@ export type Effect =
   | { readonly type: 'abandon'; readonly call: Call }
   | { readonly type: 'create'; readonly call: Call }
   | { readonly type: 'start'; readonly call: Call; readonly engineId: string }
+  /** Complete the network setup of a container that was started outside Shoal. Has no result. */
+  | { readonly type: 'after-start'; readonly engineId: string }
   | { readonly type: 'stop'; readonly call: Call; readonly engineId: string; readonly graceMs: number }
   /** Has no result. The exit arrives as a Docker event. */
   | { readonly type: 'kill'; readonly engineId: string; readonly signal: string }

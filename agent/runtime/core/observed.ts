@@ -5,6 +5,7 @@ import { isCalling, type ManagedContainer, NO_CALL, type Running } from './conta
 import { onExit, restartDecision } from './exits.ts';
 import { onHealth } from './health.ts';
 import type { Effect, ObservedState } from './messages.ts';
+import { onPaused } from './pause.ts';
 import {
   graceMs,
   toCompleted,
@@ -35,7 +36,7 @@ export function onObserved(c: ManagedContainer, seen: ObservedState, isAfterLoss
       return onUnknownOutcome(c, seen, ctx);
     case 'running':
       if (seen.state !== 'up') return onDown(c, lifecycle, seen, isAfterLoss, ctx);
-      return c.checkedBy === 'agent' ? [] : onHealth(c, seen.health, ctx);
+      return onUp(c, seen, ctx);
     case 'stopping':
       if (seen.state === 'up') return toStopping(c, seen.engineId, lifecycle.next);
       return afterStop(c, { next: lifecycle.next, engineId: seen.engineId }, ctx);
@@ -55,6 +56,15 @@ export function onObserved(c: ManagedContainer, seen: ObservedState, isAfterLoss
     default:
       return assertNever(lifecycle);
   }
+}
+
+/** Follows what users have done to a running container with Docker commands. */
+function onUp(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] {
+  if (seen.isDisconnected === true) return toRemoving(c, seen.engineId, 'disconnected');
+  // Shoal never leaves a container running that should be stopped, so a user has started it with `docker start`.
+  c.wanted = 'running';
+  const effects = onPaused(c, seen.isPaused ?? false, ctx);
+  return c.checkedBy === 'agent' ? effects : [...effects, ...onHealth(c, seen.health, ctx)];
 }
 
 /** Resumes from the observed state after the response to a create or start was lost. */

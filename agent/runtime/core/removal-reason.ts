@@ -11,6 +11,7 @@ const reasons: ReadonlyMap<string, Message> = new Map([
   ['stop-first', msg('runtime.removal-stop-first')],
   ['drain deadline', msg('runtime.removal-drain-deadline')],
   ['address conflict', msg('runtime.removal-address-conflict')],
+  ['disconnected', msg('runtime.removal-disconnected')],
   ['subnet changed', msg('runtime.removal-subnet-changed')],
   ['the host was evicted from the mesh', msg('runtime.removal-evicted')],
 ]);

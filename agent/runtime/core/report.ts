@@ -2,6 +2,7 @@ import { reservationOf } from '../../../protocol/memory.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ContainerIdentity, Lifecycle, ManagedContainer, Reason } from './container.ts';
+import { withLastCheck } from './health.ts';
 
 /** The `maxLength` of `reason.detail` in the host record. */
 const DETAIL_MAX = 4_096;
@@ -10,16 +11,20 @@ const DETAIL_MAX = 4_096;
 export function report(c: ManagedContainer): ContainerState {
   const { identity, lifecycle } = c;
   const reason = statusReason(c);
+  const running = lifecycle.phase === 'running' && lifecycle.isPaused !== true ? lifecycle : undefined;
   return {
     ...described(identity),
     ...(lifecycle.phase === 'failed' ? {} : held(identity)),
     ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
     phase: visiblePhase(lifecycle),
     wanted: c.wanted,
-    health: lifecycle.phase === 'running' ? lifecycle.health : 'none',
-    ready: lifecycle.phase === 'completed' || (lifecycle.phase === 'running' && lifecycle.isReady),
+    health: running?.health ?? 'none',
+    ready: lifecycle.phase === 'completed' || running?.isReady === true,
     restarts: c.restarts,
     ...(c.lastExit !== undefined && lifecycle.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
+    ...(c.lastCrash && {
+      lastCrash: { at: new Date(c.lastCrash.atMs).toISOString(), ...toDetail(c.lastCrash.detail, 256) },
+    }),
     ...(reason === undefined ? {} : { reason: { code: reason.code, ...toDetail(reason.detail, DETAIL_MAX) } }),
     ...(lifecycle.phase === 'pulling' ? { pull: lifecycle.progress } : {}),
     ...(lifecycle.phase === 'running' ? { startedAt: new Date(lifecycle.startedAtMs).toISOString() } : {}),
@@ -57,6 +62,8 @@ const held = ({ spec, ports }: ContainerIdentity) => ({
 /** A container that is being discarded shows as `backoff`. It shows as `failed` only once its reason includes the last output. */
 function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
   switch (lifecycle.phase) {
+    case 'running':
+      return lifecycle.isPaused === true ? 'paused' : 'running';
     case 'discarding':
       return 'backoff';
     case 'removed':
@@ -68,6 +75,8 @@ function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
 
 function statusReason({ lifecycle, lastExit, restartReason }: ManagedContainer): Reason | undefined {
   if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
+  if (lifecycle.phase === 'running' && lifecycle.health === 'unhealthy' && lifecycle.isPaused !== true)
+    return { code: 'container-unhealthy', detail: withLastCheck(lifecycle, msg('runtime.not-healthy-yet')) };
   const isDown = lifecycle.phase === 'backoff' || (lifecycle.phase === 'stopping' && lifecycle.next === 'backoff');
   if (isDown && restartReason !== undefined) {
     return { code: restartReason.code, detail: msg('runtime.will-restart', { reason: restartReason.detail }) };

@@ -3,9 +3,10 @@ import { assertNever, type Context } from '../../lib/core/context.ts';
 import { onCallResult, onStarted } from './call-results.ts';
 import { type ManagedContainer, NO_CALL } from './container.ts';
 import { onExit, onOom } from './exits.ts';
-import { onChecked, onHealth, toChecking } from './health.ts';
+import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { onAbsent, onObserved } from './observed.ts';
+import { onPaused } from './pause.ts';
 import { onPower, onRemove } from './power.ts';
 import { timelineEvent, toFetching, toReady, toRemoved, toRunningExternally, toStarting } from './transitions.ts';
 
@@ -28,6 +29,11 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return onEngineStart(c, event.atMs, ctx);
     case 'engine-die':
       return onEngineDie(c, event.exitCode, event.atMs, ctx);
+    case 'engine-kill':
+      if (c.lifecycle.phase === 'running') c.lifecycle = { ...c.lifecycle, signalledAtMs: ctx.nowMs };
+      return [];
+    case 'engine-pause':
+      return onPaused(c, event.isPaused, ctx);
     case 'engine-oom':
       return onOom(c);
     // The exit has already been handled. In backoff, the stop came from outside Shoal unless the container was unhealthy.
@@ -65,6 +71,7 @@ function onTick(c: ManagedContainer, ctx: Context): Effect[] {
       return toRemoved(c, 'container.removed', msg('runtime.failed-expired', { name: c.identity.name }));
     case 'running':
       if (lifecycle.check !== undefined) return toChecking(c, lifecycle);
+      if (lifecycle.startupEndMs !== undefined) return onStartupEnd(c, lifecycle, ctx);
       if (lifecycle.health === 'none') toReady(c, lifecycle);
       return [];
     default:

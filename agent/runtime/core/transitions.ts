@@ -5,6 +5,7 @@ import { type Call, FAILED_RETENTION_MS, type ManagedContainer, type Reason, typ
 import { firstCheck } from './health-check.ts';
 import type { Effect, TimelineKind } from './messages.ts';
 import { removalReason } from './removal-reason.ts';
+import { startupEndMs } from './startup.ts';
 
 /** The default stop grace period, the same as Docker's. */
 export const STOP_GRACE_MS = 10_000;
@@ -45,22 +46,35 @@ export function toStarting(c: ManagedContainer, engineId: string, ctx: Context):
 export function toRunning(c: ManagedContainer, engineId: string, issuedAtMs: number, ctx: Context): Effect[] {
   const health = c.checkedBy === 'none' ? 'none' : 'starting';
   const check = c.checkedBy === 'agent' ? { check: firstCheck(c.identity.spec.health ?? {}, ctx) } : {};
-  c.lifecycle = { phase: 'running', engineId, issuedAtMs, startedAtMs: ctx.nowMs, health, isReady: false, ...check };
+  const startup = health === 'none' ? {} : { startupEndMs: startupEndMs(c, ctx.nowMs) };
+  c.lifecycle = {
+    phase: 'running',
+    engineId,
+    issuedAtMs,
+    startedAtMs: ctx.nowMs,
+    health,
+    isReady: false,
+    ...check,
+    ...startup,
+  };
   const { name } = c.identity;
   const message =
     c.restarts === 0 ? msg('runtime.started', { name }) : msg('runtime.restarted', { name, count: c.restarts });
   return [timelineEvent('container.started', message)];
 }
 
-/** (stopped | backoff | completed) -> running, after a `docker start` outside Shoal. The desired state does not change. */
+/** (stopped | backoff | completed) -> running, after a `docker start` outside Shoal. The next list updates the desired state. */
 export function toRunningExternally(c: ManagedContainer, engineId: string, atMs: number, ctx: Context): Effect[] {
   toRunning(c, engineId, atMs, ctx);
-  return [timelineEvent('container.started-externally', msg('runtime.started-externally', { name: c.identity.name }))];
+  return [
+    { type: 'after-start', engineId },
+    timelineEvent('container.started-externally', msg('runtime.started-externally', { name: c.identity.name })),
+  ];
 }
 
 /** running -> running, ready */
 export function toReady(c: ManagedContainer, running: Running): void {
-  c.lifecycle = { ...running, isReady: true };
+  c.lifecycle = { ...running, isReady: true, startupEndMs: undefined };
   c.hasBeenReady = true;
   c.failures = 0;
   c.longestFailedRunMs = 0;

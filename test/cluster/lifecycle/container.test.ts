@@ -293,7 +293,7 @@ describe('a container', () => {
 
   it('that never becomes healthy receives its stop signal before it is removed', async () => {
     const script = 'trap "echo stopped >/data/log; exit" TERM; sleep 1000 & wait';
-    const flags = '--health-tcp 80 --health-interval 200ms --constraint host==h2 -v last:/data';
+    const flags = '--health-tcp 80 --healthy-deadline 1s --constraint host==h2 -v last:/data';
     expect((await deployWith('team/slow', flags, 'sh', '-c', script)).exitCode).not.toBe(0);
     const read = [
       'docker',
@@ -308,6 +308,22 @@ describe('a container', () => {
       '/data/log',
     ];
     expect(await cluster.host(2).exec(...read)).toContain('stopped');
+  });
+
+  it('is reported as Docker has it after Docker commands typed by hand', async () => {
+    const first = await one('team/by-hand', {});
+    const { id, engineId = '' } = first;
+    const docker = (...args: string[]) => hostOf(first).exec('docker', ...args);
+    await docker('pause', engineId);
+    await until('team/by-hand', 'paused', ({ phase, ready }) => phase === 'paused' && !ready);
+    await docker('unpause', engineId);
+    await docker('rename', engineId, 'mine');
+    await until('team/by-hand', 'renamed', (c) => c.id === id && c.name === 'mine' && c.ready);
+    await docker('kill', engineId);
+    const restarted = await until('team/by-hand', 'restarted', ({ restarts, ready }) => restarts > 0 && ready);
+    expect(restarted.lastCrash).toBeUndefined();
+    await docker('network', 'disconnect', 'shoal', engineId);
+    await until('team/by-hand', 'replaced', (c) => c.id !== id && c.ready);
   });
 
   it('that becomes unhealthy is restarted and becomes healthy again', async () => {

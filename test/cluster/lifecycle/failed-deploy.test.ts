@@ -64,7 +64,11 @@ const broken: readonly BadDeploy[] = [
   },
   {
     name: 'a health check that never passes',
-    options: { spec: { health: { command: ['false'], intervalMs: 200, retries: 2 } }, replicas: 2 },
+    options: {
+      spec: { health: { command: ['false'], intervalMs: 200, retries: 2 } },
+      replicas: 2,
+      rollout: { healthyDeadlineMs: 4_000 },
+    },
     code: 'container-unhealthy',
     detail: /health check/,
   },

@@ -44,7 +44,10 @@ describe('a health check', () => {
     ['a body without the text', { http: { port: 80, bodyIncludes: 'another world' } }, /body does not contain/],
     ['a closed port', { tcp: { port: 81 } }, /ECONNREFUSED/],
   ])('fails a deploy on %s and reports the result', async (_, way, says) => {
-    const operation = await deploy(one, 'team/fails', { spec: { health: { ...way, ...quick } } });
+    const operation = await deploy(one, 'team/fails', {
+      spec: { health: { ...way, ...quick } },
+      rollout: { healthyDeadlineMs: 3_000 },
+    });
     expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
     expect(operation.problem?.detail).toMatch(says);
   });

@@ -98,7 +98,7 @@ describe('an upgrade', () => {
     await deployed(one, 'team/bad', { replicas: 3, spec: { health } });
     const watched = await watchApp(two, 'team/bad', 3);
     const spec = { image: 'shoal-test:2', memoryBytes: 32 * 1024 ** 2, health: broken };
-    const operation = await ended(two, await upgrade(one, 'team/bad', { spec }));
+    const operation = await ended(two, await upgrade(one, 'team/bad', { spec, rollout: { healthyDeadlineMs: 5_000 } }));
     expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
     expect(operation.problem?.detail).toMatch(/ECONNREFUSED.*Rolled back to version 1/s);
     expect(await watched()).toBe(3);

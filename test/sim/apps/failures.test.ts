@@ -5,6 +5,8 @@ import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '
 
 const three = { hosts: 3, latencyMs: 2, registry: ['slow:1'] };
 
+const rollout = { healthyDeadlineMs: 5_000 };
+
 const brokenVersions: Record<
   string,
   { readonly change: Partial<VersionSpec>; readonly code: string; readonly says: RegExp }
@@ -34,7 +36,7 @@ describe('a deploy that cannot succeed', () => {
     it(`${what}: fails with the reason and leaves nothing`, async () => {
       for (const seed of seeds(2)) {
         await onMesh({ ...three, seed }, async (mesh) => {
-          const operation = await mesh.finished(1, await begin(mesh, 1, deployOf('web', 2, change)));
+          const operation = await mesh.finished(1, await begin(mesh, 1, { ...deployOf('web', 2, change), rollout }));
           expect(operation, `seed ${seed}`).toMatchObject({ state: 'failed', problem: { code } });
           expect(operation.problem?.detail).toMatch(says);
           // Other hosts learn of it a little later.
@@ -49,7 +51,7 @@ describe('a deploy that cannot succeed', () => {
       await onMesh(three, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 3));
         const before = onEngines(mesh, 'web');
-        const operation = await mesh.finished(2, await begin(mesh, 2, deployOf('web', 3, change)));
+        const operation = await mesh.finished(2, await begin(mesh, 2, { ...deployOf('web', 3, change), rollout }));
         expect(operation).toMatchObject({ state: 'failed', problem: { code } });
         await mesh.advance(15_000);
         expect(onEngines(mesh, 'web')).toEqual(before);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ContainerId } from '../../../protocol/ids.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../framework/agent-scenario.ts';
 
@@ -15,11 +16,35 @@ describe('a health check run by the agent', () => {
       expect(all(mesh, 'good').every(({ health }) => health === 'healthy')).toBe(true);
 
       const bad = { health: { tcp: { port: 9_090 }, intervalMs: 500, retries: 2 } };
-      const operation = await mesh.finished(1, await begin(mesh, 1, deployOf('bad', 2, bad)));
+      const operation = await mesh.finished(
+        1,
+        await begin(mesh, 1, { ...deployOf('bad', 2, bad), rollout: { healthyDeadlineMs: 5_000 } }),
+      );
       expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
       expect(operation.problem?.detail).toMatch(/ECONNREFUSED .*:9090/);
       await mesh.advance(5_000);
       expect(onEngines(mesh, 'bad')).toEqual([]);
+    });
+  });
+
+  it('gives new containers until the deadline of their deploy, also when they replace others later', async () => {
+    await onMesh(three, async (mesh) => {
+      const slowly = async () => {
+        await mesh.advance(20_000);
+        mesh.prober.set(8_080, true);
+        await mesh.until('ready', areReady(mesh, 'web'));
+        expect(all(mesh, 'web')).toMatchObject([{ restarts: 0 }]);
+        mesh.prober.set(8_080, false);
+        const containerId = all(mesh, 'web')[0]?.id as ContainerId;
+        await mesh.run(1, { kind: 'container.power', group: 'team', app: 'web', containerId, action: 'remove' });
+      };
+      await begin(mesh, 1, { ...deployOf('web', 1, checked), rollout: { healthyDeadlineMs: 30_000 } });
+      await slowly();
+      await slowly();
+      await mesh.advance(25_000);
+      const [waiting] = all(mesh, 'web');
+      expect(waiting?.reason?.detail).toMatch(/last check: .*ECONNREFUSED/);
+      await mesh.until('replaced', () => all(mesh, 'web').every(({ id }) => id !== waiting?.id), 10_000);
     });
   });
 

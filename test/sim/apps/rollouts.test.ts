@@ -186,7 +186,11 @@ describe('a broken version', () => {
         await onMesh({ ...five, seed }, async (mesh) => {
           await deployed(mesh, 1, deployOf('web', 6));
           const before = onEngines(mesh, 'web');
-          const id = await begin(mesh, 1, upgradeOf(6, { rollout: { minHealthyMs: 20_000 } }, change));
+          const id = await begin(
+            mesh,
+            1,
+            upgradeOf(6, { rollout: { minHealthyMs: 20_000, healthyDeadlineMs: 30_000 } }, change),
+          );
           const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 400_000);
           expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({ state: 'failed', problem: { code } });
           expect(operation(mesh, 1, id).problem?.detail).toMatch(/Rolled back to version 1/);
@@ -233,7 +237,7 @@ describe('a broken version', () => {
       await deployed(mesh, 1, deployOf('web', 4));
       const change = { health: { command: ['false'], intervalMs: 60_000, retries: 50 } };
       const id = await begin(mesh, 1, upgradeOf(4, { rollout: { healthyDeadlineMs: 20_000 } }, change));
-      expect(await mesh.finished(1, id)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
+      expect(await mesh.finished(1, id)).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
       await settledAt(mesh, 'web', 4);
       expect(versions(mesh)).toEqual(all(4, 'v1'));
     });

@@ -93,10 +93,27 @@ describe('awarded containers', () => {
     expect(world.state(id)).toBeUndefined();
   });
 
-  it('that get unhealthy before they are ready fail', async () => {
+  it('that are still unhealthy at their deadline fail', async () => {
     const [id] = await world.run({ health: { command: ['false'], intervalMs: 100, retries: 2 } });
-    await world.clock.advance(1_000);
+    await world.clock.advance(299_000);
+    expect(world.state(id)).toMatchObject({ phase: 'running', health: 'unhealthy', restarts: 0 });
+    await world.clock.advance(2_000);
     expect(world.state(id)).toMatchObject({ phase: 'failed', reason: { code: 'container-unhealthy' } });
+  });
+
+  it('that start slowly get as long again after a restart of the agent or of the container', async () => {
+    const [id] = await world.run({ health: { tcp: { port: 80 } } });
+    await world.clock.advance(70_000);
+    await world.replaceAgent();
+    expect(world.state(id)?.ready).toBe(false);
+    for (const restarts of [0, 1]) {
+      await world.clock.advance(100_000);
+      world.prober.set(80, true);
+      await world.clock.advance(1_000);
+      expect(world.state(id)).toMatchObject({ ready: true, restarts });
+      world.prober.set(80, false);
+      if (id !== undefined) await world.agent.power(id, 'restart');
+    }
   });
 
   it('that are paused are not marked unhealthy', async () => {

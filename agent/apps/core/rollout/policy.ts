@@ -1,11 +1,11 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Rollout, RolloutPolicy } from '../../../../protocol/schemas/rollout.ts';
+import { HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
 
 /** The default batch size as a fraction of the replicas, rounded up. */
 const BATCH_SHARE = 1 / 4;
 
 const MIN_HEALTHY_MS = 2_000;
-const HEALTHY_DEADLINE_MS = 5 * 60_000;
 const PROGRESS_DEADLINE_MS = 10 * 60_000;
 
 /** A rollout policy with its defaults applied. */
@@ -33,7 +33,8 @@ export function resolvePolicy(policy: RolloutPolicy, replicas: number): Resolved
     ...(policy.maxUnavailable === undefined ? {} : { maxUnavailable: policy.maxUnavailable }),
     minHealthyMs: policy.minHealthyMs ?? MIN_HEALTHY_MS,
     healthyDeadlineMs: policy.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
-    progressDeadlineMs: policy.progressDeadlineMs ?? PROGRESS_DEADLINE_MS,
+    progressDeadlineMs:
+      policy.progressDeadlineMs ?? Math.max(PROGRESS_DEADLINE_MS, 2 * (policy.healthyDeadlineMs ?? 0)),
     onFailure: policy.onFailure ?? 'rollback',
     ...(surge === 0 ? stopFirstFields(msg('apps.stop-first-no-surge')) : {}),
   };

@@ -1,0 +1,18 @@
+import type { ManagedContainer } from './container.ts';
+
+/** The default time within which a new container must become healthy. */
+export const HEALTHY_DEADLINE_MS = 5 * 60_000;
+
+/** A restarted container may take this many times as long to become healthy as it did the first time. */
+const RESTART_FACTOR = 2;
+
+/** Returns the container's health deadline. The default never ends before the start period of its health check. */
+export const healthyDeadlineMs = ({ identity: { spec } }: ManagedContainer): number =>
+  spec.healthyDeadlineMs ?? Math.max(HEALTHY_DEADLINE_MS, spec.health?.startPeriodMs ?? 0);
+
+/**
+ * Returns when the startup of a run ends. Until then, failed health checks do not stop the container. A container whose startup
+ * time is known gets less than the deadline, so that one that is broken is replaced quickly.
+ */
+export const startupEndMs = (c: ManagedContainer, startedAtMs: number): number =>
+  startedAtMs + Math.min(healthyDeadlineMs(c), RESTART_FACTOR * (c.startupMs ?? Number.POSITIVE_INFINITY));
