@@ -188,7 +188,7 @@ DONE
 Next steps. Use a root shell (sudo -s), because only root can read the admin token:
   next host    here:  shoal token create --out join.token      copy join.token and this checkout to the next host
                there: sudo SHOAL_TOKEN_FILE=join.token ./install.sh --join
-  first app    shoal deploy demo/hello --image nginx:alpine --memory 64m --replicas 2 -p 80
+  first app    shoal deploy demo/hello --image nginx:alpine --replicas 2 -p 80
   status       shoal status
   uninstall    sh $PREFIX/current/install.sh uninstall
 DONE

@@ -11,3 +11,11 @@ export interface MemorySpec {
 /** Returns the memory that a host reserves for a container. A limit without a reservation is reserved in full. */
 export const reservationOf = (spec: MemorySpec): number =>
   spec.memoryReservationBytes ?? spec.memoryBytes ?? DEFAULT_RESERVATION_BYTES;
+
+/** The memory of a version or a container, with the defaults applied. */
+export interface Memory {
+  /** The reservation. */
+  readonly memoryBytes: number;
+  /** Absent if there is no limit. */
+  readonly memoryLimitBytes?: number;
+}

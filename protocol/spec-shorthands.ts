@@ -4,6 +4,7 @@ import { parseSecretRef } from './secret-refs.ts';
 /** Maps each shorthand that users may write in a spec to its API field. */
 const shorthands = {
   memory: 'memoryBytes',
+  memoryReservation: 'memoryReservationBytes',
   cpu: 'cpuMilli',
   shmSize: 'shmSizeBytes',
   stopGrace: 'stopGraceMs',

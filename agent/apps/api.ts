@@ -2,7 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
-import type { Group } from '../../protocol/schemas/group.ts';
+import type { Group, GroupDefaults } from '../../protocol/schemas/group.ts';
 import type { Move } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
@@ -16,14 +16,13 @@ import type { OperationsPlatform } from '../operations/api.ts';
 export interface PlanContext {
   readonly actor: Actor;
   readonly signal: AbortSignal;
-  /** Plan as if the group had been created first, when it does not exist. */
-  readonly withGroup: boolean;
 }
 
 /** The functions of the apps module that routes call. */
 export interface AppsApi {
   groups(): readonly Revisioned<Group>[];
   group(name: string): Revisioned<Group> | undefined;
+  groupDefaults(): GroupDefaults;
   apps(group?: string): readonly Revisioned<App>[];
   app(group: string, name: string): Revisioned<App> | undefined;
   versions(group: string, app: string): readonly Version[];

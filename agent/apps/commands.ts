@@ -13,13 +13,13 @@ import { deleteUnusedCluster } from './core/clusters.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
 import { cancelDrain, drainHost } from './core/drains.ts';
 import { chunkKeysOf } from './core/file-chunks.ts';
-import { deleteGroup, putGroup } from './core/groups.ts';
+import { deleteGroup, putGroup, setGroupDefaults } from './core/groups.ts';
 import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
 import { createVersion } from './core/versions.ts';
-import { appRecords, groupRecords, versionRecords } from './records.ts';
+import { appRecords, groupDefaultsRecord, groupRecords, versionRecords } from './records.ts';
 
 interface OnGroup {
   readonly group: string;
@@ -67,6 +67,14 @@ const groupCommands = [
     decide: deleteGroup,
     event: ({ group }) => ({ kind: 'group.deleted', message: msg('apps.event-group-deleted', { group }), group }),
   }),
+  defineCommand('group-defaults.set', {
+    action: 'group-defaults.set',
+    resource: meshResource,
+    stewardKey: () => groupDefaultsRecord.key(),
+    references: () => [groupDefaultsRecord.key()],
+    decide: setGroupDefaults,
+    event: () => ({ kind: 'group-defaults.set', message: msg('apps.event-group-defaults-set') }),
+  }),
   // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
   defineCommand('cluster.delete', {
     ...onCluster,
@@ -92,7 +100,7 @@ const deploymentCommands = [
   defineCommand('version.create', {
     ...onApp,
     action: 'version.create',
-    references: (command) => [...onApp.references(command), ...fileKeys(command)],
+    references: (command) => [...onApp.references(command), groupDefaultsRecord.key(), ...fileKeys(command)],
     decide: createVersion,
     event: (command) =>
       appEvent(
@@ -107,6 +115,7 @@ const deploymentCommands = [
     references: (command) => [
       ...onDeployment.references(command),
       ...(command.version === undefined ? [] : [versionRecords.key(command.group, command.app, command.version)]),
+      groupDefaultsRecord.key(),
       ...fileKeys(command),
     ],
     decide: deploy,

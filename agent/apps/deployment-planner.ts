@@ -1,20 +1,15 @@
-import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../protocol/schemas/plan.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
-import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
 import { overlay } from '../catalog/core/overlay.ts';
-import type { Accepted, CatalogView, DecideContext } from '../catalog/core/verdict.ts';
+import type { Accepted, CatalogView } from '../catalog/core/verdict.ts';
 import { isSettled, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
-import type { Clock } from '../lib/clock.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
@@ -31,15 +26,12 @@ import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
 import { resolvePolicy, stopFirstReason } from './core/rollout/policy.ts';
 import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout/rollout.ts';
-import { appRecords, groupRecords, versionRecords } from './records.ts';
+import { decideLocally, type LocalDecisionDeps } from './local-decisions.ts';
+import { appRecords, versionRecords } from './records.ts';
 
-export interface DeploymentPlannerDeps {
-  readonly hostId: HostId;
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+export interface DeploymentPlannerDeps extends LocalDecisionDeps {
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'>;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
-  readonly commandTable: CommandTable;
-  readonly clock: Clock;
 }
 
 /** The state of the deployment as the command would leave it. */
@@ -66,8 +58,7 @@ export class DeploymentPlanner {
 
   /** @throws ShoalError as the command itself would */
   async plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan> {
-    const before = this.#viewFor(command, context);
-    const verdict = this.#decide(command, before, context);
+    const { before, verdict } = decideLocally(this.#deps, command, context.actor);
     const after = overlay(before, verdict.writes);
     const state = this.#stateOf(command, verdict, after);
     const { app, deployment, containers } = state;
@@ -101,27 +92,6 @@ export class DeploymentPlanner {
         })),
       ...(rollout === undefined ? {} : { rollout: rollout.planned }),
     };
-  }
-
-  /** Returns this member's catalog. With `withGroup`, it includes the group as if it had been created. */
-  #viewFor({ group }: CommandOf<'app.deploy'>, context: PlanContext): CatalogView {
-    const view = catalogViewOf(this.#deps.catalog);
-    if (!context.withGroup || view.get(groupRecords.key(group)) !== undefined) return view;
-    return overlay(view, this.#decide({ kind: 'group.put', group }, view, context).writes);
-  }
-
-  #decide(command: AnyCommand, view: CatalogView, { actor }: PlanContext): Accepted {
-    const { clock, hostId } = this.#deps;
-    const context: DecideContext = {
-      nowMs: clock.nowMs(),
-      rng: () => clock.random(),
-      actor,
-      acceptedBy: hostId,
-      hash: (content) => createHash('sha256').update(content).digest('hex'),
-    };
-    const verdict = this.#deps.commandTable.decide(command, view, context);
-    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
-    return verdict;
   }
 
   #stateOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: CatalogView): DeploymentState {

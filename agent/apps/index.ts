@@ -1,5 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { revisioned } from '../catalog/api.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -14,13 +15,22 @@ import { checkCanaries } from './check-canaries.ts';
 import { appCommands } from './commands.ts';
 import { FleetController } from './controller/fleet-controller.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
+import { readGroupDefaults } from './core/groups.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { DeploymentPlanner } from './deployment-planner.ts';
 import { FileContents } from './file-contents.ts';
 import { MoveController } from './moves/move-controller.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
 import { appOperationPresenter } from './present-operation.ts';
-import { appRecords, fileRecords, groupRecords, runRecords, stuckRecords, versionRecords } from './records.ts';
+import {
+  appRecords,
+  fileRecords,
+  groupDefaultsRecord,
+  groupRecords,
+  runRecords,
+  stuckRecords,
+  versionRecords,
+} from './records.ts';
 import { appRoutes } from './routes/apps.ts';
 import { capacityRoutes } from './routes/capacity.ts';
 import { deploymentRoutes } from './routes/deployments.ts';
@@ -29,10 +39,11 @@ import { fileRoutes } from './routes/files.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { rolloutRoutes } from './routes/rollouts.ts';
 import { versionRoutes } from './routes/versions.ts';
+import { submitWithGroup } from './submit-with-group.ts';
 import { wakeControllersOnChange } from './wake-controllers.ts';
 
 export const appsModule = {
-  records: [groupRecords, appRecords, versionRecords, fileRecords, runRecords, stuckRecords],
+  records: [groupRecords, groupDefaultsRecord, appRecords, versionRecords, fileRecords, runRecords, stuckRecords],
   commands: appCommands,
   routes: [
     groupRoutes,
@@ -73,6 +84,7 @@ export function createAppsModule(deps: AppsModuleDeps) {
   wakeControllersOnChange({ ...deps, controller, moves });
   deps.presentOperations(appOperationPresenter(deps));
   runner.check('app.deploy', (command) => checkCanaries(hostsApi, command));
+  runner.handle('app.deploy', (command, context) => submitWithGroup(deps, command, context));
 
   return {
     services: { files },
@@ -98,6 +110,7 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
       const stored = catalog.get(groupRecords.key(name));
       return stored && revisioned(stored);
     },
+    groupDefaults: () => readGroupDefaults(catalogViewOf(catalog)),
     apps: (group) => catalog.list(group === undefined ? appRecords.prefix() : appRecords.prefix(group)).map(revisioned),
     app(group, name) {
       const stored = catalog.get(appRecords.key(group, name));

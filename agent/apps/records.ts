@@ -1,7 +1,7 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import { App } from '../../protocol/schemas/app.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
-import { Group } from '../../protocol/schemas/group.ts';
+import { Group, GroupDefaults } from '../../protocol/schemas/group.ts';
 import { StuckRecord } from '../../protocol/schemas/move.ts';
 import { Run } from '../../protocol/schemas/run.ts';
 import { Version } from '../../protocol/schemas/version.ts';
@@ -13,6 +13,13 @@ export const groupRecords = defineRecordKind({
   schema: Group,
   path: (group: string) => group,
   idOf: (group) => [group.name] as const,
+  topics: ['apps'],
+});
+
+/** The mesh-wide defaults for groups. */
+export const groupDefaultsRecord = defineRecordKind({
+  name: 'settings/group-defaults',
+  schema: GroupDefaults,
   topics: ['apps'],
 });
 

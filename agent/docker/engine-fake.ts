@@ -165,7 +165,10 @@ export class FakeEngine implements Engine {
   }
 
   inspect(engineId: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
-    return this.#call('inspect', 0, signal, () => this.#entries.get(engineId)?.container);
+    return this.#call('inspect', 0, signal, () => {
+      const container = this.#entries.get(engineId)?.container;
+      return container?.state === 'running' ? { ...container, pid: 1 } : container;
+    });
   }
 
   async *events(signal: AbortSignal): AsyncIterable<EngineEvent> {

@@ -2,6 +2,8 @@ import type { UsageCounters, UsageMeter } from './usage-meter.ts';
 
 /** A meter for tests. Every counter grows by 1,000 with each reading. */
 export class FakeUsageMeter implements UsageMeter {
+  /** The memory use that every reading reports. */
+  memoryBytes = 1_000_000;
   #reads = 0;
 
   async host(): Promise<UsageCounters> {
@@ -17,7 +19,7 @@ export class FakeUsageMeter implements UsageMeter {
     const total = this.#reads * 1_000;
     return {
       cpuMicros: total,
-      memoryBytes: 1_000_000,
+      memoryBytes: this.memoryBytes,
       receivedBytes: total,
       sentBytes: total,
       readBytes: total,

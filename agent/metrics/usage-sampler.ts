@@ -38,6 +38,8 @@ export interface UsageSamplerDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly containers: () => readonly ContainerState[];
+  /** Receives the memory use of the running containers after each round. */
+  readonly setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => void;
 }
 
 /** Samples the resource usage of this host and its containers, and keeps one day of history in memory. */
@@ -103,6 +105,7 @@ export class UsageSampler {
         if (['running', 'paused'].includes(container.phase) && container.engineId !== undefined)
           await this.#sampleContainer(container);
       }
+      this.#deps.setMemoryUse(this.#memoryUse());
       for (const [id, { readAtMs }] of this.#containers) {
         if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) this.#containers.delete(id);
       }
@@ -126,6 +129,11 @@ export class UsageSampler {
     const counters = track.pid === undefined ? undefined : await meter.container(track.pid);
     if (counters === undefined) track.pid = undefined;
     else this.#addReading(track, counters);
+  }
+
+  #memoryUse(): ReadonlyMap<ContainerId, number> {
+    const running = this.#deps.containers().filter(({ phase }) => phase === 'running');
+    return new Map(running.map(({ id }) => [id, this.#containers.get(id)?.counters?.memoryBytes ?? 0]));
   }
 
   #addReading(track: Track, counters: UsageCounters): void {

@@ -1,4 +1,4 @@
-import type { ReservationId } from '../../protocol/ids.ts';
+import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
 import { reservationOf } from '../../protocol/memory.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
@@ -16,6 +16,7 @@ import {
   type Ledger,
   release,
   setCapacity,
+  setMemoryUse,
 } from '../placement/core/ledger.ts';
 import type { PortKey, PortRange } from '../placement/core/ports.ts';
 import { countFailures, type RecentFailures, recordFailure } from '../placement/core/recent-failures.ts';
@@ -163,6 +164,11 @@ export class Bidder {
   refresh(identities: readonly ContainerIdentity[]): void {
     const { claims } = this.ledger;
     this.adopt(identities.filter(({ containerId }) => claims.has(containerId)));
+  }
+
+  /** Counts containers that use more memory than they reserve at their measured use. */
+  setMemoryUse(usedBytes: ReadonlyMap<ContainerId, number>): void {
+    if (setMemoryUse(this.ledger, usedBytes)) this.#deps.changed();
   }
 
   /** Records a failure, which counts against this host in the app's next auctions. */

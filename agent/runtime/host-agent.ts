@@ -186,6 +186,11 @@ export class HostAgent implements HostService {
     return result;
   }
 
+  /** Takes the measured memory use of all running containers into account in later bids. */
+  setMemoryUse(usedBytes: ReadonlyMap<ContainerId, number>): void {
+    this.#bidder.setMemoryUse(usedBytes);
+  }
+
   /** Releases an unused reservation. */
   release(reservationId: ReservationId): void {
     this.#bidder.release(reservationId);

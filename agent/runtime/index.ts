@@ -98,6 +98,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       findLocalContainer: (id: string) => localContainers().find((container) => container.id === id),
       /** Publishes the host record again, because something that another module adds to it has changed. */
       hostRecordChanged: () => host.changed(),
+      setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
       beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
     },

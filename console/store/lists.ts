@@ -31,6 +31,8 @@ export const useRoutes = (app?: AppName) =>
 
 export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
 
+export const useGroupDefaults = () => useItem('getGroupDefaults', { topics: ['apps'] });
+
 /** Loads the mesh-wide shell settings. The agent reports changes to any settings under the `images` topic. */
 export const useShellSettings = () => useItem('getShellSettings', { topics: ['images'] });
 

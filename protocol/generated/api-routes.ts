@@ -27,6 +27,8 @@ interface Schemas {
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
   Group: Static<typeof import('../schemas/group.ts').Group>;
   GroupChange: Static<typeof import('../schemas/group.ts').GroupChange>;
+  GroupDefaults: Static<typeof import('../schemas/group.ts').GroupDefaults>;
+  GroupDefaultsChange: Static<typeof import('../schemas/group.ts').GroupDefaultsChange>;
   Host: Static<typeof import('../schemas/host.ts').Host>;
   HostChange: Static<typeof import('../schemas/host.ts').HostChange>;
   HostImageUsage: Static<typeof import('../schemas/image.ts').HostImageUsage>;
@@ -109,6 +111,10 @@ export interface RouteTypes {
   cancelOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
+  };
+  changeGroupDefaults: {
+    request: { params?: never; query?: never; body?: Schemas['GroupDefaultsChange'] };
+    response: Schemas['GroupDefaults'];
   };
   changeHost: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['HostChange'] };
@@ -260,6 +266,10 @@ export interface RouteTypes {
   getGroup: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Group'];
+  };
+  getGroupDefaults: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['GroupDefaults'];
   };
   getHost: {
     request: { params: { host: string | number }; query?: never; body?: never };
@@ -641,6 +651,7 @@ export const routes = {
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
+  changeGroupDefaults: { method: 'PATCH', path: '/v1/group-defaults', hasBody: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
   changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
@@ -679,6 +690,7 @@ export const routes = {
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
   getGroup: { method: 'GET', path: '/v1/groups/{group}' },
+  getGroupDefaults: { method: 'GET', path: '/v1/group-defaults' },
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },

@@ -5,6 +5,8 @@ export const apps = {
   'apps.group-not-found-create': 'Group "{group}" does not exist. Create it first.',
   'apps.group-not-empty': 'Group "{group}" still has apps: {apps}. Delete them first.',
   'apps.and-more': '{items} and {count} more',
+  'apps.default-reservation-above-limit':
+    'The default memory reservation of {reservation} exceeds the default memory limit of {limit}. Lower the reservation or raise the limit.',
   'apps.too-many-groups': 'The mesh has reached its limit of {max} groups. Delete one first.',
   'apps.app-not-found': 'App "{group}/{app}" does not exist.',
   'apps.app-not-found-create': 'App "{group}/{app}" does not exist. Create it, or deploy it with a spec.',
@@ -148,6 +150,7 @@ export const apps = {
   'apps.containers-moved': '{count} of {total} {total|container|containers} moved',
 
   // Events
+  'apps.event-group-defaults-set': 'Changed the mesh-wide defaults for groups',
   'apps.event-group-set': 'group {group} was saved',
   'apps.event-group-deleted': 'group {group} was deleted',
   'apps.event-cluster-deleted': 'cluster {cluster} was deleted',

@@ -3,6 +3,8 @@ import { Description, memoryLimit, Name, Timestamp } from './common.ts';
 import { OnOff } from './recording.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 
+const reservation = memoryLimit('Memory reservation in bytes.');
+
 /** A group contains the apps of one team. */
 export const Group = Type.Object(
   {
@@ -11,7 +13,7 @@ export const Group = Type.Object(
     /** The memory limit for versions that do not set one. */
     defaultMemoryBytes: Type.Optional(memoryLimit()),
     /** The memory reservation for versions that set neither a reservation nor a limit. */
-    defaultMemoryReservationBytes: Type.Optional(memoryLimit('Memory reservation in bytes.')),
+    defaultMemoryReservationBytes: Type.Optional(reservation),
     /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
     recordShells: Type.Optional(OnOff),
     createdAt: Timestamp,
@@ -29,6 +31,11 @@ export const GroupChange = requestBody(
         description: 'Memory limit for versions that do not set one. Null removes the default.',
       }),
     ),
+    defaultMemoryReservationBytes: Type.Optional(
+      Type.Union([reservation, Type.Null()], {
+        description: 'Memory reservation for versions without memory settings. Null removes the default.',
+      }),
+    ),
     recordShells: Type.Optional(
       Type.Union([OnOff, Type.Null()], {
         description: 'Whether to record shell output. Null uses the mesh-wide setting.',
@@ -38,7 +45,24 @@ export const GroupChange = requestBody(
   PARTIAL_UPDATE,
 );
 
+/** The mesh-wide defaults, which apply to groups that set none. */
+export const GroupDefaults = Type.Object({ memoryReservationBytes: reservation }, { $id: 'GroupDefaults' });
+export type GroupDefaults = Type.Static<typeof GroupDefaults>;
+
+export const GroupDefaultsChange = requestBody(
+  'GroupDefaultsChange',
+  {
+    memoryReservationBytes: Type.Optional(
+      Type.Union([reservation, Type.Null()], {
+        description: 'Memory reservation for versions without memory settings. Null restores the initial 64 MiB.',
+      }),
+    ),
+  },
+  PARTIAL_UPDATE,
+);
+
 export const groupCommands = [
+  command('group-defaults.set', GroupDefaultsChange.properties),
   command('group.put', { group: Name, ...GroupChange.properties }),
   command('group.delete', { group: Name }),
 ] as const;

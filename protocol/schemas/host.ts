@@ -126,7 +126,7 @@ export const Capacity = Type.Object({
   reserveBytes: Bytes,
   unmanagedBytes: Bytes,
   allocatableBytes: Bytes,
-  /** The memory reserved by containers and claims: the sum of their limits. */
+  /** The memory reserved by containers and claims. Each counts at the greater of its reservation and its measured use. */
   promisedBytes: Bytes,
   /** The memory held by open auction reservations. */
   heldBytes: Bytes,

@@ -45,7 +45,7 @@ it('deploys an app with the form, showing validation errors, the plan and each s
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Replicas', { exact: true }).fill('2');
-  await page.getByLabel('Memory').fill('64m');
+  await page.getByLabel('Memory limit').fill('64m');
   await page.getByText('This group will be created').waitFor();
   await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByText('Placement', { exact: true }).click();

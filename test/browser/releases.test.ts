@@ -184,7 +184,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await page.getByLabel('Group', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('cache');
   await page.getByLabel('Image').fill('shoal-test:1');
-  await page.getByLabel('Memory').fill('32m');
+  await page.getByLabel('Memory limit').fill('32m');
   await page.getByLabel('Cluster').selectOption('disks');
   await page.getByText('Configuration files').click();
   await page.getByRole('button', { name: 'Add a file' }).click();

@@ -486,6 +486,22 @@ it('creates a secret, changes it and deletes it', async () => {
   await page.close();
 });
 
+it('sets the default memory reservation of the mesh and of a group', async () => {
+  mesh.world.do({ kind: 'group.put', group: 'modest' });
+  const { page, visit } = await openSignedIn();
+  await visit('apps?tab=groups');
+  for (const [place, sizeMiB] of [
+    [page.getByRole('region', { name: 'Mesh-wide defaults' }), 96],
+    [page.getByRole('row').filter({ hasText: 'modest' }), 24],
+  ] as const) {
+    await place.getByRole('button', { name: 'Edit' }).click();
+    await page.getByLabel('Default memory reservation').fill(`${sizeMiB}m`);
+    await page.getByRole('button', { name: 'Save' }).click();
+    await place.getByText(`${sizeMiB} MiB`).waitFor();
+  }
+  await page.close();
+});
+
 it('does not overwrite concurrent changes when saving an edit', async () => {
   const rules = (zone: string) => [{ label: 'zone', op: '==' as const, values: [zone] }];
   const edited = () => mesh.clusters().find(({ item }) => item.name === 'edited')?.item;

@@ -8,6 +8,7 @@ import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
+import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
@@ -34,6 +35,7 @@ export class MemoryHost {
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
   readonly machine = new FakeMachine();
+  readonly meter = new FakeUsageMeter();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */

@@ -21,7 +21,6 @@ import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
 import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
-import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
@@ -211,7 +210,7 @@ export class MemoryMesh {
       prober: this.prober,
       mountFiles: process.wrap(host.files),
       secretFiles: process.wrap(host.secretFiles),
-      meter: new FakeUsageMeter(),
+      meter: host.meter,
       disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,
       log: this.#options.log ?? silentLog,

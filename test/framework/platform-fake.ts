@@ -1,7 +1,7 @@
 import { may } from '../../agent/access/core/access.ts';
 import { credentialView } from '../../agent/access/core/credentials.ts';
 import { credentialRecords } from '../../agent/access/records.ts';
-import type { PlanContext } from '../../agent/apps/api.ts';
+import { readGroupDefaults } from '../../agent/apps/core/groups.ts';
 import { composeMoves } from '../../agent/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/apps/core/operation-view.ts';
 import { diffVersions } from '../../agent/apps/core/version-diff.ts';
@@ -83,6 +83,7 @@ export class FakePlatform implements Platform {
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   ingress = {} as Platform['ingress'];
   forwards = {} as Platform['forwards'];
+  groupDefaults = () => readGroupDefaults(this.world);
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
   previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);
   /** The entries that every log request returns. */
@@ -194,10 +195,10 @@ export class FakePlatform implements Platform {
   checkNetwork = this.#network.checkNetwork;
 
   /** Every plan request. */
-  readonly plans: { readonly command: CommandOf<'app.deploy'>; readonly withGroup: boolean }[] = [];
+  readonly plans: { readonly command: CommandOf<'app.deploy'> }[] = [];
 
-  plan = async (command: CommandOf<'app.deploy'>, { withGroup }: PlanContext): Promise<DeploymentPlan> => {
-    this.plans.push({ command, withGroup });
+  plan = async (command: CommandOf<'app.deploy'>): Promise<DeploymentPlan> => {
+    this.plans.push({ command });
     const { cluster, replicas = 1 } = command;
     return { cluster, version: 1, isNewVersion: true, replicas, fits: true, auctions: [], removals: [] };
   };

@@ -1,4 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
@@ -87,6 +89,17 @@ export class RealCluster {
   /** Returns the data directory of a host's agent. */
   dataDirOf(host: RealHost): string {
     return join(this.diskOf(host), 'agent');
+  }
+
+  /** Limits a host, with its agent, engine and containers, to its current memory plus `freeBytes`. Disposing removes the limit. */
+  async limitMemory(host: RealHost, freeBytes: number): Promise<AsyncDisposable> {
+    const [tree, usage, limit, none] = existsSync('/sys/fs/cgroup/cgroup.controllers')
+      ? ['', 'memory.current', 'memory.max', 'max']
+      : ['memory', 'memory.usage_in_bytes', 'memory.limit_in_bytes', '-1'];
+    const cgroup = join('/sys/fs/cgroup', tree, 'shoal-cluster', this.name, host.name);
+    const usedBytes = Number(await readFile(join(cgroup, usage), 'utf8'));
+    await writeFile(join(cgroup, limit), String(usedBytes + freeBytes));
+    return { [Symbol.asyncDispose]: () => writeFile(join(cgroup, limit), none) };
   }
 
   /** Runs `scripts/cluster ARGS` for this cluster and returns its standard output. */

@@ -1,7 +1,9 @@
 import { limits } from '../../../protocol/limits.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Group } from '../../../protocol/schemas/group.ts';
+import type { Group, GroupDefaults } from '../../../protocol/schemas/group.ts';
+import { writeBytes } from '../../../protocol/units.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -10,9 +12,12 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { appRecords, groupRecords } from '../records.ts';
+import { appRecords, groupDefaultsRecord, groupRecords } from '../records.ts';
 
 export const readGroup = (view: CatalogView, name: string): Group | undefined => view.get(groupRecords.key(name));
+
+export const readGroupDefaults = (view: CatalogView): GroupDefaults =>
+  view.get(groupDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };
 
 export const noSuchGroup = (name: string): Refused =>
   refuse('not-found', msg('apps.group-not-found-create', { group: name }), [
@@ -32,9 +37,31 @@ export function putGroup(command: CommandOf<'group.put'>, view: CatalogView, con
     ...(typeof command.defaultMemoryBytes === 'number' ? { defaultMemoryBytes: command.defaultMemoryBytes } : {}),
     ...(typeof command.recordShells === 'string' ? { recordShells: command.recordShells } : {}),
   };
+  if (typeof command.defaultMemoryReservationBytes === 'number') {
+    group.defaultMemoryReservationBytes = command.defaultMemoryReservationBytes;
+  }
+  if (command.defaultMemoryReservationBytes === null) delete group.defaultMemoryReservationBytes;
   if (command.defaultMemoryBytes === null) delete group.defaultMemoryBytes;
   if (command.recordShells === null) delete group.recordShells;
+  const { defaultMemoryBytes: limitBytes, defaultMemoryReservationBytes: reservedBytes = 0 } = group;
+  if (limitBytes !== undefined && reservedBytes > limitBytes) {
+    const sizes = { limit: writeBytes(limitBytes), reservation: writeBytes(reservedBytes) };
+    return refuse('invalid-request', msg('apps.default-reservation-above-limit', sizes), [
+      {
+        pointer: '/defaultMemoryReservationBytes',
+        detail: msg('apps.field-reservation-above-limit', { limit: sizes.limit }),
+      },
+    ]);
+  }
   return { ok: true, writes: [{ key, value: group }], body: group, primaryKey: key };
+}
+
+/** Updates the mesh-wide defaults. Settings that the command omits keep their values. */
+export function setGroupDefaults(command: CommandOf<'group-defaults.set'>, view: CatalogView): Verdict {
+  const key = groupDefaultsRecord.key();
+  const { memoryReservationBytes = readGroupDefaults(view).memoryReservationBytes } = command;
+  const defaults: GroupDefaults = { memoryReservationBytes: memoryReservationBytes ?? DEFAULT_RESERVATION_BYTES };
+  return { ok: true, writes: [{ key, value: defaults }], body: defaults, primaryKey: key };
 }
 
 /** Deletes an empty group. */

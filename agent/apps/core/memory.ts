@@ -1,24 +1,19 @@
 import type { FieldError } from '../../../protocol/errors.ts';
-import { DEFAULT_RESERVATION_BYTES, type MemorySpec } from '../../../protocol/memory.ts';
+import type { Memory, MemorySpec } from '../../../protocol/memory.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Group } from '../../../protocol/schemas/group.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
+import type { Group, GroupDefaults } from '../../../protocol/schemas/group.ts';
 import { writeBytes } from '../../../protocol/units.ts';
 
-export type MemoryDefaults = Pick<Group, 'defaultMemoryBytes' | 'defaultMemoryReservationBytes'>;
+type MemoryDefaults = Pick<Group, 'defaultMemoryBytes' | 'defaultMemoryReservationBytes'>;
 
 /**
  * Decides the reservation and the limit of a new version. The limit is the spec's, or else the group's default. The reservation
  * is the first of: the spec's reservation, the spec's limit, the group's default reservation, the group's default limit, and the
  * mesh's default.
  */
-export function resolveMemory(
-  spec: MemorySpec,
-  group: MemoryDefaults = {},
-  meshReservationBytes = DEFAULT_RESERVATION_BYTES,
-): Pick<Version, 'memoryBytes' | 'memoryLimitBytes'> {
-  const memoryLimitBytes = spec.memoryBytes ?? group.defaultMemoryBytes;
-  const defaultBytes = group.defaultMemoryReservationBytes ?? group.defaultMemoryBytes ?? meshReservationBytes;
+export function resolveMemory(spec: MemorySpec, group: MemoryDefaults | undefined, mesh: GroupDefaults): Memory {
+  const memoryLimitBytes = spec.memoryBytes ?? group?.defaultMemoryBytes;
+  const defaultBytes = group?.defaultMemoryReservationBytes ?? group?.defaultMemoryBytes ?? mesh.memoryReservationBytes;
   return {
     memoryBytes: spec.memoryReservationBytes ?? spec.memoryBytes ?? defaultBytes,
     ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),

@@ -18,7 +18,7 @@ import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { fitsAppFileLimits, storeFiles } from './files.ts';
-import { readGroup } from './groups.ts';
+import { readGroup, readGroupDefaults } from './groups.ts';
 import { resolveMemory } from './memory.ts';
 import { validateSpec } from './validate-spec.ts';
 
@@ -65,7 +65,7 @@ export function nextVersion(
   }
   const { files: _contents, ...others } = spec;
   const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };
-  const memory = resolveMemory(spec, group);
+  const memory = resolveMemory(spec, group, readGroupDefaults(view));
   const content = { spec: kept, ...memory, ...(resolvedImage === undefined ? {} : { resolvedImage }) };
   const specHash = context.hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
   const deployments = [...app.deployments.filter((each) => each.cluster === cluster), ...app.deployments];

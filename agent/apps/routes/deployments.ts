@@ -51,7 +51,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'deploy',
         description:
-          'Deploys an app, and creates it first if it does not exist and a spec is given. A running operation of the app in this ' +
+          'Deploys an app, and creates it and its group if they do not exist and a spec is given. A running operation of the app in this ' +
           'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
           'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
         tags,
@@ -81,7 +81,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         params,
         querystring: query({
           ...keepImageQuery,
-          withGroup: flag('If the group does not exist, plan as if it had been created.'),
+          withGroup: flag('Deprecated and ignored: a deploy creates its group.'),
         }),
         body: ref(DeployRequest),
         response: responses({ 200: ref(DeploymentPlan) }),
@@ -90,7 +90,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     async (request) => {
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
       const command = await commandOf(platform, request, signal);
-      return platform.plan(command, { actor: actorOf(request), signal, withGroup: request.query.withGroup === 'true' });
+      return platform.plan(command, { actor: actorOf(request), signal });
     },
   );
 

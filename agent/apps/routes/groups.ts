@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { Group, GroupChange } from '../../../protocol/schemas/group.ts';
+import { Group, GroupChange, GroupDefaults, GroupDefaultsChange } from '../../../protocol/schemas/group.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
@@ -84,5 +84,30 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       await run(platform, request, reply, { kind: 'group.delete', ...request.params });
       return reply.code(204).removeHeader('etag').send();
     },
+  );
+
+  app.get(
+    '/v1/group-defaults',
+    {
+      config: requires('read', 'mesh'),
+      schema: { operationId: 'getGroupDefaults', tags, response: responses({ 200: ref(GroupDefaults) }) },
+    },
+    () => platform.groupDefaults(),
+  );
+
+  app.patch(
+    '/v1/group-defaults',
+    {
+      config: requires('group-defaults.set', 'mesh'),
+      schema: {
+        operationId: 'changeGroupDefaults',
+        description: 'Changes the mesh-wide defaults for groups that set none. Existing versions are not affected.',
+        tags,
+        body: ref(GroupDefaultsChange),
+        response: responses({ 200: ref(GroupDefaults) }),
+      },
+    },
+    async (request, reply) =>
+      (await run(platform, request, reply, { kind: 'group-defaults.set', ...request.body })).body,
   );
 };

@@ -107,12 +107,7 @@ export async function appTable(session: Session, apps: readonly App[], group: st
 async function listApps(session: Session, flags: { readonly group?: string }): Promise<void> {
   const api = await session.api();
   const apps = await api.list('listApps', { query: { group: flags.group } });
-  await appTable(
-    session,
-    apps,
-    flags.group,
-    'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE --memory 128m',
-  );
+  await appTable(session, apps, flags.group, 'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE');
 }
 
 async function showApp(session: Session, _flags: object, args: readonly string[]): Promise<void> {

@@ -9,7 +9,7 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseApp } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { formatAge, formatBytes, formatCpu, printable } from '../view/format.ts';
+import { formatAge, formatCpu, formatMemory, printable } from '../view/format.ts';
 import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
 import { formatAttachments } from './network.ts';
@@ -91,7 +91,7 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'VERSION', cell: (container) => `v${container.version}` },
     { title: 'PORTS', cell: ports },
     { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
-    { title: 'MEMORY', cell: (container) => formatBytes(container.memoryBytes), isNumber: true },
+    { title: 'MEMORY', cell: (container) => formatMemory(container), isNumber: true },
     {
       title: 'UP',
       cell: (container) => (container.phase === 'running' ? formatAge(container.startedAt, nowMs) : ''),
@@ -140,7 +140,7 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['restarts', container.restarts],
     ['exit code', container.exitCode],
     ['reason', reason === undefined ? undefined : `${reason.code}: ${reason.detail}`],
-    ['memory', formatBytes(container.memoryBytes)],
+    ['memory', formatMemory(container)],
     ['cpu', container.cpuMilli === 0 ? undefined : formatCpu(container.cpuMilli)],
     ['address', container.address],
     ['lan address', container.lanAddress],

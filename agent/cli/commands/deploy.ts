@@ -30,9 +30,9 @@ interface DeployFlags extends VersionSource, RolloutFlags, RouteFlag, DetachFlag
 const EXAMPLES = `
 Examples:
   # Run three replicas of nginx
-  shoal deploy shop/web --image nginx:1.27 --replicas 3 --memory 128m -p 80
+  shoal deploy shop/web --image nginx:1.27 --replicas 3 -p 80
 
-  # Serve it under a name
+  # Serve it under a name, and limit its memory
   shoal deploy shop/web --image nginx:1.27 --memory 128m --route shop.example.com:80
 
   # Change only the image
@@ -46,7 +46,7 @@ Examples:
   shoal deploy shop/web -f web.yaml
 
   # Override the image's command
-  shoal deploy shop/job --image busybox --memory 16m -- sh -c 'while sleep 60; do date; done'
+  shoal deploy shop/job --image busybox -- sh -c 'while sleep 60; do date; done'
 `;
 
 export const deployCommands: CommandModule = { add: addDeploy };
@@ -92,7 +92,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   const cluster = parseName(flags.cluster ?? source.cluster ?? 'default', 'cluster');
   const routes = requestedRoutes(flags, source);
   const plannedRoutes = await planRoutes(api, name, routes, source.spec);
-  const isGroupNew = await ensureGroup(session, api, name, flags, source.spec !== undefined);
+  if (source.spec === undefined) await requireApp(api, name);
   const body: ApiBody<'deploy'> = {
     cluster,
     mode: flags.mode ?? source.mode,
@@ -104,17 +104,11 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   };
   const { keepImageOf } = source;
   if (flags.dryRun === true) {
-    const query = { withGroup: true, keepImageOf };
+    const query = { keepImageOf };
     const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
     return showPlan(session, `${name.group}/${name.app}`, plan, plannedRoutes);
   }
-  const response = await api
-    .send('deploy', { params: name, query: { keepImageOf }, body })
-    .catch(async (error: unknown) => {
-      // Remove the group that was created for this deploy. That fails harmlessly if another app is in it by now.
-      if (isGroupNew) await api.call('deleteGroup', { params: { group: name.group } }).catch(() => undefined);
-      throw error;
-    });
+  const response = await api.send('deploy', { params: name, query: { keepImageOf }, body });
   await followDeploy(session, flags, name, response, routes);
 }
 
@@ -129,25 +123,9 @@ function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: r
   session.info(planSummary(plan));
 }
 
-/** Creates the group of a new app if it does not exist. Returns whether it did. */
-async function ensureGroup(
-  session: Session,
-  api: Api,
-  { group, app }: AppName,
-  flags: DeployFlags,
-  hasSpec: boolean,
-): Promise<boolean> {
-  const { item } = await api.find('getApp', { params: { group, app } });
-  if (item !== undefined) return false;
-  if (!hasSpec)
-    throw notFound(`app ${group}/${app} not found`, `shoal deploy ${group}/${app} --image IMAGE --memory 256m`);
-  if ((await api.find('getGroup', { params: { group } })).item === undefined) {
-    if (flags.dryRun === true) return false;
-    await api.call('putGroup', { params: { group } });
-    session.info(`group ${group} created`);
-    return true;
-  }
-  return false;
+/** Checks that an app exists, because only a deploy with a spec can create it. */
+async function requireApp(api: Api, { group, app }: AppName): Promise<void> {
+  if ((await api.find('getApp', { params: { group, app } })).item !== undefined) return;
+  const next = `shoal deploy ${group}/${app} --image IMAGE`;
+  throw new CliError(exitCodes.notFound, `app ${group}/${app} not found`, { next });
 }
-
-const notFound = (message: string, next: string) => new CliError(exitCodes.notFound, message, { next });

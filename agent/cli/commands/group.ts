@@ -1,9 +1,8 @@
 import { type Command, Option } from 'commander';
-import type { Group } from '../../../protocol/schemas/group.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { option } from '../flags/option.ts';
-import { type Limit, limitOrNull, parseMemoryDefault, parseName } from '../parse/values.ts';
+import { type Limit, limitOrNull, parseMemoryOrNone, parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
@@ -12,6 +11,7 @@ import { appTable } from './app.ts';
 interface GroupFlags {
   readonly description?: string;
   readonly defaultMemory?: Limit;
+  readonly defaultMemoryReservation?: Limit;
   readonly recordShells?: 'on' | 'off' | 'default';
 }
 
@@ -31,7 +31,14 @@ function addGroup(program: Command, handle: Handle): void {
         option(
           '--default-memory <size>',
           "Memory limit for versions that do not set one, or 'none'",
-          parseMemoryDefault,
+          parseMemoryOrNone,
+        ),
+      )
+      .addOption(
+        option(
+          '--default-memory-reservation <size>',
+          "Memory reservation for versions without memory settings, or 'none'",
+          parseMemoryOrNone,
         ),
       )
       .addOption(
@@ -42,6 +49,19 @@ function addGroup(program: Command, handle: Handle): void {
         ]),
       ),
     createGroup,
+  );
+  const defaults = group
+    .command('defaults')
+    .description('Show or change the mesh-wide defaults for groups that set none');
+  handle(
+    defaults.addOption(
+      option(
+        '--memory-reservation <size>',
+        "Memory reservation for versions without memory settings; 'none' restores 64m",
+        parseMemoryOrNone,
+      ),
+    ),
+    groupDefaults,
   );
   handle(group.command('show').description('Show a group and its apps').argument('<group>'), showGroup);
   handle(withConfirmFlags(group.command('rm').description('Remove an empty group').argument('<group>')), removeGroup);
@@ -54,7 +74,8 @@ async function listGroups(session: Session): Promise<void> {
   session.table(
     [
       { title: 'GROUP', cell: (group) => group.name },
-      { title: 'DEFAULT MEMORY', cell: defaultMemory, isNumber: true },
+      { title: 'DEFAULT LIMIT', cell: (group) => size(group.defaultMemoryBytes), isNumber: true },
+      { title: 'DEFAULT RESERVATION', cell: (group) => size(group.defaultMemoryReservationBytes), isNumber: true },
       { title: 'AGE', cell: (group) => formatAge(group.createdAt, nowMs), isNumber: true },
       { title: 'DESCRIPTION', cell: (group) => group.description },
     ],
@@ -64,8 +85,7 @@ async function listGroups(session: Session): Promise<void> {
   );
 }
 
-const defaultMemory = (group: Group) =>
-  group.defaultMemoryBytes === undefined ? '' : formatBytes(group.defaultMemoryBytes);
+const size = (bytes: number | undefined): string => (bytes === undefined ? '' : formatBytes(bytes));
 
 async function createGroup(session: Session, flags: GroupFlags, args: readonly string[]): Promise<void> {
   const name = parseName(positionals(args)[0], 'group');
@@ -73,11 +93,23 @@ async function createGroup(session: Session, flags: GroupFlags, args: readonly s
   const change = {
     description: flags.description,
     defaultMemoryBytes: limitOrNull(flags.defaultMemory),
+    defaultMemoryReservationBytes: limitOrNull(flags.defaultMemoryReservation),
     recordShells: flags.recordShells === 'default' ? null : flags.recordShells,
   };
   const { status, body } = await api.send('putGroup', { params: { group: name }, body: change });
   session.done(`group ${name} ${status === 201 ? 'created' : 'updated'}`, body);
-  session.suggest(`shoal deploy ${name}/APP --image IMAGE --replicas 2 --memory 128m`);
+  session.suggest(`shoal deploy ${name}/APP --image IMAGE --replicas 2`);
+}
+
+async function groupDefaults(session: Session, flags: { readonly memoryReservation?: Limit }): Promise<void> {
+  const api = await session.api();
+  const memoryReservationBytes = limitOrNull(flags.memoryReservation);
+  const defaults =
+    memoryReservationBytes === undefined
+      ? await api.call('getGroupDefaults')
+      : await api.call('changeGroupDefaults', { body: { memoryReservationBytes } });
+  if (session.options.json === true) return session.json(defaults);
+  session.lines(fieldLines([['memory reservation', size(defaults.memoryReservationBytes)]], session.paint));
 }
 
 async function showGroup(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -89,17 +121,13 @@ async function showGroup(session: Session, _flags: object, args: readonly string
   const fields = [
     ['group', group.name],
     ['description', group.description],
-    ['default memory', defaultMemory(group)],
+    ['default memory limit', size(group.defaultMemoryBytes)],
+    ['default memory reservation', size(group.defaultMemoryReservationBytes)],
     ['record shells', group.recordShells],
     ['created', group.createdAt],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
-  await appTable(
-    session,
-    apps,
-    name,
-    `no apps yet; to deploy one: shoal deploy ${name}/APP --image IMAGE --memory 128m`,
-  );
+  await appTable(session, apps, name, `no apps yet; to deploy one: shoal deploy ${name}/APP --image IMAGE`);
 }
 
 async function removeGroup(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {

@@ -71,7 +71,7 @@ async function showStatus(session: Session): Promise<void> {
   session.lines(
     running.map((operation) => `${count(1, 'operation')} running: ${operationTitle(operation)}  ${operation.id}`),
   );
-  if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx --memory 64m -p 80');
+  if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx -p 80');
 }
 
 const phaseOf = (container: Container): string => (staleReason(container) === undefined ? container.phase : 'unknown');

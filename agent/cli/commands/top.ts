@@ -92,7 +92,8 @@ function linesOf(session: Session, { hosts, containers, missing }: Usage): strin
     { title: 'CPU', cell: ({ cpuMilli }) => formatCpu(cpuMilli), isNumber: true },
     {
       title: 'MEMORY',
-      cell: ({ memoryBytes, memoryLimitBytes }) => `${formatBytes(memoryBytes)} / ${formatBytes(memoryLimitBytes)}`,
+      cell: ({ memoryBytes, memoryLimitBytes }) =>
+        `${formatBytes(memoryBytes)} / ${memoryLimitBytes === 0 ? 'no limit' : formatBytes(memoryLimitBytes)}`,
       isNumber: true,
     },
     ...rates,

@@ -6,7 +6,7 @@ import { findVersion, readVersionSource, type VersionSource, withSpecFlags } fro
 import { parseApp } from '../parse/values.ts';
 import { release } from '../release.ts';
 import type { Session } from '../session.ts';
-import { formatAge, formatBytes, printable, shortHex } from '../view/format.ts';
+import { formatAge, formatMemory, printable, shortHex } from '../view/format.ts';
 import { addVersionFiles } from './version-files.ts';
 
 export const versionCommands: CommandModule = {
@@ -55,7 +55,7 @@ async function listVersions(session: Session, _flags: object, args: readonly str
       { title: 'DEPLOYED IN', cell: (version) => version.deployedIn.join(',') },
       { title: 'IMAGE', cell: (version) => version.spec.image },
       { title: 'DIGEST', cell: (version) => shortHex(version.resolvedImage?.split(':').at(-1)) },
-      { title: 'MEMORY', cell: (version) => formatBytes(version.memoryBytes), isNumber: true },
+      { title: 'MEMORY', cell: formatMemory, isNumber: true },
       { title: 'FILES', cell: (version) => version.spec.files?.length, isNumber: true },
       { title: 'AGE', cell: (version) => formatAge(version.createdAt, nowMs), isNumber: true },
       { title: 'BY', cell: (version) => version.createdBy },

@@ -8,7 +8,14 @@ import { readFileOrDirectory } from '../local-directory.ts';
 import { readText } from '../local-file.ts';
 import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
-import { type AppName, parseCpu, parseDuration, parseMemory, parseVersion, wholeNumber } from '../parse/values.ts';
+import {
+  type AppName,
+  parseCpu,
+  parseDuration,
+  parseMemoryOrNone,
+  parseVersion,
+  wholeNumber,
+} from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { withContainerOptionFlags } from './container-options.ts';
 import { option, repeatable } from './option.ts';
@@ -23,7 +30,20 @@ export interface VersionSource extends SpecFlags {
 export function withSpecFlags(command: Command): Command {
   command
     .option('-i, --image <image>', 'Image to run')
-    .addOption(option('-m, --memory <size>', 'Memory limit, such as 256m or 1.5g', parseMemory))
+    .addOption(
+      option(
+        '-m, --memory <size>',
+        "Memory limit, such as 256m or 1.5g, or 'none' (default: the group's default, or no limit)",
+        parseMemoryOrNone,
+      ),
+    )
+    .addOption(
+      option(
+        '--memory-reservation <size>',
+        "Memory to reserve on the host, or 'none' (default: --memory, or the default of the group or mesh)",
+        parseMemoryOrNone,
+      ),
+    )
     .addOption(option('--cpu <cores>', 'CPU limit in cores, such as 0.5 or 500m', parseCpu))
     .addOption(
       repeatable(

@@ -31,6 +31,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
+    memoryReservation: forFlag(`${name}: memoryReservation`, parseMemory),
     cpu: forFlag(`${name}: cpu`, parseCpu),
     shmSize: forFlag(`${name}: shmSize`, parseMemory),
     stopGrace: forFlag(`${name}: stopGrace`, parseDuration),

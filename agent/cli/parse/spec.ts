@@ -13,12 +13,13 @@ import {
 import { optionsFromFlags } from './container-options.ts';
 import { networksFromFlags } from './networks.ts';
 import { parseSecret } from './secret.ts';
-import { parsePair, wholeNumber } from './values.ts';
+import { type Limit, parsePair, wholeNumber } from './values.ts';
 
 /** The flags that describe a version. Sizes and durations are already parsed. */
 export interface SpecFlags {
   readonly image?: string;
-  readonly memory?: number;
+  readonly memory?: Limit;
+  readonly memoryReservation?: Limit;
   readonly cpu?: number;
   readonly publish?: readonly string[];
   readonly network?: readonly string[];
@@ -75,6 +76,7 @@ export const describesVersion = (flags: SpecFlags, command: readonly string[]): 
 const SPEC_FLAGS = [
   'image',
   'memory',
+  'memoryReservation',
   'cpu',
   'publish',
   'network',
@@ -173,7 +175,10 @@ export function specFromFlags(
       ? { ...others, ...networksFromFlags(base, flags.network ?? [], flags.networkAlias ?? []) }
       : { ...base };
   if (flags.image !== undefined) spec.image = flags.image;
-  if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
+  if (flags.memory === 'none') delete spec.memoryBytes;
+  else if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
+  if (flags.memoryReservation === 'none') delete spec.memoryReservationBytes;
+  else if (flags.memoryReservation !== undefined) spec.memoryReservationBytes = flags.memoryReservation;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
   if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).flatMap(forFlag('--publish', parsePorts));
   Object.assign(spec, optionsFromFlags(flags));

@@ -1,7 +1,6 @@
 import { limits } from '../../../protocol/limits.ts';
-import { isAppName } from '../../../protocol/names.ts';
-import { isName } from '../../../protocol/names.ts';
-import { type AppMode } from '../../../protocol/schemas/app.ts';
+import { isAppName, isName } from '../../../protocol/names.ts';
+import type { AppMode } from '../../../protocol/schemas/app.ts';
 import * as units from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 
@@ -15,7 +14,7 @@ function parseBytes(text: string): number {
   return bytes;
 }
 
-/** Parses a container's memory limit. Returns bytes. */
+/** Parses a container's memory limit or reservation. Returns bytes. */
 export function parseMemory(text: string): number {
   const bytes = parseBytes(text);
   if (bytes < limits.memoryBytesMin) throw usageError(`${text} is below Docker's minimum memory limit of 6m`);
@@ -32,7 +31,7 @@ export type Limit = number | 'none';
 export const limitOrNull = <T extends Limit | undefined>(limit: T) =>
   (limit === 'none' ? null : limit) as Exclude<T, 'none'> | null;
 
-export const parseMemoryDefault = (text: string): Limit => (text === 'none' ? text : parseMemory(text));
+export const parseMemoryOrNone = (text: string): Limit => (text === 'none' ? text : parseMemory(text));
 
 export const parseQuota = (text: string): Limit => (text === 'none' ? text : parseBytes(text));
 

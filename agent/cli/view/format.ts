@@ -1,6 +1,7 @@
 import { partsOf } from '../../../protocol/escapes.ts';
+import type { Memory } from '../../../protocol/memory.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
-import { formatDuration } from '../../../protocol/units.ts';
+import { formatBytesShort as formatBytes, formatDuration } from '../../../protocol/units.ts';
 
 export { formatBytesShort as formatBytes, formatDuration, writeCores as formatCpu } from '../../../protocol/units.ts';
 
@@ -52,3 +53,10 @@ const ruleText = ({ label, op, values }: Constraint): string =>
 /** Formats the rules that select hosts: `zone==a and cores>=8`. */
 export const selectorText = ({ selector }: { readonly selector: readonly Constraint[] }): string =>
   selector.map(ruleText).join(' and ') || 'all hosts';
+
+/** Formats a memory reservation, and the limit if it differs: `64M`, `64M (no limit)` or `64M (limit 1G)`. */
+export function formatMemory({ memoryBytes, memoryLimitBytes }: Memory): string {
+  if (memoryLimitBytes === memoryBytes) return formatBytes(memoryBytes);
+  const limit = memoryLimitBytes === undefined ? 'no limit' : `limit ${formatBytes(memoryLimitBytes)}`;
+  return `${formatBytes(memoryBytes)} (${limit})`;
+}

@@ -1,6 +1,7 @@
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
 import { reservationOf } from '../../../protocol/memory.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
+import { countedBytes } from './memory-use.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
 import type { Award, Claim } from './types.ts';
 
@@ -36,18 +37,20 @@ export interface Reservation {
  * host.
  *
  * Invariant after every accepted step: claims + reservations <= capacity, for both memory and CPU, and no port is used twice.
- * Claims adopted from Docker may exceed the capacity, and so may existing claims after the capacity shrinks. The ledger then has
- * no reservations and accepts nothing new.
+ * Claims adopted from Docker may exceed the capacity, and so may existing claims after the capacity shrinks or their use grows.
+ * The ledger then has no reservations and accepts nothing new.
  */
 export interface Ledger {
   capacity: LedgerCapacity;
   readonly claims: Map<ContainerId, Claim>;
+  /** The memory counted for claims whose containers use more than they reserve. */
+  overuse: ReadonlyMap<ContainerId, number>;
   /** Oldest first; at most one per auction. */
   readonly reservations: Map<ReservationId, Reservation>;
 }
 
 export interface Totals {
-  /** The sum of the claims. */
+  /** The sum of the claims, each at the greater of its reservation and its measured use. */
   readonly promisedBytes: number;
   readonly promisedCpuMilli: number;
   /** The sum of the open reservations. */
@@ -63,13 +66,14 @@ export type AwardResult =
 export const createLedger = (capacity: LedgerCapacity): Ledger => ({
   capacity,
   claims: new Map(),
+  overuse: new Map(),
   reservations: new Map(),
 });
 
 export function totals(ledger: Ledger): Totals {
   const sum = { promisedBytes: 0, promisedCpuMilli: 0, heldBytes: 0, heldCpuMilli: 0 };
   for (const claim of ledger.claims.values()) {
-    sum.promisedBytes += claim.memoryBytes;
+    sum.promisedBytes += Math.max(claim.memoryBytes, ledger.overuse.get(claim.containerId) ?? 0);
     sum.promisedCpuMilli += claim.cpuMilli;
   }
   for (const { memoryBytes, cpuMilli, slots } of ledger.reservations.values()) {
@@ -152,6 +156,23 @@ export function adopt(ledger: Ledger, claims: readonly Claim[]): void {
 export function setCapacity(ledger: Ledger, capacity: LedgerCapacity): void {
   ledger.capacity = capacity;
   dropExcessReservations(ledger);
+}
+
+/**
+ * Records the measured memory use of the running containers, and drops the newest reservations that no longer fit. Returns
+ * whether the counted memory changed.
+ */
+export function setMemoryUse(ledger: Ledger, usedBytes: ReadonlyMap<ContainerId, number>): boolean {
+  const before = totals(ledger).promisedBytes;
+  const overuse = new Map<ContainerId, number>();
+  for (const { containerId: id, memoryBytes } of ledger.claims.values()) {
+    const used = usedBytes.get(id);
+    const counted = used === undefined ? 0 : countedBytes(memoryBytes, used, ledger.overuse.get(id));
+    if (counted > memoryBytes) overuse.set(id, counted);
+  }
+  ledger.overuse = overuse;
+  dropExcessReservations(ledger);
+  return totals(ledger).promisedBytes !== before;
 }
 
 /** Returns the host ports used by claims and by open reservations. */

@@ -1,5 +1,6 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { formatCores } from '../../../protocol/units.ts';
+import { memoryText } from '../../format/memory.ts';
 import { writePublished } from '../../format/rules.ts';
 import { containerState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
@@ -71,15 +72,15 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
     {
       label: t('column.size'),
       isNumber: true,
-      cell: ({ memoryBytes, cpuMilli }) =>
-        `${formatBytes(memoryBytes)}${cpuMilli > 0 ? ` · ${formatCores(cpuMilli)}` : ''}`,
+      cell: (container) =>
+        `${memoryText(container)}${container.cpuMilli > 0 ? ` · ${formatCores(container.cpuMilli)}` : ''}`,
     },
     {
       label: t('metrics.used'),
-      cell: ({ id, cpuMilli, memoryBytes }) => (
+      cell: ({ id, cpuMilli, memoryBytes, memoryLimitBytes = memoryBytes }) => (
         <span class="used-pair">
           <CpuUsed samples={recentUsage.get(id)} max={cpuMilli} />
-          <MemoryUsed samples={recentUsage.get(id)} max={memoryBytes} />
+          <MemoryUsed samples={recentUsage.get(id)} max={memoryLimitBytes} />
         </span>
       ),
     },

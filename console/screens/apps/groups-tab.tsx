@@ -19,9 +19,17 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { GroupDefaultsPanel } from './group-defaults-panel.tsx';
 
-/** Lists the groups and the defaults that they set for their apps. */
-export function GroupsTab() {
+/** Shows the groups with the defaults that they set for their apps, and the mesh-wide defaults. */
+export const GroupsTab = () => (
+  <div class="stack">
+    <GroupList />
+    <GroupDefaultsPanel />
+  </div>
+);
+
+function GroupList() {
   const result = useGroups();
   const { value: apps = [] } = useApps();
   const { value: settings } = useShellSettings();
@@ -59,14 +67,19 @@ export function GroupsTab() {
 const meshDefaultLabel = (policy: OnOff | undefined): string =>
   t('recording.meshDefault', { policy: policy === undefined ? '–' : t(`recording.${policy}`) });
 
+const sizeCell = (bytes: number | undefined): string => (bytes === undefined ? '–' : formatBytes(bytes));
+const sizeText = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
+const isSizeOrEmpty = (text: string): boolean => text.trim() === '' || parseBytes(text) !== undefined;
+
 const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly Column<Group>[] => [
   { label: t('deploy.group'), cell: ({ name }) => <a href={linkTo(['apps'], { q: `${name}/` })}>{name}</a> },
   { label: t('nav.apps'), isNumber: true, cell: ({ name }) => apps.filter(({ group }) => group === name).length },
   {
     label: t('group.memory'),
     isNumber: true,
-    cell: ({ defaultMemoryBytes }) => (defaultMemoryBytes === undefined ? '–' : formatBytes(defaultMemoryBytes)),
+    cell: ({ defaultMemoryBytes }) => sizeCell(defaultMemoryBytes),
   },
+  { label: t('group.reservation'), isNumber: true, cell: (group) => sizeCell(group.defaultMemoryReservationBytes) },
   {
     label: t('recording.policy'),
     cell: ({ recordShells }) =>
@@ -101,28 +114,27 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
 const shownOf = (group: Group) => ({
   description: group.description ?? '',
   defaultMemoryBytes: group.defaultMemoryBytes ?? null,
+  defaultMemoryReservationBytes: group.defaultMemoryReservationBytes ?? null,
   recordShells: group.recordShells ?? null,
 });
 
 function EditGroup({ group }: { readonly group?: Group }) {
   const [name, setName] = useState(group?.name ?? '');
   const [description, setDescription] = useState(group?.description ?? '');
-  const [memory, setMemory] = useState(
-    group?.defaultMemoryBytes === undefined ? '' : writeBytes(group.defaultMemoryBytes),
-  );
+  const [memory, setMemory] = useState(sizeText(group?.defaultMemoryBytes));
+  const [reservation, setReservation] = useState(sizeText(group?.defaultMemoryReservationBytes));
   const [policy, setPolicy] = useState<'' | OnOff>(group?.recordShells ?? '');
   const { value: settings } = useShellSettings();
-  const bytes = parseBytes(memory);
-  const isValid = memory.trim() === '' || bytes !== undefined;
   return (
     <ActionDialog
       title={group === undefined ? t('group.create') : t('group.editTitle', { name })}
       action={t('action.save')}
-      canSubmit={isName(name) && isValid}
+      canSubmit={isName(name) && isSizeOrEmpty(memory) && isSizeOrEmpty(reservation)}
       onSubmit={async () => {
         const typed = {
           description: description.trim(),
-          defaultMemoryBytes: bytes ?? null,
+          defaultMemoryBytes: parseBytes(memory) ?? null,
+          defaultMemoryReservationBytes: parseBytes(reservation) ?? null,
           recordShells: policy === '' ? null : policy,
         };
         if (group === undefined) await call('putGroup', { params: { group: name }, body: typed });
@@ -141,10 +153,18 @@ function EditGroup({ group }: { readonly group?: Group }) {
       <TextField
         label={t('group.memory')}
         hint={t('group.memoryHint')}
-        error={isValid ? undefined : t('form.invalid')}
+        error={isSizeOrEmpty(memory) ? undefined : t('form.invalid')}
         placeholder="256m"
         value={memory}
         onText={setMemory}
+      />
+      <TextField
+        label={t('group.reservation')}
+        hint={t('group.reservationHint')}
+        error={isSizeOrEmpty(reservation) ? undefined : t('form.invalid')}
+        placeholder="128m"
+        value={reservation}
+        onText={setReservation}
       />
       <ChoiceField
         label={t('recording.policy')}

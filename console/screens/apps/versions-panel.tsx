@@ -1,6 +1,6 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { formatBytes } from '../../../protocol/units.ts';
+import { memoryText } from '../../format/memory.ts';
 import { linkTo } from '../../store/link.ts';
 import { useVersions } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
@@ -87,7 +87,7 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
     ...(versions.some(({ spec }) => spec.description !== undefined)
       ? [{ label: t('column.description'), cell: ({ spec }: Version) => <span class="wrap">{spec.description}</span> }]
       : []),
-    { label: t('capacity.memory'), isNumber: true, cell: ({ memoryBytes }) => formatBytes(memoryBytes) },
+    { label: t('capacity.memory'), isNumber: true, cell: memoryText },
     { label: t('column.by'), cell: ({ createdBy }) => createdBy },
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {

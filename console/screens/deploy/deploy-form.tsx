@@ -1,12 +1,11 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 import { isSame } from '../../format/same.ts';
 import { linkTo } from '../../store/link.ts';
-import { type AppName, useApps, useGroups } from '../../store/lists.ts';
+import { useApps, useGroups } from '../../store/lists.ts';
 import { goTo } from '../../store/router.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Field } from '../../ui/field.tsx';
@@ -59,8 +58,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const { routes: entries, ...body } = bodyOf(request, given, version, hasOwnReplicas);
   const routeBody = { routes: isValid ? routeRequestsOf(entries) : [], spec: request.spec };
   const keepImageOf = version === undefined ? undefined : String(version);
-  const planQuery = { withGroup: isNewGroup || undefined, keepImageOf };
-  const planned = usePlan({ group, app }, isValid ? body : undefined, planQuery, routeBody);
+  const planned = usePlan({ group, app }, isValid ? body : undefined, { keepImageOf }, routeBody);
   const shownErrors = useMemo(() => withApiErrors(errors, planned.problem, detailText), [errors, planned.problem]);
 
   /** Runs the action if the form is valid, then navigates to the link that it returns. */
@@ -86,7 +84,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     void act(async () => {
       const params = { group, app };
       await planRoutes(params, routeBody);
-      const id = await deploy(params, body, isNewGroup, keepImageOf);
+      const { id } = await call('deploy', { params, query: { keepImageOf }, body });
       saveDraft(operationDraftKey(id), typed);
       setAccepted(id);
       for (const route of routeBody.routes) await call('addRoute', { params, body: route });
@@ -237,26 +235,6 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
       </div>
     </form>
   );
-}
-
-/** Starts a deployment, and returns the id of its operation. */
-async function deploy(
-  params: AppName,
-  body: ApiBody<'deploy'>,
-  isNewGroup: boolean,
-  keepImageOf: string | undefined,
-): Promise<string> {
-  const { group } = params;
-  if (isNewGroup) await call('putGroup', { params: { group } });
-  try {
-    return (await call('deploy', { params, query: { keepImageOf }, body })).id;
-  } catch (error) {
-    // Delete the new group only after a 4xx: a deployment without a response may be running. The API refuses if the group has apps.
-    const { status } = problemOf(error);
-    if (isNewGroup && status >= 400 && status < 500)
-      await call('deleteGroup', { params: { group } }).catch(() => undefined);
-    throw error;
-  }
 }
 
 /**

@@ -24,7 +24,7 @@ export function DeployScreen() {
   return <Redeploy key={key} {...props} cluster={cluster} version={version} />;
 }
 
-const blank = { spec: { image: '', memoryBytes: 128 * 1024 ** 2 } };
+const blank = { spec: { image: '' } };
 
 interface AppProps {
   readonly group: string;

@@ -46,6 +46,7 @@ export interface Form extends OptionDraft {
   readonly cluster: string;
   readonly replicas: string;
   readonly memory: string;
+  readonly memoryReservation: string;
   readonly cpu: string;
   readonly ports: string;
   readonly routes: string;
@@ -91,6 +92,7 @@ export type Field = Exclude<keyof Form, 'files'>;
 export type UnparsedFields = ReadonlySet<Field>;
 
 const text = (value: number | undefined): string => (value === undefined ? '' : String(value));
+const size = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
 const time = (ms: number | undefined): string => (ms === undefined ? '' : writeDuration(ms));
 
 export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic, hold, routes }: Request): Form {
@@ -102,7 +104,8 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic,
     image,
     cluster: cluster ?? 'default',
     replicas: text(replicas),
-    memory: memoryBytes === undefined ? '' : writeBytes(memoryBytes),
+    memory: size(memoryBytes),
+    memoryReservation: size(spec?.memoryReservationBytes),
     cpu: cpuMilli === undefined ? '' : writeCores(cpuMilli),
     ports: writePorts(ports),
     routes: writeRouteLines(routes),
@@ -214,6 +217,7 @@ const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
   'secrets' as const,
+  'memoryReservationBytes' as const,
   ...optionNames,
 ];
 
@@ -222,6 +226,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
   const written: Pick<VersionSpec, (typeof writtenKeys)[number]> = {
     image: form.image.trim(),
     ...defined('memoryBytes', read('memory', parseBytes, before.memoryBytes)),
+    ...defined('memoryReservationBytes', read('memoryReservation', parseBytes, before.memoryReservationBytes)),
     ...defined('cpuMilli', read('cpu', parseCores, before.cpuMilli)),
     ...defined('ports', read('ports', parsePorts, before.ports)),
     ...defined('networkMode', form.networkMode || undefined),

@@ -26,6 +26,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   cluster: '/cluster',
   replicas: '/replicas',
   memory: '/spec/memoryBytes',
+  memoryReservation: '/spec/memoryReservationBytes',
   cpu: '/spec/cpuMilli',
   ports: '/spec/ports',
   routes: '/routes',

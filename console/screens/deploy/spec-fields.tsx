@@ -33,7 +33,8 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
             'deploy.clusterHint',
             names.map((name) => ({ value: name, label: name })),
           )}
-          {input('memory', 'capacity.memory', 'deploy.memoryHint', '256m')}
+          {input('memory', 'memory.limit', 'deploy.memoryHint')}
+          {input('memoryReservation', 'memory.reservation', 'deploy.reservationHint')}
           {input('cpu', 'capacity.cpu', 'deploy.cpuHint', '0.5')}
           {input('ports', 'column.ports', 'deploy.portsHint', '8080:80')}
         </div>

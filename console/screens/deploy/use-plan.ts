@@ -41,7 +41,7 @@ export async function planRoutes(
 export function usePlan(
   app: AppName,
   body: ApiBody<'planDeployment'> | undefined,
-  query: { readonly withGroup?: boolean | undefined; readonly keepImageOf?: string | undefined } = {},
+  query: { readonly keepImageOf?: string | undefined } = {},
   routeBody: ApiBody<'planRoutes'> = { routes: [] },
 ): PlanResult {
   const [response, setResponse] = useState<PlanResponse>();

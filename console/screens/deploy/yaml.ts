@@ -15,6 +15,7 @@ const ALIASES_MAX = 0;
 const orAsWritten = (read: (text: string) => number | undefined) => (text: string) => read(text) ?? text;
 const readers = {
   memory: orAsWritten(parseBytes),
+  memoryReservation: orAsWritten(parseBytes),
   cpu: orAsWritten(parseCores),
   shmSize: orAsWritten(parseBytes),
   stopGrace: orAsWritten(parseDurationOrSeconds),

@@ -94,7 +94,7 @@ interface ReplicasChartProps {
 function ReplicasChart({ kind: { measure, title, format }, replicas, spanMs }: ReplicasChartProps) {
   const histories = replicas.map(({ history }) => history);
   const hasLines = replicas.length <= LINES_MAX;
-  const limits = replicas.map(({ container }) => container.memoryBytes);
+  const limits = replicas.map(({ container }) => container.memoryLimitBytes ?? Infinity);
   const limit = hasLines ? commonOf(limits) : limits.reduce((sum, bytes) => sum + bytes, 0);
   const description = rowsOf(replicas)
     .filter((row) => hasLines === (row.container !== undefined))
@@ -107,7 +107,9 @@ function ReplicasChart({ kind: { measure, title, format }, replicas, spanMs }: R
       isBytes={measure === 'memoryBytes'}
       description={`${t(title)}: ${description.join('; ')}`}
       spanMs={spanMs}
-      {...(measure === 'memoryBytes' && limit > 0 ? { limit: { value: limit, label: t('metrics.limit') } } : {})}
+      {...(measure === 'memoryBytes' && limit > 0 && limit < Infinity
+        ? { limit: { value: limit, label: t('metrics.limit') } }
+        : {})}
     />
   );
 }

@@ -68,7 +68,7 @@ export function ContainerMetrics({ container }: { readonly container: Container 
     query: { since: range },
     pollMs: POLL_MS[range],
   });
-  return <MetricsView result={result} range={range} memoryLimitBytes={container.memoryBytes} />;
+  return <MetricsView result={result} range={range} memoryLimitBytes={container.memoryLimitBytes ?? 0} />;
 }
 
 /** Shows a usage history as charts and as a table. */

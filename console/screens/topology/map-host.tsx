@@ -2,6 +2,7 @@ import type { Signal } from '@preact/signals';
 import { memo } from 'preact/compat';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { memoryText } from '../../format/memory.ts';
 import { containerState, hostState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { t } from '../../text/text.ts';
@@ -92,7 +93,7 @@ const CpuBlock = ({ container, width, picked }: BlockProps) => (
 function Block({ container, width, picked }: BlockProps) {
   const app = appOf(container);
   const { tone, label } = containerState(container);
-  const text = `${app} #${container.replica} v${container.version} · ${t(label)} · ${formatBytes(container.memoryBytes)}`;
+  const text = `${app} #${container.replica} v${container.version} · ${t(label)} · ${memoryText(container)}`;
   const pick = (): void => {
     picked.value = app;
   };

@@ -326,6 +326,35 @@ describe('a container', () => {
     await until('team/by-hand', 'replaced', (c) => c.id !== id && c.ready);
   });
 
+  it('without a memory limit is killed first when it takes all the memory of its host', async () => {
+    const host = cluster.host(3);
+    const constraints = [onHost(host.name)];
+    // The neighbor holds more than the other container can get, so the kernel would choose it by size alone.
+    const hold = 'dd if=/dev/zero bs=400M count=1 | { head -c 1 >/dev/null; echo ready; sleep 1000; }';
+    const grow = 'trap "exec dd if=/dev/zero of=/dev/null bs=1500M count=1" USR1; echo ready; sleep 1000 & wait';
+    const [neighbor, greedy] = await Promise.all([
+      one('team/neighbor', { command: ['sh', '-c', hold], memoryBytes: 448 * MiB, constraints }),
+      one('team/greedy', { command: ['sh', '-c', grow], memoryBytes: undefined, constraints }),
+    ]);
+    for (const { name } of [neighbor, greedy]) {
+      await waitFor(`${name} to be set up`, async () => (await host.exec('docker', 'logs', name)).includes('ready'));
+    }
+    expect((await inspect(greedy)).HostConfig).toMatchObject({ Memory: 0, MemoryReservation: 64 * MiB });
+    {
+      await using _limit = await cluster.limitMemory(host, 128 * MiB);
+      await host.docker.getContainer(greedy.name).kill({ signal: 'SIGUSR1' });
+      await until('team/greedy', 'restarted', ({ restarts, ready }) => restarts > 0 && ready);
+    }
+    expect(await host.exec('docker', 'top', neighbor.name)).toMatch(/\d dd if=/);
+    expect(await now('team/neighbor')).toMatchObject({ ready: true, restarts: 0 });
+    // Nothing restarts a killed agent on a test host, so a response proves that it survived.
+    await waitFor('the event of the kill', async () => {
+      const events = await itemsOf<Event>(host, '/v1/events?group=team&app=greedy');
+      return events.some(({ kind, message }) => kind === 'container.oom' || message.includes('code 137'));
+    });
+    await deleteApp(host, 'team/neighbor');
+  });
+
   it('that becomes unhealthy is restarted and becomes healthy again', async () => {
     const health = { command: ['test', '-e', '/well'], intervalMs: 200, retries: 1 };
     const patient = await one('team/patient', { command: ['sh', '-c', 'touch /well; exec serve'], health });

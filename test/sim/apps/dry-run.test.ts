@@ -120,11 +120,10 @@ describe('a dry run', () => {
     });
   });
 
-  it('is refused like the real deploy, and can assume that the group exists', async () => {
+  it('is refused like the real deploy, and creates no group', async () => {
     await onMesh({ hosts: 2 }, async (mesh) => {
       const elsewhere = { ...deployOf('web', 1), group: 'new' };
-      await expect(planOf(mesh, 1, elsewhere)).rejects.toMatchObject({ code: 'not-found' });
-      expect(await planOf(mesh, 1, elsewhere, true)).toMatchObject({ fits: true, version: 1 });
+      expect(await planOf(mesh, 1, elsewhere)).toMatchObject({ fits: true, version: 1 });
       expect(
         mesh
           .host(1)

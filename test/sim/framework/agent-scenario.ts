@@ -66,13 +66,8 @@ export async function deployed(mesh: MemoryMesh, via: number, command: Command):
 }
 
 /** Returns the dry run of a deploy. */
-export const planOf = (
-  mesh: MemoryMesh,
-  via: number,
-  command: CommandOf<'app.deploy'>,
-  withGroup = false,
-): Promise<DeploymentPlan> => {
-  const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal, withGroup };
+export const planOf = (mesh: MemoryMesh, via: number, command: CommandOf<'app.deploy'>): Promise<DeploymentPlan> => {
+  const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
   return mesh.settle(mesh.host(via).platform.plan(command, context));
 };
 

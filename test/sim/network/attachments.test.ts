@@ -19,7 +19,6 @@ it('a deploy, plan, version or rollback is refused unless all its networks can b
     const context = {
       actor: { id: 'ann', role: 'admin' },
       signal: new AbortController().signal,
-      withGroup: false,
     } as const;
     await expect(run(both)).rejects.toMatchObject(unknown);
     await expect(platform.plan(both, context)).rejects.toMatchObject(unknown);

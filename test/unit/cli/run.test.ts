@@ -107,14 +107,6 @@ describe('deploy --dry-run', () => {
     expect(stdout).toContain(`supersedes the running operation ${OP}`);
     expect(JSON.parse((await shoal(api.url, [...args, '--json'])).stdout)).toEqual(plan);
   });
-
-  test('plans as if the group existed, without creating it', async () => {
-    api.json(`${deployments}/plan`, aPlan);
-    const args = ['deploy', 'shop/web', '--image', 'nginx', '-m', '64m', '--dry-run'];
-    expect((await shoal(api.url, args)).exitCode).toBe(0);
-    expect(api.asked(`${deployments}/plan`)[0]?.query.get('withGroup')).toBe('true');
-    expect(api.asked('PUT /v1/groups/shop')).toHaveLength(0);
-  });
 });
 
 describe('upgrade', () => {
@@ -222,20 +214,19 @@ describe('deploy', () => {
     expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'nginx:3', env: { A: '1' } } });
   });
 
-  test('creates a missing group', async () => {
-    const args = ['deploy', 'shop/web', '--image', 'nginx', '-d'];
-    api.json('PUT /v1/groups/shop', {}, 201).json(deployments, {}, 202, accepted);
+  test('needs no memory settings and no group', async () => {
+    api.json(deployments, {}, 202, accepted);
+    const args = ['deploy', 'shop/web', '--image', 'nginx', '--no-init', '-d', '--create-group'];
     expect((await shoal(api.url, args)).exitCode).toBe(0);
-    expect(api.asked('PUT /v1/groups/shop')).toHaveLength(1);
+    expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', spec: { image: 'nginx', init: false } });
   });
 
-  test('removes the group it created if the deploy is rejected', async () => {
-    api.json('PUT /v1/groups/shop', {}, 201).json('DELETE /v1/groups/shop', {});
-    api.problem(deployments, 404, 'image-not-found', 'no such image');
-    const args = ['deploy', 'shop/web', '--image', 'ngnix', '--no-init', '-d', '--create-group'];
-    expect((await shoal(api.url, args)).exitCode).not.toBe(0);
-    expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'ngnix', init: false } });
-    expect(api.asked('DELETE /v1/groups/shop')).toHaveLength(1);
+  test('replaces the memory limit of a file with a reservation', async () => {
+    api.json(deployments, {}, 202, accepted);
+    const args = ['deploy', 'shop/web', '-f', '-', '--memory', 'none', '-d'];
+    await shoal(api.url, args, { input: 'image: nginx\nmemory: 1g\nmemoryReservation: 8m\n' });
+    const spec = { image: 'nginx', memoryReservationBytes: 8 * 1024 ** 2 };
+    expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', spec });
   });
 
   test('reads a file from standard input', async () => {

@@ -59,8 +59,8 @@ describe('versions of an app', () => {
       'BY',
       'DESCRIPTION',
     ]);
-    expect(rows[0]).toMatch(/2 +nginx:2 +222222222222 +64M +2 +\ds +admin/);
-    expect(rows[1]).toMatch(/1 +eu +nginx:1 +111111111111 +64M +\ds +admin +the first/);
+    expect(rows[0]).toMatch(/2 +nginx:2 +222222222222 +64M \(no limit\) +2 +\ds +admin/);
+    expect(rows[1]).toMatch(/1 +eu +nginx:1 +111111111111 +64M \(no limit\) +\ds +admin +the first/);
     const { stdout: json } = await shoal(api.url, ['version', 'ls', 'shop/web', '--json']);
     expect(JSON.parse(json)).toMatchObject([
       { number: 2, deployedIn: [] },

@@ -35,6 +35,12 @@ describe('a refused command writes nothing, and reports a code, the cause and th
       pointers: ['/spec/memoryReservationBytes'],
     },
     {
+      name: 'a default reservation above the default limit',
+      command: { kind: 'group.put', group: 'x', defaultMemoryBytes: 8 * MiB, defaultMemoryReservationBytes: 9 * MiB },
+      code: 'invalid-request',
+      pointers: ['/defaultMemoryReservationBytes'],
+    },
+    {
       name: 'a container port twice',
       command: withSpec({ ports: [{ container: 80 }, { container: 80, protocol: 'tcp' }] }),
       code: 'invalid-request',
@@ -157,7 +163,6 @@ describe('a refused command writes nothing, and reports a code, the cause and th
   ];
   it.each(rows)('$name', ({ command, code, detail, pointers }) => {
     const world = newWorld();
-    world.do({ kind: 'group.put', group: 'bare' });
     world.do({ kind: 'cluster.put', cluster: 'used', selector: [{ label: 'disk', op: '==', values: ['ssd'] }] });
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
     world.do({ ...deployed, cluster: 'used', spec: { ...spec, memoryBytes: 8 * MiB } });

@@ -70,5 +70,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'ingress.set' },
   { kind: 'log-forward.put', forward: 'siem' },
   { kind: 'log-forward.delete', forward: 'siem' },
+  { kind: 'group-defaults.set', memoryReservationBytes: null },
   { kind: 'shells.set', recordShells: 'on' },
 ];

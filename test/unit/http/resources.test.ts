@@ -55,9 +55,9 @@ describe('a deployment plan', () => {
     expect(response.statusCode).toBe(200);
     expect(response.json()).toMatchObject({ cluster: 'default', replicas: 3, fits: true, auctions: [] });
     const command = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 3, spec };
-    expect(platform.plans).toMatchObject([{ command, withGroup: false }]);
+    expect(platform.plans).toMatchObject([{ command }]);
     await ask({ method: 'POST', url: `${url}?withGroup=true`, payload: { spec } });
-    expect(platform.plans[1]).toMatchObject({ withGroup: true });
+    expect(platform.plans).toHaveLength(2);
     expect(platform.commands).toEqual([]);
   });
 

@@ -39,7 +39,7 @@ describe('port mappings', () => {
   });
 
   it('may be written in a spec file', () => {
-    const read = { memory: String, cpu: String, shmSize: String, stopGrace: String };
+    const read = { memory: String, memoryReservation: String, cpu: String, shmSize: String, stopGrace: String };
     const ports = [
       { container: 80, ...tcp },
       { container: 81, ...tcp },

@@ -6,6 +6,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.group-not-found-create': '组“{group}”不存在，请先创建。',
   'apps.group-not-empty': '组“{group}”中仍有应用：{apps}。请先删除它们。',
   'apps.and-more': '{items} 以及另外 {count} 个',
+  'apps.default-reservation-above-limit':
+    '默认内存预留 {reservation} 超过了默认内存限制 {limit}。请降低预留或提高限制。',
   'apps.too-many-groups': '组的数量已达上限 {max}，请先删除一个。',
   'apps.app-not-found': '应用“{group}/{app}”不存在。',
   'apps.app-not-found-create': '应用“{group}/{app}”不存在。请先创建，或在部署时提供规格。',
@@ -130,6 +132,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.containers-moved': '{total} 个容器中已迁移 {count} 个',
 
   // Events
+  'apps.event-group-defaults-set': '已更改组的全局默认值',
   'apps.event-group-set': '已保存组 {group}',
   'apps.event-group-deleted': '已删除组 {group}',
   'apps.event-cluster-deleted': '已删除集群 {cluster}',

@@ -1,0 +1,47 @@
+import { createHash } from 'node:crypto';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
+import { overlay } from '../catalog/core/overlay.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { Accepted, CatalogView, DecideContext } from '../catalog/core/verdict.ts';
+import type { Clock } from '../lib/clock.ts';
+import { readGroup } from './core/groups.ts';
+
+export interface LocalDecisionDeps {
+  readonly hostId: HostId;
+  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly commandTable: CommandTable;
+  readonly clock: Clock;
+}
+
+/**
+ * Decides a command on this member's catalog, as if its group existed. Nothing is written.
+ *
+ * @returns the verdict, and the catalog that it was decided on
+ * @throws ShoalError as the command itself would
+ */
+export function decideLocally(
+  { hostId, catalog, commandTable, clock }: LocalDecisionDeps,
+  command: AnyCommand & { readonly group: string },
+  actor: Actor,
+): { readonly before: CatalogView; readonly verdict: Accepted } {
+  const context: DecideContext = {
+    nowMs: clock.nowMs(),
+    rng: () => clock.random(),
+    actor,
+    acceptedBy: hostId,
+    hash: (content) => createHash('sha256').update(content).digest('hex'),
+  };
+  const decide = (one: AnyCommand, view: CatalogView): Accepted => {
+    const verdict = commandTable.decide(one, view, context);
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
+    return verdict;
+  };
+  const { group } = command;
+  const view = catalogViewOf(catalog);
+  const before =
+    readGroup(view, group) === undefined ? overlay(view, decide({ kind: 'group.put', group }, view).writes) : view;
+  return { before, verdict: decide(command, before) };
+}
