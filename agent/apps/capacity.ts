@@ -24,16 +24,17 @@ const ALL_HOSTS = 'default';
 
 /**
  * Estimates how many more replicas would fit, from this member's view of the mesh. The replica is given by its size, or as an
- * app's latest version.
+ * app.
  *
+ * @param version the app's version. Default: its latest
  * @throws ShoalError not-found, invalid-request
  */
-export function capacityOf(deps: CapacityDeps, request: CapacityRequest): CapacityResponse {
+export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version?: number): CapacityResponse {
   const { catalog, view, hostId } = deps;
   const cluster = request.cluster ?? ALL_HOSTS;
   const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
   if (selector === undefined) throw notFound(msg('apps.cluster-not-found', { cluster }), '/cluster');
-  const requirement = requirementFor(deps, request, cluster, selector);
+  const requirement = requirementFor(deps, request, cluster, selector, version);
   const countOn = countByHost(view.containers());
   const factsOf = (id: HostId) => ({ appReplicas: 0, ports: new Set<string>(), countOf: countOn(id) });
   const facts = new Map<HostId, ReturnType<typeof factsOf>>();
@@ -65,11 +66,13 @@ function requirementFor(
   request: CapacityRequest,
   cluster: string,
   selector: Cluster['selector'],
+  number: number | undefined,
 ): Requirement {
   const [group, name] = request.app?.split('/') ?? [];
   if (group !== undefined && name !== undefined) {
     const app = catalog.get(appRecords.key(group, name))?.value;
-    const version = catalog.list(versionRecords.prefix(group, name)).at(-1)?.value;
+    const versions = catalog.list(versionRecords.prefix(group, name));
+    const version = versions.findLast(({ value }) => (number ?? value.number) === value.number)?.value;
     if (app === undefined || version === undefined)
       throw notFound(msg('apps.capacity-app-not-found', { group, app: name }), '/app');
     return requirementOf(app, { cluster }, version, selector);

@@ -46,7 +46,7 @@ const onApp = {
       : [],
 };
 
-const onDeployment = {
+export const onDeployment = {
   ...onApp,
   references: (command: OnApp & { readonly cluster: string }) => [
     ...onApp.references(command),

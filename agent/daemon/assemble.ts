@@ -1,6 +1,7 @@
 import { authorize } from '../access/authorize.ts';
 import { createAccessModule } from '../access/index.ts';
 import { createAppsModule } from '../apps/index.ts';
+import { createAutoscalingModule } from '../autoscaling/index.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
 import { type CertificatesAdapters, createCertificatesModule } from '../certificates/index.ts';
 import { createEventsModule } from '../events/index.ts';
@@ -80,7 +81,8 @@ export function assemble(adapters: Adapters): Services {
     .add(createTerminalModule)
     .add((deps, earlier) =>
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
-    );
+    )
+    .add(createAutoscalingModule);
 
   return {
     platform: api,

@@ -1,5 +1,6 @@
 import { accessModule } from '../access/index.ts';
 import { appsModule } from '../apps/index.ts';
+import { autoscalingModule } from '../autoscaling/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { catalogModule } from '../catalog/index.ts';
@@ -41,6 +42,7 @@ const modules: readonly ModuleDeclaration[] = [
   logsModule,
   terminalModule,
   metricsModule,
+  autoscalingModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

@@ -1,5 +1,6 @@
 import type { AccessApi } from '../access/api.ts';
 import type { AppsApi } from '../apps/api.ts';
+import type { AutoscalingApi } from '../autoscaling/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
@@ -28,4 +29,5 @@ export interface Platform
     IngressApi,
     LogsApi,
     TerminalApi,
-    MetricsApi {}
+    MetricsApi,
+    AutoscalingApi {}

@@ -87,6 +87,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     services: {
       /** Returns the host ports that routes occupy. No container may publish them. */
       routePorts: (): readonly PortKey[] => table().served.flatMap((route) => hostPortOf(route) ?? []),
+      localRequestRates: () => monitor.requestRates(),
     },
     api,
     metrics: routeMetrics(monitor, table),

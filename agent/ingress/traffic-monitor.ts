@@ -9,7 +9,7 @@ import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import type { BreakerState, ProxyStats } from './core/proxy-state.ts';
 import { type RouteTable, serviceOf } from './core/route-table.ts';
-import { addSample, newTransitions, type Sample } from './core/traffic.ts';
+import { addSample, newTransitions, recentRatesOf, type Sample } from './core/traffic.ts';
 import type { HttpProxy } from './proxy.ts';
 
 const POLL_MS = 2_000;
@@ -74,6 +74,19 @@ export class TrafficMonitor {
       this.#polling = undefined;
     });
     return this.#polling;
+  }
+
+  /** Returns this host's recent requests per second for each `group/app` with an HTTP route. It is empty if they are unknown. */
+  requestRates(): ReadonlyMap<string, number> {
+    const { hasRoutes, table, clock } = this.#deps;
+    const isFresh = clock.monotonicMs() - (this.#window.at(-1)?.atMs ?? 0) <= 3 * POLL_MS;
+    const rates = hasRoutes() ? isFresh && recentRatesOf(this.#window) : [];
+    const byApp = new Map<string, number>();
+    if (!rates) return byApp;
+    const byRoute = new Map(rates.map(({ id, requests }) => [id, requests]));
+    for (const route of table().served.filter(({ protocol }) => protocol === 'http'))
+      byApp.set(serviceOf(route), (byApp.get(serviceOf(route)) ?? 0) + (byRoute.get(route.id) ?? 0));
+    return byApp;
   }
 
   async #poll(): Promise<readonly Sample[]> {

@@ -43,7 +43,19 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
       usage.history(host, { ...(container === undefined ? {} : { containerId: container as ContainerId }), ...range }),
     metrics: () => registry.metrics(),
   };
-  return { api, start: () => sampler.start(), stop: () => sampler.stop() };
+  /** Returns the latest usage of each running container on this host. */
+  const localUsage = () =>
+    new Map(
+      [...sampler.containers].map(
+        ([
+          id,
+          {
+            sample: [cpuMilli, memoryBytes],
+          },
+        ]) => [id, { cpuMilli, memoryBytes }],
+      ),
+    );
+  return { services: { localUsage }, api, start: () => sampler.start(), stop: () => sampler.stop() };
 }
 
 const usageHelp: Record<(typeof usageFields)[number], string> = {

@@ -6,6 +6,8 @@ interface Schemas {
   AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
   AppChange: Static<typeof import('../schemas/app.ts').AppChange>;
+  AutoscalePolicy: Static<typeof import('../schemas/autoscale.ts').AutoscalePolicy>;
+  Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
@@ -168,6 +170,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  deleteAutoscaler: {
+    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteCertificate: {
     request: { params: { certificate: string | number }; query?: never; body?: never };
     response: undefined;
@@ -235,6 +241,10 @@ export interface RouteTypes {
   getApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
+  };
+  getAutoscaler: {
+    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    response: Schemas['Autoscaler'];
   };
   getCa: {
     request: { params?: never; query?: never; body?: never };
@@ -362,6 +372,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
     response: { items: Array<Schemas['App']>; nextCursor?: string };
     item: Schemas['App'];
+  };
+  listAutoscalers: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
+    response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
+    item: Schemas['Autoscaler'];
   };
   listCertificates: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -522,6 +537,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
     response: Schemas['App'];
   };
+  putAutoscaler: {
+    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
+    response: Schemas['Autoscaler'];
+  };
   putCertificate: {
     request: { params: { certificate: string | number }; query?: never; body: Schemas['CertificateUpload'] };
     response: Schemas['Certificate'];
@@ -665,6 +684,7 @@ export const routes = {
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
+  deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
@@ -682,6 +702,7 @@ export const routes = {
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
+  getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
@@ -714,6 +735,7 @@ export const routes = {
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
   listApps: { method: 'GET', path: '/v1/apps' },
+  listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },
@@ -747,6 +769,7 @@ export const routes = {
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
+  putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },

@@ -1,5 +1,6 @@
 import { access } from './access.ts';
 import { apps } from './apps.ts';
+import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -50,6 +51,7 @@ export const english = {
   ...logs,
   ...terminal,
   ...metrics,
+  ...autoscaling,
   ...daemon,
 };
 

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
+import { AutoscalePolicy } from './autoscale.ts';
 import {
   AppName,
   ContainerIdSchema,
@@ -11,7 +12,7 @@ import {
   Timestamp,
 } from './common.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
-import { command, requestBody } from './request.ts';
+import { command, orNull, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { VersionSpec } from './version.ts';
 
@@ -38,6 +39,8 @@ export const Deployment = Type.Object(
       Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), Type.Integer({ minimum: 0 })),
     ),
     homes: Type.Optional(VolumeLocations),
+    /** While it is present, the app's steward adjusts `replicas`. */
+    autoscale: Type.Optional(AutoscalePolicy),
   },
   { $id: 'Deployment' },
 );
@@ -128,6 +131,7 @@ export const DeployRequest = requestBody(
     cluster: Type.Optional(Name),
     mode: Type.Optional(AppMode),
     replicas: Type.Optional(replicas),
+    autoscale: Type.Optional(orNull(AutoscalePolicy)),
     version: Type.Optional(version),
     spec: Type.Optional(VersionSpec),
     image: Type.Optional(VersionSpec.properties.image),
@@ -141,7 +145,8 @@ export const DeployRequest = requestBody(
   'Give at most one of `version` (an existing version), `spec` (creates the next version) and `image` (the deployed version with ' +
     'another image). With none of them, the deployed version is used, or the latest version if nothing is deployed. ' +
     '`replicas` defaults to the current count. The cluster `default` contains all hosts. Running replicas are replaced by a rollout; ' +
-    "`rollout` overrides fields of the app's rollout policy.",
+    "`rollout` overrides fields of the app's rollout policy. `autoscale` replaces the autoscaling policy, and null removes it. " +
+    'Under a policy, `replicas` can raise the current count but not lower it, except to 0.',
 );
 
 export const RollbackRequest = requestBody(

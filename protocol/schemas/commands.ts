@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { appCommands } from './app.ts';
+import { autoscaleCommands } from './autoscale.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
@@ -32,6 +33,7 @@ export const Command = Type.Union([
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,
+  ...autoscaleCommands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

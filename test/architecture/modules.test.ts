@@ -25,6 +25,7 @@ const moduleOrder = [
   'logs',
   'terminal',
   'metrics',
+  'autoscaling',
   'daemon',
 ];
 

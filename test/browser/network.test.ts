@@ -260,3 +260,23 @@ it('shows the screens and the route errors in Chinese', async () => {
 });
 
 it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));
+
+it('sets, edits and removes an autoscaling policy', async () => {
+  const [{ group, name } = { group: '', name: '' }] = mesh.apps().map(({ item }) => item);
+  await visit(`apps/${group}/${name}`);
+  await button('Autoscaling').first().click();
+  await field('CPU per replica').fill('lots');
+  await dialog().getByText('Invalid value').waitFor();
+  await field('CPU per replica').fill('');
+  await field('Requests/s per replica').fill('50');
+  await field('Schedules').fill('0 8 * * 1-5,duration=12h,min=5');
+  await submit('Save');
+  const panel = page.getByRole('region', { name: /^Autoscaling in/ });
+  await button('Edit', panel).click();
+  await field('Maximum replicas').fill('30');
+  await submit('Save');
+  expect(mesh.autoscalers()).toMatchObject([{ policy: { max: 30, requestsPerSecond: 50, schedules: [{ min: 5 }] } }]);
+  await button('Delete', panel).click();
+  await submit('Delete');
+  await panel.waitFor({ state: 'hidden' });
+});

@@ -8,7 +8,7 @@ import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
-import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
+import type { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
@@ -34,8 +34,8 @@ export class MemoryHost {
   readonly dataplane: FakeDataplane;
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
+  readonly meter: FakeUsageMeter;
   readonly machine = new FakeMachine();
-  readonly meter = new FakeUsageMeter();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
   /** How far its clock is ahead of the others'. */
@@ -60,6 +60,7 @@ export class MemoryHost {
     files: FakeMountFiles,
     dataplane: FakeDataplane,
     secretFiles: FakeSecretFiles,
+    meter: FakeUsageMeter,
   ) {
     this.number = number;
     this.identity = identity;
@@ -70,6 +71,7 @@ export class MemoryHost {
     this.files = files;
     this.secretFiles = secretFiles;
     this.dataplane = dataplane;
+    this.meter = meter;
   }
 
   /** Returns a folder of the agent's data directory. */

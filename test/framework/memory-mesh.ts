@@ -21,6 +21,7 @@ import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
 import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
+import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
@@ -126,6 +127,7 @@ export class MemoryMesh {
         files,
         dataplane,
         secretFiles,
+        new FakeUsageMeter(this.clock),
       );
     });
   }

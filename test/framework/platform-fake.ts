@@ -6,6 +6,7 @@ import { composeMoves } from '../../agent/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/apps/core/operation-view.ts';
 import { diffVersions } from '../../agent/apps/core/version-diff.ts';
 import { fileRecords } from '../../agent/apps/records.ts';
+import { autoscalersOf } from '../../agent/autoscaling/core/writes.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import type { Actor } from '../../agent/catalog/core/permission.ts';
 import type { Topic } from '../../agent/catalog/core/topics.ts';
@@ -145,6 +146,8 @@ export class FakePlatform implements Platform {
     return result;
   }
 
+  autoscalers = () => this.apps().flatMap(({ item }) => autoscalersOf(item));
+  withAutoscaleStatus: Platform['withAutoscaleStatus'] = async (autoscalers) => autoscalers;
   groups = () => this.#list<Group>('groups/');
   group = (name: string) => this.groups().find(({ item }) => item.name === name);
   apps = (group?: string) => this.#list<App>(group === undefined ? 'apps/' : `apps/${group}/`);

@@ -20,6 +20,7 @@ import { readCluster } from '../../hosts/core/clusters.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
+import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { deployJob } from './job-deployments.ts';
@@ -51,14 +52,18 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   if (!chosen.ok) return chosen;
   const forbidden = refuseHostAccess(chosen.version, context.actor);
   if (forbidden !== undefined) return forbidden;
-  if (isJob(chosen.app)) return deployJob(command, chosen, view, context);
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
-  const replicas = command.replicas ?? current?.replicas ?? 1;
+  const { autoscale = current?.autoscale ?? null } = command;
+  const invalid = autoscale && refuseAutoscale(autoscale, chosen, '/autoscale', context.nowMs);
+  if (invalid) return invalid;
+  if (isJob(chosen.app)) return deployJob(command, chosen, view, context);
+  const requested = command.replicas ?? current?.replicas ?? 1;
+  const replicas = autoscale ? replicasUnder(autoscale, requested, current?.replicas ?? 0, context.nowMs) : requested;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };
   const change: DesiredChange = {
     ...{ kind: 'deploy', target, app: chosen.app, createsApp: isNew, versionWrites: chosen.writes, options: command },
   };
-  return applyChange(change, view, context);
+  return alsoSetAutoscale(applyChange(change, view, context), chosen.app, command.cluster, autoscale);
 }
 
 /** Changes the replica count of a deployment. */
@@ -66,6 +71,8 @@ export function scale(command: CommandOf<'app.scale'>, view: CatalogView, contex
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
+  const outside = refuseOutsideRange(app, deployment, command.replicas, context.nowMs);
+  if (outside !== undefined) return outside;
   const running = runningOperation(view, deployment);
   if (running !== undefined && isRolling(deployment)) {
     return resizeRollout(app, rescale(deployment, command.replicas), running, context);

@@ -18,6 +18,7 @@ import { parseApp, parseDuration, parseReplicas } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
+import { policyText } from './autoscale.ts';
 import { containerTable } from './container.ts';
 import { serviceFields } from './network.ts';
 
@@ -129,6 +130,9 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['state', app.state],
     ...urls.map((url) => ['url', url] as const),
     ['deployments', deploymentsText(app, containers) || 'none'],
+    ...app.deployments.map(
+      ({ cluster, autoscale }) => ['autoscale', autoscale && `${policyText(autoscale)} in ${cluster}`] as const,
+    ),
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
     ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],

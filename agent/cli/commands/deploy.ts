@@ -97,6 +97,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     cluster,
     mode: flags.mode ?? source.mode,
     replicas: flags.replicas ?? source.replicas,
+    autoscale: source.autoscale,
     spec: source.spec,
     version: flags.version,
     rollout: policyOf(flags),
@@ -109,6 +110,9 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     return showPlan(session, `${name.group}/${name.app}`, plan, plannedRoutes);
   }
   const response = await api.send('deploy', { params: name, query: { keepImageOf }, body });
+  const replicas = 'replicas' in response.body ? response.body.replicas : undefined;
+  if (body.replicas !== undefined && replicas !== undefined && replicas !== body.replicas)
+    session.info(`${name.group}/${name.app} is autoscaled: deploying ${replicas} replicas instead of ${body.replicas}`);
   await followDeploy(session, flags, name, response, routes);
 }
 

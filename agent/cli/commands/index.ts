@@ -1,6 +1,7 @@
 import type { CommandModule } from '../command-module.ts';
 import { agentCommands } from './agent.ts';
 import { appCommands } from './app.ts';
+import { autoscaleCommands } from './autoscale.ts';
 import { capacityCommands } from './capacity.ts';
 import { certificateCommands } from './certificate.ts';
 import { changesCommands } from './changes.ts';
@@ -38,6 +39,7 @@ import { versionCommands } from './version.ts';
 export const commandModules: readonly CommandModule[] = [
   deployCommands,
   rolloutCommands,
+  autoscaleCommands,
   routeCommands,
   ingressCommands,
   containerCommands,

@@ -153,6 +153,7 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
     body: {
       cluster,
       replicas,
+      autoscale: source.autoscale,
       spec,
       version: flags.version,
       rollout: policyOf(flags),

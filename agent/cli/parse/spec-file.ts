@@ -1,7 +1,9 @@
 import type { AppMode } from '../../../protocol/schemas/app.ts';
+import type { AutoscalePolicy } from '../../../protocol/schemas/autoscale.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { forFlag, usageError } from '../cli-error.ts';
+import { autoscaleOfSpec } from './autoscale.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import { routesOfSpec } from './route.ts';
 import type { DraftSpec } from './spec.ts';
@@ -12,13 +14,14 @@ export interface SpecFile {
   readonly spec: DraftSpec;
   readonly mode?: AppMode;
   readonly replicas?: number;
+  readonly autoscale?: AutoscalePolicy | null;
   readonly cluster?: string;
   readonly routes?: readonly RouteRequest[];
 }
 
 /**
  * Parses a spec in YAML or JSON. It has the fields of a version in the API, plus the shorthands `memory: 256m`,
- * `cpu: 0.5`, `stopGrace: 5s`, `mode`, `replicas`, `cluster`, `routes`, a network's name alone, and `source: ./local` for a
+ * `cpu: 0.5`, `stopGrace: 5s`, `mode`, `replicas`, `cluster`, `routes`, `autoscale`, a network's name alone, and `source: ./local` for a
  * file's content. The YAML that the console's deploy form shows is accepted too.
  *
  * @param readFile resolves relative paths against the spec file's directory
@@ -27,7 +30,7 @@ export interface SpecFile {
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
-  const { mode, replicas, cluster, routes, ...fields } = document;
+  const { mode, replicas, cluster, routes, autoscale, ...fields } = document;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
@@ -43,6 +46,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
     spec,
     ...(mode === undefined ? {} : { mode: forFlag(`${name}: mode`, parseMode)(String(mode)) }),
     ...(replicas === undefined ? {} : { replicas: parseReplicas(String(replicas)) }),
+    ...(autoscale === undefined ? {} : { autoscale: autoscaleOfSpec(autoscale, name) }),
     ...(cluster === undefined ? {} : { cluster: String(cluster) }),
     ...(routes === undefined ? {} : { routes: routesOfSpec(routes, name) }),
   };

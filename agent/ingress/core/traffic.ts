@@ -54,6 +54,16 @@ export function ratesOf(window: readonly Sample[]): RouteRates[] {
     .filter(({ requests }) => requests > 0);
 }
 
+/**
+ * Returns the rates of the last 10 to 20 s, which follow a change in load sooner. Returns undefined if the window is shorter
+ * than that.
+ */
+export function recentRatesOf(window: readonly Sample[]): RouteRates[] | undefined {
+  const lastMs = window.at(-1)?.atMs ?? 0;
+  const first = window.findLastIndex(({ atMs }) => lastMs - atMs >= STEP_MS);
+  return first < 0 ? undefined : ratesOf(window.slice(first));
+}
+
 /** Adds up the rates of one route on several hosts. */
 export function sumRates(rates: readonly RouteRates[]): Omit<RouteStats, 'missing'> {
   const sum = (of: (rate: RouteRates) => number): number => rates.reduce((total, rate) => total + of(rate), 0);

@@ -17,6 +17,8 @@ import { ContainerTable } from './container-table.tsx';
 import { RestartDialog } from './restart-dialog.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 
+const AutoscaleDialog = lazy(async () => (await import('./autoscale-dialog.tsx')).AutoscaleDialog);
+const AutoscalePanel = lazy(async () => (await import('./autoscale-panel.tsx')).AutoscalePanel);
 const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
 
 interface DeploymentPanelProps {
@@ -27,7 +29,7 @@ interface DeploymentPanelProps {
 
 /** Shows an app's deployment in one cluster: its containers, the current operation and the placement decisions. */
 export function DeploymentPanel({ name, deployment, containers }: DeploymentPanelProps) {
-  const { cluster, version, replicas, operationId, reached = [] } = deployment;
+  const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   const { value: operation } = useOperation(operationId);
   const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
   const inOrder = containers.toSorted((a, b) => a.replica - b.replica || a.version - b.version);
@@ -61,6 +63,7 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
                 {t('scale.action')}
               </button>
             </IfAllowed>
+            {autoscale === undefined && <AutoscaleButton name={name} cluster={cluster} replicas={replicas} />}
             {replicas > 0 && (
               <IfAllowed permission="app.restart">
                 <button type="button" onClick={() => openDialog(() => <RestartDialog name={name} cluster={cluster} />)}>
@@ -92,6 +95,7 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
       >
         {containers.length === 0 ? <Empty title={t('app.noContainers')} /> : <ContainerTable containers={inOrder} />}
       </Panel>
+      {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       {appOperation !== undefined && <Decisions operation={appOperation} />}
     </>
   );
@@ -100,6 +104,20 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
 interface InClusterProps {
   readonly name: { readonly group: string; readonly app: string };
   readonly cluster: string;
+}
+
+function AutoscaleButton({ name, cluster, replicas }: InClusterProps & { readonly replicas: number }) {
+  const policy = { min: Math.max(1, replicas), max: Math.max(10, replicas), cpuPercent: 80 };
+  return (
+    <IfAllowed permission="autoscale.set">
+      <button
+        type="button"
+        onClick={() => openDialog(() => <AutoscaleDialog params={{ ...name, cluster }} policy={policy} />)}
+      >
+        {t('autoscale.action')}
+      </button>
+    </IfAllowed>
+  );
 }
 
 function Undeploy({ name, cluster }: InClusterProps) {

@@ -1,4 +1,5 @@
 import { parse, stringify, YAMLError } from 'yaml';
+import { readAutoscale } from '../../../protocol/autoscale-settings.ts';
 import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { parseBytes, parseCores, parseDurationOrSeconds } from '../../../protocol/units.ts';
 
@@ -30,8 +31,13 @@ export function parseYaml(text: string, describe: (error: YamlSyntaxError) => st
     return { ok: false, detail: error instanceof YAMLError ? describe(errorOf(error)) : String(error) };
   }
   if (!isMapping(document)) return { ok: true, value: document };
-  const { replicas, cluster, routes, ...fields } = document;
-  const request = 'spec' in document ? document : { replicas, cluster, spec: fields, routes };
+  const { replicas, cluster, routes, autoscale, ...fields } = document;
+  // A setting that cannot be read stays as it was written, so that schema validation reports it.
+  const scaling = isMapping(autoscale) ? readAutoscale(autoscale) : undefined;
+  const request: Readonly<Record<string, unknown>> = {
+    ...('spec' in document ? document : { replicas, cluster, spec: fields, routes }),
+    ...(autoscale === undefined ? {} : { autoscale: scaling?.invalid.length === 0 ? scaling.policy : autoscale }),
+  };
   if (!isMapping(request.spec)) return { ok: true, value: request };
   const read = expandShorthands(request.spec, readers);
   return read.ok ? { ok: true, value: { ...request, spec: read.spec } } : read;

@@ -72,4 +72,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'log-forward.delete', forward: 'siem' },
   { kind: 'group-defaults.set', memoryReservationBytes: null },
   { kind: 'shells.set', recordShells: 'on' },
+  { kind: 'autoscale.set', group: 'web', app: 'shop', cluster: 'eu', policy: { max: 4 } },
+  { kind: 'autoscale.delete', group: 'web', app: 'shop', cluster: 'eu' },
 ];

@@ -1,6 +1,7 @@
 import type { MessageCode } from '../../../../protocol/messages/english.ts';
 import { access } from './access.ts';
 import { apps } from './apps.ts';
+import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -51,5 +52,6 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...logs,
   ...terminal,
   ...metrics,
+  ...autoscaling,
   ...daemon,
 };

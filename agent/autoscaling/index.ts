@@ -1,0 +1,61 @@
+import Type from 'typebox';
+import type { HostId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
+import { AutoscaleStatus } from '../../protocol/schemas/autoscale.ts';
+import { appRecords } from '../apps/records.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import type { AutoscalingApi } from './api.ts';
+import { AutoscaleController, autoscalerId } from './autoscale-controller.ts';
+import { autoscalingCommands } from './commands.ts';
+import { hostQuery } from './host-query.ts';
+import { createLoadCollector, type LoadCollectorDeps } from './load-collector.ts';
+import { autoscalingRoutes } from './routes.ts';
+
+export const autoscalingModule = { commands: autoscalingCommands, routes: [autoscalingRoutes] };
+
+export type AutoscalingModuleDeps = MeshModuleDeps &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  LoadCollectorDeps & { readonly hostId: HostId };
+
+const perAutoscaler = { maxItems: limits.pageItems };
+const Id = Type.String({ maxLength: 256 });
+const statusSchemas = {
+  request: Type.Array(Id, perAutoscaler),
+  response: Type.Array(Type.Object({ id: Id, status: AutoscaleStatus }), perAutoscaler),
+};
+
+/** Creates the controller that adjusts replica counts, for the apps that this member is the steward of. */
+export function createAutoscalingModule(deps: AutoscalingModuleDeps) {
+  const { transport, view, mesh } = deps;
+  const controller = new AutoscaleController({
+    ...deps,
+    collectLoad: createLoadCollector(deps),
+    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
+  });
+  const askStatus = hostQuery(transport, 'autoscale.status', statusSchemas, (ids) =>
+    ids.flatMap((id) => {
+      const status = controller.statusOf(id);
+      return status === undefined ? [] : { id, status };
+    }),
+  );
+  const api: AutoscalingApi = {
+    autoscalers: () => controller.all(),
+    async withAutoscaleStatus(autoscalers) {
+      const bySteward = Map.groupBy(autoscalers, ({ group, app }) => view.stewardOf(appRecords.key(group, app)));
+      const responses = await Promise.all(
+        [...bySteward].map(([hostId, own]) => hostId && askStatus(hostId, own.map(autoscalerId))),
+      );
+      const statuses = new Map(
+        responses.flatMap((response) => response ?? []).map(({ id, status }) => [id, { status }]),
+      );
+      return autoscalers.map((autoscaler) => ({ ...autoscaler, ...statuses.get(autoscalerId(autoscaler)) }));
+    },
+  };
+  return { api, start: () => controller.start(), stop: () => controller.stop() };
+}

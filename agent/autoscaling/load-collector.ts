@@ -1,0 +1,85 @@
+import Type from 'typebox';
+import type { ContainerId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
+import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
+import { routeLimits } from '../../protocol/schemas/route.ts';
+import type { PlacedContainer } from '../hosts/core/placed-container.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Transport } from '../mesh/transport.ts';
+import type { MeasureInput, Usage } from './core/measure.ts';
+import { hostQuery } from './host-query.ts';
+
+const Amount = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+const AppKey = Type.String({ maxLength: 256 });
+const perContainer = { maxItems: limits.containersPerHost };
+const perApp = { maxItems: routeLimits.routes };
+const schemas = {
+  request: Type.Object({ containers: Type.Array(ContainerIdSchema, perContainer), apps: Type.Array(AppKey, perApp) }),
+  response: Type.Object({
+    usage: Type.Array(Type.Object({ id: ContainerIdSchema, cpuMilli: Amount, memoryBytes: Amount }), perContainer),
+    traffic: Type.Array(Type.Object({ app: AppKey, perSecond: Amount }), perApp),
+  }),
+};
+
+export interface LoadCollectorDeps {
+  readonly transport: Transport;
+  readonly view: Pick<MeshView, 'hosts'>;
+  readonly localUsage: () => ReadonlyMap<ContainerId, Usage>;
+  readonly localRequestRates: () => ReadonlyMap<string, number>;
+}
+
+/** The load of the containers and apps that were asked for. */
+export interface Load {
+  readonly usage: ReadonlyMap<ContainerId, Usage>;
+  /** @param app `group/app` */
+  trafficOf(app: string): MeasureInput['traffic'];
+}
+
+export type CollectLoad = (containers: readonly PlacedContainer[], apps: readonly string[]) => Promise<Load>;
+
+/** Creates the function that collects load, with at most one call per host. All hosts are asked only for traffic. */
+export function createLoadCollector({
+  transport,
+  view,
+  localUsage,
+  localRequestRates,
+}: LoadCollectorDeps): CollectLoad {
+  const ask = hostQuery(transport, 'autoscale.load', schemas, ({ containers, apps }) => {
+    const [usage, rates] = [localUsage(), localRequestRates()];
+    return {
+      usage: containers.flatMap((id) => {
+        const found = usage.get(id);
+        return found === undefined ? [] : { id, ...found };
+      }),
+      traffic: apps.flatMap((app) => {
+        const perSecond = rates.get(app);
+        return perSecond === undefined ? [] : { app, perSecond };
+      }),
+    };
+  });
+
+  return async (containers, apps) => {
+    const byHost = Map.groupBy(containers, ({ hostId }) => hostId);
+    // A dead host counts as missing, because its proxy may keep serving requests while its agent is down.
+    const hosts = view
+      .hosts()
+      .filter(({ hostId, status }) => status !== 'left' && (apps.length > 0 || byHost.has(hostId)));
+    const responses = await Promise.all(
+      hosts.map(({ hostId, status }) => {
+        const request = {
+          containers: (byHost.get(hostId) ?? []).map(({ id }) => id),
+          apps: apps.slice(0, perApp.maxItems),
+        };
+        return status === 'dead' ? undefined : ask(hostId, request);
+      }),
+    );
+    return {
+      usage: new Map(responses.flatMap((response) => response?.usage ?? []).map((usage) => [usage.id, usage])),
+      trafficOf(app) {
+        const rates = responses.flatMap((response) => response?.traffic.find((each) => each.app === app) ?? []);
+        const perSecond = rates.reduce((sum, rate) => sum + rate.perSecond, 0);
+        return rates.length === 0 ? undefined : { perSecond, isComplete: rates.length === hosts.length };
+      },
+    };
+  };
+}
