@@ -18,3 +18,8 @@ export const isAppName = (text: string): boolean => appName.test(text);
 
 /** Converts an app's name to the characters of a DNS label. Different names can give the same result. */
 export const toDnsLabel = (app: string): string => app.toLowerCase().replaceAll(/[_.]/g, '-');
+
+/** Matches the name of a secret. It is also a file name, so it cannot start with a dot. */
+export const SECRET_NAME_PATTERN = '^[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,127}$';
+const secretName = new RegExp(SECRET_NAME_PATTERN);
+export const isSecretName = (text: string): boolean => secretName.test(text);

@@ -1,11 +1,7 @@
+import { isSecretName } from './names.ts';
 import type { SecretRef } from './schemas/secret-ref.ts';
 
-/** Matches the name of a secret. It is also a file name, so it cannot start with a dot. */
-export const SECRET_NAME_PATTERN = '^[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,127}$';
 export const SECRET_REF_SYNTAX = 'NAME, NAME,env=VAR or NAME[,target=PATH][,uid=UID][,gid=GID][,mode=0400]';
-
-const secretName = new RegExp(SECRET_NAME_PATTERN);
-export const isSecretName = (text: string): boolean => secretName.test(text);
 
 /** Returns the path at which a secret is mounted in the container, or undefined if it is an environment variable. */
 export function secretPathOf({ name, env, target = name }: SecretRef): string | undefined {

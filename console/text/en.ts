@@ -1186,6 +1186,7 @@ export const en = {
   'version.deployed': 'deployed',
   'version.diff': 'v{from} to v{to}',
   'version.fileBinary': 'This is a binary file. Use shoal version file to download it.',
+  'version.fileHidden': 'Only admins can read the contents of files.',
   'version.noDiff': 'No differences.',
   'version.none': 'No versions yet',
   'version.spec': 'Spec of v{version}',

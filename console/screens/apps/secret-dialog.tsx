@@ -1,8 +1,7 @@
 import { useState } from 'preact/hooks';
 import { limits } from '../../../protocol/limits.ts';
-import { isName } from '../../../protocol/names.ts';
+import { isName, isSecretName } from '../../../protocol/names.ts';
 import type { Secret, SecretChange, SecretRestart } from '../../../protocol/schemas/secret.ts';
-import { isSecretName } from '../../../protocol/secret-refs.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';

@@ -3,6 +3,7 @@ import type { StoredFile } from '../../../protocol/schemas/file.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { fileText } from '../../api/files.ts';
 import { changedLines } from '../../format/line-diff.ts';
+import { can } from '../../store/permissions.ts';
 import { useAsync } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Panel } from '../../ui/panel.tsx';
@@ -45,7 +46,12 @@ function OneFile({ app, file: { path, mode, sizeBytes, sha256 } }: OneFileProps)
         <code>{path}</code>
         <span class="muted small">{`${formatBytes(sizeBytes)} · ${mode}`}</span>
       </summary>
-      {isOpen && <FileText app={app} sha256={sha256} />}
+      {isOpen &&
+        (can('config.read') ? (
+          <FileText app={app} sha256={sha256} />
+        ) : (
+          <p class="panel-body muted">{t('version.fileHidden')}</p>
+        ))}
     </details>
   );
 }

@@ -1155,6 +1155,7 @@ export const zh: Messages = {
   'version.deployed': '已部署',
   'version.diff': 'v{from} → v{to}',
   'version.fileBinary': '它不是文本。可用命令行客户端写入文件：shoal version file',
+  'version.fileHidden': '只有管理员可以读取文件内容。',
   'version.noDiff': '没有差异。',
   'version.none': '尚无版本',
   'version.spec': 'v{version} 全部内容',
