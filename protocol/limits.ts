@@ -169,6 +169,10 @@ export const limits = {
   /** Published ports. Each port of a range counts. */
   ports: 256,
   volumes: 32,
+  sidecars: 8,
+  initContainers: 8,
+  /** Distinct scratch volumes of one replica. The pause image has a directory for each. */
+  scratchVolumes: 8,
   constraints: 32,
   affinities: 16,
   spreads: 4,

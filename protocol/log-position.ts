@@ -16,11 +16,11 @@ export class LogPosition {
   #readMs: number | undefined;
 
   /** Records a line. Returns false if an earlier connection already delivered it, or if it is older than the requested range. */
-  take({ containerId, stream, at }: LogLine, nowMs: number): boolean {
-    const output = `${containerId} ${stream}`;
+  take({ container, stream, at }: LogLine, nowMs: number): boolean {
+    const output = `${container} ${stream}`;
     const key = timestampKey(at);
-    if (key <= (this.#shownOf.get(output) ?? this.#shownOf.get(containerId) ?? '')) return false;
-    if (!this.#newestOf.has(containerId)) this.#newestOf.set(containerId, key);
+    if (key <= (this.#shownOf.get(output) ?? this.#shownOf.get(container) ?? '')) return false;
+    if (!this.#newestOf.has(container)) this.#newestOf.set(container, key);
     if (key > (this.#newestOf.get(output) ?? '')) this.#newestOf.set(output, key);
     this.#readMs = Math.min(nowMs, Date.parse(at));
     return true;

@@ -1,3 +1,4 @@
+import { extraFields } from './extra-containers.ts';
 import { parsePortMapping } from './port-mapping.ts';
 import { parseSecretRef } from './secret-refs.ts';
 
@@ -15,11 +16,15 @@ export type ExpandedSpec =
   | { readonly ok: true; readonly spec: Readonly<Record<string, unknown>> }
   | { readonly ok: false; readonly detail: string };
 
+const isContainer = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && 'image' in value;
+
 const isShorthand = (key: string): key is Shorthand => Object.hasOwn(shorthands, key);
 
 /**
  * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. A network
- * may be a name, a port may be written like `8080:80`, and a secret like `--secret`. All other fields are left unchanged for the schema to validate.
+ * may be a name, a port may be written like `8080:80`, and a secret like `--secret`. Sidecars and init containers
+ * have the same shorthands. All other fields are left unchanged for the schema to validate.
  *
  * @param read a parser for the value of each shorthand
  */
@@ -44,5 +49,16 @@ export function expandShorthands(
     );
   if (Array.isArray(spec.secrets))
     spec.secrets = spec.secrets.map((ref: unknown) => (typeof ref === 'string' ? (parseSecretRef(ref) ?? ref) : ref));
+  for (const field of extraFields) {
+    const extras = spec[field];
+    if (!Array.isArray(extras)) continue;
+    const expanded: unknown[] = [];
+    for (const extra of extras) {
+      const result = isContainer(extra) ? expandShorthands(extra, read) : { ok: true as const, spec: extra };
+      if (!result.ok) return result;
+      expanded.push(result.spec);
+    }
+    spec[field] = expanded;
+  }
   return { ok: true, spec };
 }

@@ -1,3 +1,4 @@
+import { fromAllContainers } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
@@ -249,7 +250,9 @@ const appEvent = ({ group, app }: OnApp, kind: string, message: CommandEvent['me
 
 /** Returns the keys of the file contents that a spec refers to by digest. */
 function fileKeys({ group, app, spec }: CommandOf<'version.create'> | CommandOf<'app.deploy'>): string[] {
-  const digests = new Set((spec?.files ?? []).flatMap(({ sha256 }) => sha256 ?? []));
+  const digests = new Set(
+    (spec === undefined ? [] : fromAllContainers(spec, ({ files }) => files)).flatMap(({ sha256 }) => sha256 ?? []),
+  );
   return [...digests].flatMap((sha256) => chunkKeysOf({ group, app, sha256 }, limits.fileBytes));
 }
 

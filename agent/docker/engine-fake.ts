@@ -166,7 +166,7 @@ export class FakeEngine implements Engine {
 
   inspect(engineId: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
     return this.#call('inspect', 0, signal, () => {
-      const container = this.#entries.get(engineId)?.container;
+      const container = this.#find(engineId)?.container;
       return container?.state === 'running' ? { ...container, pid: 1 } : container;
     });
   }
@@ -214,6 +214,10 @@ export class FakeEngine implements Engine {
     });
   }
 
+  importImage(reference: string, _archive: Uint8Array, signal: AbortSignal): Promise<void> {
+    return this.#call('importImage', 0, signal, () => void this.#images.add(reference));
+  }
+
   /** The fake treats each reference as a separate image. */
   removeImage(reference: string, signal: AbortSignal): Promise<void> {
     return this.#call('removeImage', 0, signal, () => {
@@ -234,7 +238,7 @@ export class FakeEngine implements Engine {
   async connect(): Promise<void> {}
 
   async networkNamespaceOf(engineId: string): Promise<string | undefined> {
-    return this.#entries.get(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
+    return this.#find(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
   }
 
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
@@ -246,6 +250,10 @@ export class FakeEngine implements Engine {
       this.#mount(request);
       this.#createdCount += 1;
       const engineId = this.#createdCount.toString(16).padStart(64, '0');
+      const volumes = [...request.volumes, ...(request.scratch ?? [])].map((volume) => [
+        volume.target,
+        volume.name || engineId + volume.target,
+      ]);
       const container: EngineContainer = {
         engineId,
         name,
@@ -264,6 +272,7 @@ export class FakeEngine implements Engine {
         createdAt: this.#now(),
         startedAt: '',
         finishedAt: '',
+        ...(volumes.length > 0 ? { volumes: Object.fromEntries(volumes) } : {}),
       };
       const entry: Entry = {
         request,
@@ -286,6 +295,13 @@ export class FakeEngine implements Engine {
       const entry = this.#get(engineId);
       if (entry.container.state === 'running') return;
       this.#refusePortsInUse(entry);
+      const { network } = entry.request;
+      if (
+        typeof network === 'object' &&
+        'container' in network &&
+        this.#find(network.container)?.container.state !== 'running'
+      )
+        throw new ShoalError('create-failed', verbatim('cannot join network of a non running container'));
       const mounted = this.#mount(entry.request);
       entry.mounted = mounted;
       const health = this.#checkOf(entry.request) === undefined ? 'none' : 'starting';
@@ -310,7 +326,7 @@ export class FakeEngine implements Engine {
   }
 
   stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void> {
-    const ignoresTerm = this.#entries.get(engineId)?.script?.ignoresTerm === true;
+    const ignoresTerm = this.#find(engineId)?.script?.ignoresTerm === true;
     return this.#call('stop', ignoresTerm ? graceMs : 0, signal, () => {
       const entry = this.#get(engineId);
       if (entry.container.state !== 'running') return;
@@ -333,11 +349,11 @@ export class FakeEngine implements Engine {
 
   remove(engineId: string, signal: AbortSignal): Promise<void> {
     return this.#call('remove', 0, signal, () => {
-      const entry = this.#entries.get(engineId);
+      const entry = this.#find(engineId);
       if (entry === undefined) return;
       if (entry.container.state === 'running') this.#emit(entry, 'kill');
       this.#end(entry, KILLED, true);
-      this.#entries.delete(engineId);
+      this.#entries.delete(entry.container.engineId);
       this.#emit(entry, 'destroy');
     });
   }
@@ -381,7 +397,7 @@ export class FakeEngine implements Engine {
     const old = entry.messages.filter(isWanted);
     yield tail === undefined ? old : old.slice(old.length - Math.min(tail, old.length));
     let read = entry.messages.length;
-    while (follow && !signal.aborted && this.#entries.has(engineId) && entry.container.state === 'running') {
+    while (follow && !signal.aborted && this.#find(engineId) === entry && entry.container.state === 'running') {
       const fresh = entry.messages.slice(read).filter(isWanted);
       read = entry.messages.length;
       if (fresh.length > 0) yield fresh;
@@ -497,8 +513,14 @@ export class FakeEngine implements Engine {
       );
   }
 
+  #find(idOrName: string): Entry | undefined {
+    return (
+      this.#entries.get(idOrName) ?? [...this.#entries.values()].find(({ container }) => container.name === idOrName)
+    );
+  }
+
   #get(engineId: string): Entry {
-    const entry = this.#entries.get(engineId);
+    const entry = this.#find(engineId);
     if (entry === undefined) throw new ShoalError('not-found', verbatim(`No such container: ${engineId}`));
     return entry;
   }

@@ -37,6 +37,8 @@ export interface EngineContainer {
   readonly finishedAt: string;
   /** The host PID of the container's main process. Set only while the container is running. */
   readonly pid?: number;
+  /** The names of the volumes that it mounts, by path in the container. Absent if there are none. */
+  readonly volumes?: Readonly<Record<string, string>>;
   /** Set if the container is listed but cannot be inspected. Its limits and run times are then unknown. */
   readonly isListedOnly?: true;
 }
@@ -84,9 +86,23 @@ interface EngineResolver {
   readonly resolvConfPath?: string;
 }
 
+/** The network of another container, which must be running whenever this one starts. */
+interface SharedNetwork {
+  readonly container: string;
+  /** True if that container has an {@link EngineAttachment}. This one then loses NET_RAW too. */
+  readonly isAttached: boolean;
+}
+
+interface EngineVolume {
+  /** Empty for an anonymous volume. */
+  readonly name: string;
+  readonly target: string;
+  readonly readOnly: boolean;
+}
+
 export interface CreateContainer {
   /** Default: Docker's default bridge. */
-  readonly network?: 'host' | 'none' | EngineAttachment;
+  readonly network?: 'host' | 'none' | EngineAttachment | SharedNetwork;
   readonly resolver?: EngineResolver;
   readonly name: string;
   readonly image: string;
@@ -100,7 +116,9 @@ export interface CreateContainer {
   readonly memoryReservationBytes?: number;
   readonly cpuMilli: number;
   readonly ports: readonly EnginePort[];
-  readonly volumes: readonly { readonly name: string; readonly target: string; readonly readOnly: boolean }[];
+  readonly volumes: readonly EngineVolume[];
+  /** Like `volumes`, but Docker does not copy the image's files and owner into one that is empty. */
+  readonly scratch?: readonly EngineVolume[];
   /** Host files to mount read-only, by absolute path. Each start mounts the file that is at that path at the time. */
   readonly files: readonly { readonly source: string; readonly target: string }[];
   /** `none` disables the image's own health check. */
@@ -187,7 +205,7 @@ export interface Exec {
 /**
  * A Docker engine. Every method takes an abort signal and has its own timeout, because a frozen engine accepts connections but
  * never responds. Errors are ShoalErrors: `engine-unavailable`, `not-found`, `conflict`, `image-not-found`, `disk-full`, `create-failed`,
- * `timeout`, and `cancelled` if the caller aborted.
+ * `timeout`, and `cancelled` if the caller aborted. A container's name can be used in place of its `engineId`.
  */
 export interface Engine {
   /** Returns the Docker version, such as 20.10.24. This is expensive: Docker runs its helper programs to get their versions. */
@@ -217,6 +235,8 @@ export interface Engine {
     signal: AbortSignal,
     arrivedBytes?: () => number | undefined,
   ): Promise<void>;
+  /** Creates an image with one layer from a tar archive, as `docker import` does. @throws ShoalError create-failed */
+  importImage(reference: string, archive: Uint8Array, signal: AbortSignal): Promise<void>;
   /**
    * Removes an image reference. Docker deletes the image with its last reference. Succeeds if the reference does not exist.
    *

@@ -1,3 +1,4 @@
+import { containerKey } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -44,12 +45,16 @@ export function createLogsModule(deps: LogsModuleDeps) {
   const reader = new LogReader({ ...deps, source, lastOutputs, container: (id) => view.container(id) });
   const forwarding = new LogForwarding({ ...local, source, folder: openFolder('forward') });
 
-  deps.beforeContainerRemoval(async ({ containerId, name, group, app, replica, version }, engineId) => {
-    await Promise.all([
-      lastOutputs.save({ containerId, container: name, group, app, replica }, engineId),
-      forwarding.finish({ id: containerId, name, group, app, replica, version }, engineId),
-    ]);
-  });
+  deps.beforeContainerRemoval(
+    async ({ containerId, name: mainName, group, app, replica, version }, engineId, extra) => {
+      const name = containerKey(mainName, extra);
+      const common = { group, app, replica, ...(extra === undefined ? {} : { extra }) };
+      await Promise.all([
+        lastOutputs.save({ containerId, container: name, ...common }, engineId),
+        forwarding.finish({ id: containerId, name, version, ...common }, engineId),
+      ]);
+    },
+  );
 
   const containersOf = (target: LogTarget): readonly Container[] => {
     if ('container' in target) return [view.container(target.container) ?? []].flat();

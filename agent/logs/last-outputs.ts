@@ -1,5 +1,6 @@
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
+import { containerKey } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { LastOutput, LogRecord, type LogRequest } from '../../protocol/schemas/logs.ts';
@@ -19,7 +20,8 @@ const HEAD_BYTES_MAX = 4_096;
 const FILE_BYTES_MAX = 8 * limits.lastOutputBytes;
 const PRUNE_MS = 60_000;
 const BATCH_LINES = 512;
-const fileOf = (containerId: string): string => `${containerId}.ndjson`;
+type Source = Pick<LogRequest, 'containerId' | 'extra'>;
+const fileOf = ({ containerId, extra }: Source): string => `${containerKey(containerId, extra)}.ndjson`;
 const [head, logRecord] = [Compile(LastOutput), Compile(LogRecord)];
 
 export interface LastOutputsDeps {
@@ -59,8 +61,8 @@ export class LastOutputs {
       if (records.length === 0) return;
       const removed: LastOutput = { ...metadata, removedAt: new Date(clock.nowMs()).toISOString() };
       const content = Buffer.from([removed, ...records].map((value) => `${JSON.stringify(value)}\n`).join(''));
-      await folder.put(fileOf(metadata.containerId), content);
-      this.#entries.set(metadata.containerId, { metadata: removed, sizeBytes: content.length });
+      await folder.put(fileOf(metadata), content);
+      this.#entries.set(fileOf(metadata), { metadata: removed, sizeBytes: content.length });
       await this.#prune();
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
@@ -82,9 +84,9 @@ export class LastOutputs {
   /** Yields the saved lines of a container that match the request. @throws ShoalError not-found */
   async *records(request: LogRequest): AsyncGenerator<readonly LogRecord[]> {
     await this.#load();
-    const { containerId, since = '', until, tail = KEPT_LINES, grep, stream } = request;
-    if (!this.#entries.has(containerId)) throw new ShoalError('not-found', msg('logs.last-output-expired'));
-    const text = Buffer.from(await this.#deps.folder.read(fileOf(containerId), 0, FILE_BYTES_MAX)).toString();
+    const { since = '', until, tail = KEPT_LINES, grep, stream } = request;
+    if (!this.#entries.has(fileOf(request))) throw new ShoalError('not-found', msg('logs.last-output-expired'));
+    const text = Buffer.from(await this.#deps.folder.read(fileOf(request), 0, FILE_BYTES_MAX)).toString();
     const wanted = text
       .split('\n')
       .slice(1)
@@ -132,8 +134,8 @@ export class LastOutputs {
         .toString()
         .split('\n');
       const metadata = parse<LastOutput>(first, (value) => head.Check(value));
-      if (metadata === undefined || fileOf(metadata.containerId) !== name) await folder.remove(name).catch(() => {});
-      else this.#entries.set(metadata.containerId, { metadata, sizeBytes });
+      if (metadata === undefined || fileOf(metadata) !== name) await folder.remove(name).catch(() => {});
+      else this.#entries.set(fileOf(metadata), { metadata, sizeBytes });
     }
   }
 
@@ -145,9 +147,9 @@ export class LastOutputs {
     );
     for (const { metadata, sizeBytes } of oldestFirst) {
       if (!this.#isExpired(metadata) && bytes <= limits.lastOutputsBytes) continue;
-      this.#entries.delete(metadata.containerId);
+      this.#entries.delete(fileOf(metadata));
       bytes -= sizeBytes;
-      await this.#deps.folder.remove(fileOf(metadata.containerId)).catch(() => {});
+      await this.#deps.folder.remove(fileOf(metadata)).catch(() => {});
     }
   }
 }

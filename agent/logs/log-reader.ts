@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
+import { containerKey, extraName, MAIN } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg, toDetail } from '../../protocol/messages/message.ts';
@@ -37,10 +38,17 @@ const DETAIL_LENGTH_MAX = 1_024;
 const logRecord = Compile(LogRecord);
 
 /** Selects the lines to read, and whether to follow the log. */
-export type LogOptions = Omit<LogRequest, 'containerId' | 'previous'>;
+export type LogOptions = Omit<LogRequest, 'containerId' | 'previous' | 'extra'> & {
+  /** Selects one container of each replica by name. */
+  readonly container?: string;
+};
 
 /** The fields of a container that are needed to read its log. */
-type LoggedContainer = Pick<Container, 'id' | 'name' | 'replica' | 'hostId' | 'hostName' | 'hostStatus' | 'hostEngine'>;
+type LoggedContainer = Pick<
+  Container,
+  'id' | 'name' | 'replica' | 'hostId' | 'hostName' | 'hostStatus' | 'hostEngine'
+> &
+  Pick<LogRequest, 'extra'>;
 
 /** Selects removed containers: one by id or name, or those of an app. */
 const LastOutputFilter = Type.Object({
@@ -86,7 +94,7 @@ export class LogReader {
    */
   read(
     containers: () => readonly Container[],
-    options: LogOptions,
+    { container: name, ...options }: LogOptions,
     onChange: ((callback: () => void) => () => void) | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogEntry[]> {
@@ -96,9 +104,10 @@ export class LogReader {
     const startedAt = new Date(clock.nowMs()).toISOString();
     const startedMs = clock.monotonicMs();
     const add = (isNew: boolean) => {
-      for (const container of containers()) {
-        if (known.has(container.id)) continue;
-        known.add(container.id);
+      for (const container of containers().flatMap(withExtras).filter(isNamed(name))) {
+        const key = containerKey(container.id, container.extra);
+        if (known.has(key)) continue;
+        known.add(key);
         const { tail: _, ...rest } = options;
         const fromStart = { since: startedAt, agoMs: clock.monotonicMs() - startedMs };
         merged.add(this.#batches(container, isNew ? { ...rest, ...fromStart } : options, signal), isNew);
@@ -121,7 +130,7 @@ export class LogReader {
    */
   async previous(
     filter: LastOutputFilter,
-    options: LogOptions,
+    { container: name, ...options }: LogOptions,
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
     const { view, lastOutputs, transport } = this.#deps;
@@ -134,11 +143,12 @@ export class LogReader {
               (value) => lastOutputList.Check(value),
               'last outputs',
             );
-      return kept.map(({ containerId, container, replica }) => ({
+      return kept.map(({ containerId, container, replica, extra }) => ({
+        ...(extra === undefined ? {} : { extra }),
         ...{ id: containerId, name: container, replica, hostId, hostName, hostStatus: 'alive' as const },
       }));
     });
-    const found = responses.flatMap(({ response }) => response);
+    const found = responses.flatMap(({ response }) => response).filter(isNamed(name));
     if (found.length === 0) {
       if (missing.length === 0) throw new ShoalError('not-found', msg('logs.no-last-output'));
       const hosts = missing.map(({ hostName }) => hostName);
@@ -158,7 +168,8 @@ export class LogReader {
     options: Omit<LogRequest, 'containerId'>,
     signal: AbortSignal,
   ): AsyncGenerator<LogBatch> {
-    let request: LogRequest = { ...options, containerId: container.id };
+    const { id: containerId, extra } = container;
+    let request: LogRequest = { ...options, containerId, ...(extra === undefined ? {} : { extra }) };
     let isMissing = false;
     const { clock } = this.#deps;
     const beganMs = clock.monotonicMs();
@@ -233,10 +244,23 @@ export class LogReader {
   }
 }
 
+/** Lists the containers of a replica, each of which has its own log. */
+const withExtras = (replica: Container): LoggedContainer[] => [
+  replica,
+  ...(replica.extras ?? []).map(({ name }) => ({ ...replica, name: extraName(replica.name, name), extra: name })),
+];
+
+const isNamed =
+  (name: string | undefined) =>
+  ({ extra = MAIN }: LoggedContainer): boolean =>
+    name === undefined || name === extra;
+
 const matcherOf =
   ({ containerId, group, app, replica }: LastOutputFilter) =>
   (output: LastOutput): boolean =>
-    (containerId === undefined || output.containerId === containerId || output.container === containerId) &&
+    (containerId === undefined ||
+      output.containerId === containerId ||
+      output.container === containerKey(containerId, output.extra)) &&
     (group === undefined || output.group === group) &&
     (app === undefined || output.app === app) &&
     (replica === undefined || output.replica === replica);

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
+import { selectContainer } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
@@ -64,9 +65,9 @@ export class LogSource {
    */
   read(original: LogRequest, signal: AbortSignal): AsyncIterable<readonly LogRecord[]> {
     if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
-    const { find, lastOutputs, clock } = this.#deps;
+    const { lastOutputs, clock } = this.#deps;
     const request = withLocalSince(original, clock.nowMs());
-    if (request.previous !== true && find(request.containerId) === undefined) {
+    if (request.previous !== true && this.#find(request) === undefined) {
       throw new ShoalError('not-found', msg('logs.container-gone'));
     }
     const { isGuest = false } = request;
@@ -87,6 +88,11 @@ export class LogSource {
     return this.#records(request, signal, engineId);
   }
 
+  #find({ containerId, extra }: LogRequest): ContainerState | undefined {
+    const replica = this.#deps.find(containerId);
+    return replica && selectContainer(replica, extra);
+  }
+
   #count(isGuest: boolean, change: 1 | -1): void {
     this.#open += change;
     if (isGuest) this.#openToGuests += change;
@@ -95,7 +101,7 @@ export class LogSource {
   async *#records(
     request: LogRequest,
     signal: AbortSignal,
-    engineId = this.#deps.find(request.containerId)?.engineId,
+    engineId = this.#find(request)?.engineId,
   ): AsyncGenerator<readonly LogRecord[]> {
     const { clock } = this.#deps;
     let last = request.after ?? '';
@@ -113,10 +119,10 @@ export class LogSource {
 
   /** Yields the lines written after `last`. The container may not exist in Docker yet, and may restart at any time. */
   async *#live(request: LogRequest, last: string, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
-    const { clock, find, engine } = this.#deps;
+    const { clock, engine } = this.#deps;
     let seen = { last, startedAt: '' };
     while (!signal.aborted) {
-      const state = find(request.containerId);
+      const state = this.#find(request);
       if (state === undefined) return;
       const container = state.engineId === undefined ? undefined : await engine.inspect(state.engineId, signal);
       const isRunning = container?.state === 'running';

@@ -6,10 +6,10 @@ import type { HostsApi } from '../hosts/api.ts';
 export interface MetricsApi {
   /** Returns the latest usage of all hosts and containers, and names the hosts that did not respond. */
   usage(): Promise<Usage>;
-  /** Returns up to a day of usage of a host, or of one container on it. @throws ShoalError not-found, host-unreachable, timeout */
+  /** Returns up to a day of usage of a host, or of a replica on it. `name` selects one of the replica's containers. @throws ShoalError not-found, host-unreachable, timeout */
   usageHistory(
     of: { readonly host: HostId; readonly container?: string },
-    range: { readonly sinceMs: number; readonly stepMs?: number },
+    range: { readonly sinceMs: number; readonly stepMs?: number; readonly name?: string },
   ): Promise<UsageHistory>;
   /** Returns this agent's metrics in the Prometheus text format. */
   metrics(): Promise<string>;

@@ -3,7 +3,7 @@ import { Compile } from 'typebox/compile';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
+import { ContainerIdSchema, ExtraName } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import { type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
@@ -26,6 +26,7 @@ const CurrentUsage = Type.Object({
 type CurrentUsage = Type.Static<typeof CurrentUsage>;
 const HistoryRequest = Type.Object({
   containerId: Type.Optional(ContainerIdSchema),
+  name: Type.Optional(ExtraName),
   sinceMs: Type.Number(),
   stepMs: Type.Optional(Type.Integer({ minimum: 1 })),
 });
@@ -52,12 +53,12 @@ export class MeshUsage {
     const { transport, sampler } = deps;
     transport.handle('usage.now', async () => encodeJson(currentOf(sampler)));
     transport.handle('usage.history', async (_from, body) => {
-      const { containerId, sinceMs, stepMs } = decodeJson<HistoryRequest>(
+      const { containerId, sinceMs, stepMs, name } = decodeJson<HistoryRequest>(
         body,
         (v) => requestShape.Check(v),
         'usage request',
       );
-      return encodeJson(sampler.history(containerId as ContainerId | undefined, sinceMs, stepMs));
+      return encodeJson(sampler.history(containerId as ContainerId | undefined, sinceMs, stepMs, name));
     });
   }
 
@@ -65,7 +66,12 @@ export class MeshUsage {
   async history(hostId: HostId, request: HistoryRequest): Promise<UsageHistory> {
     const { transport, sampler } = this.#deps;
     if (hostId === transport.hostId) {
-      return sampler.history(request.containerId as ContainerId | undefined, request.sinceMs, request.stepMs);
+      return sampler.history(
+        request.containerId as ContainerId | undefined,
+        request.sinceMs,
+        request.stepMs,
+        request.name,
+      );
     }
     const body = await transport.call(hostId, 'usage.history', encodeJson(request), { timeoutMs: HISTORY_TIMEOUT_MS });
     return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');

@@ -1,10 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { containerChoice } from '../../protocol/schemas/common.ts';
 import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { containerParams, query, ref, responses } from '../http/schemas.ts';
+import { requireContainer } from '../runtime/require-container.ts';
 import type { MetricsPlatform } from './api.ts';
 
 const tags = ['metrics'];
@@ -80,7 +82,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         description,
         tags,
         params: containerParams,
-        querystring: query(usageQuery),
+        querystring: query({ ...usageQuery, container: containerChoice('Default: the sum of all.') }),
         response: responses({ 200: ref(UsageHistory) }),
       },
     },
@@ -88,7 +90,13 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       const container = platform.container(request.params.container);
       if (container === undefined)
         throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
-      return platform.usageHistory({ host: container.hostId, container: container.id }, rangeOf(request.query));
+      const { container: name } = request.query;
+      requireContainer(container, name);
+      const choice = name === undefined || container.extras === undefined ? {} : { name };
+      return platform.usageHistory(
+        { host: container.hostId, container: container.id },
+        { ...rangeOf(request.query), ...choice },
+      );
     },
   );
 };

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { containerKey, containerNamesOf, selectContainer } from '../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
@@ -7,7 +8,7 @@ import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { History, type UsageSample, usageFields } from './core/history.ts';
-import { sampleOf } from './core/rates.ts';
+import { sampleOf, sumOf } from './core/rates.ts';
 import type { UsageCounters, UsageMeter } from './usage-meter.ts';
 
 /** The sampling interval, which is also the finest resolution of a history. */
@@ -47,6 +48,8 @@ export class UsageSampler {
   readonly #deps: UsageSamplerDeps;
   readonly #host = newTrack();
   readonly #containers = new Map<ContainerId, Track>();
+  /** For replicas with extra containers, the usage of each container by `containerKey`. `#containers` has their sum. */
+  readonly #parts = new Map<string, Track>();
   readonly #stopped = new AbortController();
   #stopTicking = () => {};
   #isSampling = false;
@@ -79,9 +82,19 @@ export class UsageSampler {
     return found;
   }
 
-  /** Returns the history of a container, or of this host if `containerId` is undefined. @throws ShoalError not-found */
-  history(containerId: ContainerId | undefined, sinceMs: number, stepMs?: number): UsageHistory {
-    const track = containerId === undefined ? this.#host : this.#containers.get(containerId);
+  /**
+   * Returns the history of a replica, or of this host if `containerId` is undefined.
+   *
+   * @param name selects one container of a replica that has extra containers
+   * @throws ShoalError not-found
+   */
+  history(containerId: ContainerId | undefined, sinceMs: number, stepMs?: number, name?: string): UsageHistory {
+    const track =
+      containerId === undefined
+        ? this.#host
+        : name === undefined
+          ? this.#containers.get(containerId)
+          : this.#parts.get(containerKey(containerId, name));
     if (track === undefined) throw new ShoalError('not-found', msg('metrics.no-usage'));
     const nowMs = this.#deps.clock.nowMs();
     const columns = track.history.columns(Math.max(sinceMs, nowMs - usageSpanMs), nowMs, stepMs);
@@ -102,12 +115,13 @@ export class UsageSampler {
       this.#addReading(this.#host, await meter.host());
       for (const container of containers()) {
         if (this.#stopped.signal.aborted) return;
-        if (['running', 'paused'].includes(container.phase) && container.engineId !== undefined)
-          await this.#sampleContainer(container);
+        if (container.extras !== undefined) await this.#sampleReplica(container);
+        else await this.#sampleContainer(container, this.#containers, container.id);
       }
       this.#deps.setMemoryUse(this.#memoryUse());
-      for (const [id, { readAtMs }] of this.#containers) {
-        if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) this.#containers.delete(id);
+      for (const tracks of [this.#containers, this.#parts] as Map<string, Track>[]) {
+        for (const [key, { readAtMs }] of tracks)
+          if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) tracks.delete(key);
       }
     } catch (error) {
       log.debug({ error }, 'could not read resource usage');
@@ -116,12 +130,31 @@ export class UsageSampler {
     }
   }
 
-  async #sampleContainer({ id, engineId = '', startedAt = '' }: ContainerState): Promise<void> {
+  async #sampleReplica(replica: ContainerState): Promise<void> {
+    const samples: UsageSample[] = [];
+    for (const name of containerNamesOf(replica)) {
+      const container = selectContainer(replica, name);
+      const sample = container && (await this.#sampleContainer(container, this.#parts, containerKey(replica.id, name)));
+      if (sample !== undefined) samples.push(sample);
+    }
+    if (samples.length === 0) return;
+    const track = this.#containers.get(replica.id) ?? newTrack();
+    this.#containers.set(replica.id, track);
+    this.#addSample(track, sumOf(samples));
+  }
+
+  /** Returns the new sample, or undefined if the container is not running or this is its first reading. */
+  async #sampleContainer(
+    { phase, engineId, startedAt = '', restarts }: ContainerState,
+    tracks: Map<string, Track>,
+    key: string,
+  ): Promise<UsageSample | undefined> {
+    if (!['running', 'paused'].includes(phase) || engineId === undefined) return undefined;
     const { meter, engine, clock } = this.#deps;
-    const track = this.#containers.get(id) ?? newTrack();
-    this.#containers.set(id, track);
+    const track = tracks.get(key) ?? newTrack();
+    tracks.set(key, track);
     track.readAtMs ||= clock.monotonicMs();
-    const run = `${engineId} ${startedAt}`;
+    const run = `${engineId} ${startedAt} ${restarts}`;
     if (track.run !== run || track.pid === undefined) {
       track.pid = (await engine.inspect(engineId, this.#stopped.signal).catch(() => undefined))?.pid;
       track.run = run;
@@ -129,23 +162,32 @@ export class UsageSampler {
     const counters = track.pid === undefined ? undefined : await meter.container(track.pid);
     if (counters === undefined) track.pid = undefined;
     else this.#addReading(track, counters);
+    return counters && track.latest?.sample;
   }
 
   #memoryUse(): ReadonlyMap<ContainerId, number> {
     const running = this.#deps.containers().filter(({ phase }) => phase === 'running');
-    return new Map(running.map(({ id }) => [id, this.#containers.get(id)?.counters?.memoryBytes ?? 0]));
+    const usedBy = ({ id, extras }: ContainerState): number => {
+      const track = this.#containers.get(id);
+      return (extras === undefined ? track?.counters?.memoryBytes : track?.latest?.sample[1]) ?? 0;
+    };
+    return new Map(running.map((container) => [container.id, usedBy(container)]));
   }
 
   #addReading(track: Track, counters: UsageCounters): void {
     const { clock } = this.#deps;
     const readAtMs = clock.monotonicMs();
-    if (track.counters !== undefined) {
-      const sample = sampleOf(track.counters, counters, readAtMs - track.readAtMs);
-      track.latest = { atMs: clock.nowMs(), sample };
-      track.history.add(clock.nowMs(), sample);
-    }
+    if (track.counters !== undefined)
+      this.#addSample(track, sampleOf(track.counters, counters, readAtMs - track.readAtMs));
     track.counters = counters;
     track.readAtMs = readAtMs;
+  }
+
+  #addSample(track: Track, sample: UsageSample): void {
+    const { clock } = this.#deps;
+    track.latest = { atMs: clock.nowMs(), sample };
+    track.history.add(clock.nowMs(), sample);
+    track.readAtMs = clock.monotonicMs();
   }
 }
 

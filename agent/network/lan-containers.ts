@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { extraName, PAUSE } from '../../protocol/extra-containers.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { gatewayOf } from '../../protocol/ipv4.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -178,11 +179,12 @@ export class LanContainers {
   async #repairRoutes(): Promise<void> {
     const { hostId, view } = this.#deps;
     const routed = new Set<string>();
-    for (const { engineId, address, lanAddress, startedAt } of view.recordOf(hostId)?.containers ?? []) {
+    for (const { engineId, name, extras, address, lanAddress, startedAt } of view.recordOf(hostId)?.containers ?? []) {
       if (engineId === undefined || address === undefined || lanAddress === undefined || startedAt === undefined)
         continue;
       const run = `${engineId} ${startedAt}`;
-      if (!this.#routed.has(run)) await this.addRoute(engineId, address, this.#stopped.signal);
+      const owner = extras === undefined ? engineId : extraName(name, PAUSE);
+      if (!this.#routed.has(run)) await this.addRoute(owner, address, this.#stopped.signal);
       routed.add(run);
     }
     this.#routed = routed;

@@ -1,5 +1,6 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
+import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
@@ -256,8 +257,8 @@ export function requirementOf(
     image: spec.image,
     ...(version.resolvedImage === undefined ? {} : { resolvedImage: version.resolvedImage }),
     ...(version.platforms === undefined ? {} : { platforms: version.platforms }),
-    memoryBytes: version.memoryBytes,
-    cpuMilli: spec.cpuMilli ?? 0,
+    ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
+    ...replicaReservationOf(resolvedSpec(version)),
     ports: spec.ports ?? [],
     constraints: [...selector, ...(spec.constraints ?? [])],
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),

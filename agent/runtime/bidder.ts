@@ -1,6 +1,6 @@
 import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
-import { reservationOf } from '../../protocol/memory.ts';
 import type { Message } from '../../protocol/messages/message.ts';
+import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
@@ -152,8 +152,7 @@ export class Bidder {
         containerId,
         app: `${group}/${app}`,
         appUid,
-        memoryBytes: reservationOf(spec),
-        cpuMilli: spec.cpuMilli ?? 0,
+        ...replicaReservationOf(spec),
         ports,
       };
     });

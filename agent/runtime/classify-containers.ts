@@ -1,10 +1,12 @@
+import { extraName, extrasOf, MAIN, PAUSE } from '../../protocol/extra-containers.ts';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
 import type { UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { EngineContainer } from '../docker/engine.ts';
 import { type PortKey, portKey } from '../placement/core/ports.ts';
 import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
+import type { Seen } from './core/extras.ts';
 import type { ObservedState } from './core/messages.ts';
-import { decodeAddresses, decodeLabels } from './labels.ts';
+import { decodeAddresses, decodeLabels, extraOf } from './labels.ts';
 import { observedStateOf } from './observed-state.ts';
 
 interface OwnContainer {
@@ -16,6 +18,8 @@ interface OwnContainer {
 /** The engine's containers, split into managed and unmanaged ones. */
 export interface ClassifiedContainers {
   readonly own: ReadonlyMap<ContainerId, OwnContainer>;
+  /** The containers of each replica that has extra containers, whether or not its main container exists. */
+  readonly extras: ReadonlyMap<ContainerId, Seen>;
   readonly unmanaged: readonly UnmanagedContainer[];
   /** The host ports of running unmanaged containers. */
   readonly unmanagedPorts: ReadonlySet<PortKey>;
@@ -28,9 +32,21 @@ export function classifyContainers(
   engineIdOf: (id: ContainerId) => string | undefined,
 ): ClassifiedContainers {
   const own = new Map<ContainerId, OwnContainer>();
+  const extras = new Map<ContainerId, Map<string, ObservedState>>();
+  const pauses = new Map<ContainerId, EngineContainer>();
   const unmanaged: UnmanagedContainer[] = [];
   const unmanagedPorts = new Set<PortKey>();
   for (const container of containers) {
+    const extra = extraOf(container, meshId);
+    if (
+      extra !== undefined &&
+      container.name.endsWith(extraName(extra.containerId.slice(-4).toLowerCase(), extra.name))
+    ) {
+      const seen = extras.get(extra.containerId) ?? new Map<string, ObservedState>();
+      if (extra.name === PAUSE) pauses.set(extra.containerId, container);
+      extras.set(extra.containerId, seen.set(extra.name, observedStateOf(container)));
+      continue;
+    }
     const identity = decodeLabels(container, meshId, engineIdOf);
     if (identity !== undefined) {
       own.set(identity.containerId, {
@@ -45,5 +61,19 @@ export function classifyContainers(
     unmanaged.push({ engineId, name, image, running, memoryBytes });
     if (running) for (const port of container.ports) unmanagedPorts.add(portKey(port));
   }
-  return { own, unmanaged, unmanagedPorts };
+  for (const [id, main] of own) {
+    if (extrasOf(main.identity.spec).length === 0) continue;
+    extras.get(id)?.set(MAIN, main.observed);
+    own.set(id, withNetworkOf(pauses.get(id), main));
+  }
+  return { own, extras, unmanaged, unmanagedPorts };
+}
+
+/** Docker reports a replica's ports and addresses on its pause container, and none on the main container. */
+function withNetworkOf(
+  pause: EngineContainer | undefined,
+  { identity, observed, addresses }: OwnContainer,
+): OwnContainer {
+  const isDisconnected = Object.values(addresses).some((address) => pause?.addresses?.includes(address) === false);
+  return { identity: { ...identity, ports: pause?.ports ?? [] }, observed: { ...observed, isDisconnected }, addresses };
 }

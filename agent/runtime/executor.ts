@@ -1,19 +1,25 @@
 import { optionsOf } from '../../protocol/container-options.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { extraName, extrasOf } from '../../protocol/extra-containers.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../protocol/schemas/version.ts';
-import type { CreateContainer, Engine } from '../docker/engine.ts';
+import type { CreateContainer, Engine, PullProgress } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
+import { isLost, unlessLost } from './call-errors.ts';
 import type { ContainerFiles } from './container-files.ts';
-import type { ContainerNetwork, NetworkSetup } from './container-network.ts';
+import type { ContainerNetwork } from './container-network.ts';
 import type { ContainerSecrets } from './container-secrets.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
+import { extraIdentities } from './core/extra-identity.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
 import { STOP_GRACE_MS } from './core/transitions.ts';
+import type { ExtraCreator } from './extra-creator.ts';
+import type { ExtraRemover } from './extra-remover.ts';
+import type { ExtraSupervisor } from './extra-supervisor.ts';
 import type { ImageFetcher } from './image-fetcher.ts';
 import { encodeLabels } from './labels.ts';
 import type { Machine } from './machine.ts';
@@ -42,6 +48,9 @@ export interface ExecutorDeps {
   readonly images: ImageFetcher;
   readonly files: Pick<ContainerFiles, 'prepare'>;
   readonly secrets: () => ContainerSecrets | undefined;
+  readonly extras: Pick<ExtraSupervisor, 'beforeMainStart' | 'whenIdle' | 'culpritOf'>;
+  readonly extraCreator: Pick<ExtraCreator, 'create'>;
+  readonly extraRemover: Pick<ExtraRemover, 'removeAround'>;
   readonly network: () => ContainerNetwork | undefined;
   readonly meshId: MeshId;
   /** Returns the host's CPU count. */
@@ -96,8 +105,9 @@ export class Executor {
       case 'create':
         return this.#create(identity);
       case 'start':
-        return this.#start(identity, effect.engineId).then(nothing);
+        return this.#startMain(identity, effect.engineId).then(nothing);
       case 'after-start':
+        if (extrasOf(identity.spec).length > 0) return Promise.resolve({});
         return Promise.resolve(this.#deps.network()?.afterStart(identity, effect.engineId, signal)).then(nothing);
       case 'stop':
         return this.#afterWithdrawal(identity, effect.graceMs, () =>
@@ -119,7 +129,19 @@ export class Executor {
   }
 
   async #create(identity: ContainerIdentity): Promise<Result> {
-    const { engine, images, files, meshId } = this.#deps;
+    const { engine, extraCreator, meshId } = this.#deps;
+    const { signal } = this.#stopped;
+    const request = await this.#requestOf(identity);
+    const network = this.#deps.network();
+    const setup = (await network?.attach(identity, signal)) ?? {};
+    const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
+    const alone = { ...request, ...setup, labels };
+    const wanted = await extraCreator.create(identity, alone, (extra) => this.#requestOf(extra), signal);
+    return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
+  }
+
+  async #requestOf(identity: ContainerIdentity): Promise<CreateContainer> {
+    const { images, files } = this.#deps;
     const { signal } = this.#stopped;
     const secrets = this.#deps.secrets();
     const mounts = [
@@ -127,15 +149,28 @@ export class Executor {
       ...((await secrets?.writeFiles(identity, signal)) ?? []),
     ];
     const env = { ...identity.spec.env, ...(await secrets?.variables(identity, signal)) };
-    const network = this.#deps.network();
-    const setup = (await network?.attach(identity, signal)) ?? {};
-    const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
-    const wanted = { ...createRequest(identity, images.engineName(identity.spec), mounts, labels, setup), env };
-    return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
+    return { ...createRequest(identity, images.engineName(identity.spec), mounts), env };
   }
 
-  /** Verifies the container's files before every start, because they may have been modified on disk, and writes its secrets, which a reboot erases. */
-  async #start(identity: ContainerIdentity, engineId: string): Promise<void> {
+  async #startMain(identity: ContainerIdentity, engineId: string): Promise<void> {
+    const hasExtras = extrasOf(identity.spec).length > 0;
+    if (hasExtras) await this.#deps.extras.beforeMainStart(identity);
+    await this.#start(identity, engineId, hasExtras ? undefined : this.#deps.network());
+  }
+
+  /** Starts one of a replica's sidecars or init containers, or its pause container. */
+  startExtra(replica: ContainerIdentity, name: string): Promise<void> {
+    const dockerName = extraName(replica.name, name);
+    const extra = extraIdentities(replica).find((identity) => identity.name === dockerName);
+    return this.#start(extra ?? replica, dockerName, extra === undefined ? this.#deps.network() : undefined);
+  }
+
+  /**
+   * Verifies the container's files before every start, because they may have been modified on disk, and writes its secrets, which a reboot erases.
+   *
+   * @param network set if the container owns the replica's network
+   */
+  async #start(identity: ContainerIdentity, engineId: string, network: ContainerNetwork | undefined): Promise<void> {
     const { engine, files, log } = this.#deps;
     const { signal } = this.#stopped;
     const { written } = await files.prepare(identity, signal);
@@ -144,9 +179,9 @@ export class Executor {
       log.warn(fields, 'restored missing or modified container files');
     }
     await this.#deps.secrets()?.writeFiles(identity, signal);
-    await this.#deps.network()?.beforeStart(identity, engineId, signal);
+    await network?.beforeStart(identity, engineId, signal);
     await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
-    await this.#deps.network()?.afterStart(identity, engineId, signal);
+    await network?.afterStart(identity, engineId, signal);
   }
 
   /**
@@ -175,18 +210,20 @@ export class Executor {
     const cancel = new AbortController();
     this.#fetches.set(identity.containerId, cancel);
     const signal = AbortSignal.any([cancel.signal, this.#stopped.signal]);
+    let { image } = identity.spec;
     try {
-      const { hasHealthcheck } = await images.ensure(
-        identity.spec,
-        (progress) => onResult(identity, { type: 'pull-progress', call, progress }),
-        signal,
-      );
+      const onProgress = (progress: PullProgress) => onResult(identity, { type: 'pull-progress', call, progress });
+      const { hasHealthcheck } = await images.ensure(identity.spec, onProgress, signal);
+      for (const { spec } of extraIdentities(identity)) {
+        ({ image } = spec);
+        await images.ensure(spec, onProgress, signal);
+      }
       return { hasHealthcheck };
     } catch (error) {
+      if (!(error instanceof ShoalError) || error.code === 'engine-unavailable') throw error;
       // Report a stalled pull as an image problem rather than an engine outage, so that another host can try.
-      if (error instanceof ShoalError && error.code === 'timeout')
-        throw new ShoalError('image-not-found', error.codedMessage);
-      throw error;
+      const code = error.code === 'timeout' ? 'image-not-found' : error.code;
+      throw new ShoalError(code, msg('runtime.pull-failed', { image, reason: error.codedMessage }));
     } finally {
       if (this.#fetches.get(identity.containerId) === cancel) this.#fetches.delete(identity.containerId);
     }
@@ -196,21 +233,15 @@ export class Executor {
     identity: ContainerIdentity,
     { engineId, graceMs }: { engineId: string; graceMs: number },
   ): Promise<Result> {
-    const { engine, beforeRemove } = this.#deps;
+    const { engine, beforeRemove, extras, extraRemover } = this.#deps;
     const { signal } = this.#stopped;
-    await this.#stopBeforeRemoval(engineId, graceMs);
-    await beforeRemove(identity, engineId);
-    await engine.remove(engineId, signal);
+    await engine.stop(engineId, graceMs, signal).catch(unlessLost);
+    await extras.whenIdle(identity);
+    await extraRemover.removeAround(identity, async () => {
+      await beforeRemove(identity, engineId);
+      await engine.remove(engineId, signal);
+    });
     return {};
-  }
-
-  async #stopBeforeRemoval(engineId: string, graceMs: number): Promise<void> {
-    try {
-      await this.#deps.engine.stop(engineId, graceMs, this.#stopped.signal);
-    } catch (error) {
-      // The forced removal kills a container that did not stop. Give up only if the engine is unreachable.
-      if (!(error instanceof ShoalError) || isLost(error)) throw error;
-    }
   }
 
   /** Removes a failed container, and returns what it had printed by the time that it failed. */
@@ -218,18 +249,16 @@ export class Executor {
     identity: ContainerIdentity,
     { engineId, graceMs }: { engineId: string; graceMs: number },
   ): Promise<Result> {
-    const { engine, beforeRemove } = this.#deps;
+    const { engine, extras } = this.#deps;
     const { signal } = this.#stopped;
     let output = '';
     try {
-      output = await engine.logsTail(engineId, LAST_OUTPUT_LINES, signal);
+      output = await engine.logsTail(extras.culpritOf(identity) ?? engineId, LAST_OUTPUT_LINES, signal);
     } catch (error) {
       // Remove the container even if its output cannot be read.
       if (!(error instanceof ShoalError)) throw error;
     }
-    await this.#stopBeforeRemoval(engineId, graceMs);
-    await beforeRemove(identity, engineId);
-    await engine.remove(engineId, signal);
+    await this.#remove(identity, { engineId, graceMs });
     return { output };
   }
 
@@ -261,15 +290,11 @@ interface Result {
 
 const nothing = (): Result => ({});
 
-const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';
-
 /** Builds the create request. Volume names are prefixed with the group, so that volumes are shared only within a group. */
 function createRequest(
   identity: ContainerIdentity,
   image: string,
   files: CreateContainer['files'],
-  labels: CreateContainer['labels'],
-  setup: NetworkSetup,
 ): Omit<CreateContainer, 'env'> {
   const { spec } = identity;
   return {
@@ -277,9 +302,8 @@ function createRequest(
     image,
     ...(spec.command === undefined ? {} : { command: spec.command }),
     ...(spec.entrypoint === undefined ? {} : { entrypoint: spec.entrypoint }),
-    labels,
+    labels: {},
     ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
-    ...setup,
     memoryBytes: spec.memoryBytes ?? 0,
     ...(spec.memoryReservationBytes === undefined ? {} : { memoryReservationBytes: spec.memoryReservationBytes }),
     cpuMilli: spec.cpuMilli ?? 0,

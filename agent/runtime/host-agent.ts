@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { fromAllContainers } from '../../protocol/extra-containers.ts';
 import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ContainerState, HostRecord, UnmanagedContainer } from '../../protocol/schemas/host.ts';
@@ -15,11 +16,14 @@ import { DesiredStateStore } from './desired-state-store.ts';
 import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
 import { Executor } from './executor.ts';
+import { ExtraCreator } from './extra-creator.ts';
+import { ExtraRemover } from './extra-remover.ts';
+import { ExtraSupervisor } from './extra-supervisor.ts';
 import { HealthChecker } from './health-checker.ts';
 import type { HostService, PowerOptions } from './host-calls.ts';
 import { ImageFetcher } from './image-fetcher.ts';
 import { InventoryPoller } from './inventory-poller.ts';
-import { identityOf, labelKeys } from './labels.ts';
+import { extraOf, identityOf, labelKeys } from './labels.ts';
 import { LastContainers } from './last-containers.ts';
 import type { MachineFacts } from './machine.ts';
 import { OldImages } from './old-images.ts';
@@ -38,6 +42,8 @@ export class HostAgent implements HostService {
   readonly #disk: EngineDisk;
   readonly #files: ContainerFiles;
   readonly #executor: Executor;
+  readonly #extras: ExtraSupervisor;
+  readonly #extraRemover: ExtraRemover;
   readonly #checker: HealthChecker;
   readonly #supervisor: Supervisor;
   readonly #watcher: EngineWatcher;
@@ -88,9 +94,24 @@ export class HostAgent implements HostService {
       clock,
       disk: options.mountFiles,
       contentOf: options.contentOf,
-      wanted: () => this.#supervisor.containers.map(({ identity: { spec } }) => spec.files ?? []),
+      wanted: () =>
+        this.#supervisor.containers.flatMap(({ identity: { spec } }) =>
+          fromAllContainers(spec, ({ files = [] }) => [files]),
+        ),
+    });
+    const beforeRemove: Required<HostAgentOptions>['beforeRemove'] = async (...args) => options.beforeRemove?.(...args);
+    this.#extraRemover = new ExtraRemover({ engine, log, beforeRemove });
+    this.#extras = new ExtraSupervisor({
+      ...{ engine, clock, log, changed, remover: this.#extraRemover },
+      start: (replica, name) => this.#executor.startExtra(replica, name),
+      apply: (containerId, event) => this.#supervisor.apply(containerId, event),
+      timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
+      resyncSoon: () => this.#watcher.resyncSoon(),
     });
     this.#executor = new Executor({
+      extras: this.#extras,
+      extraCreator: new ExtraCreator({ engine, meshId: identity.meshId, arch: () => this.#facts?.arch ?? '' }),
+      extraRemover: this.#extraRemover,
       clock,
       engine,
       images,
@@ -102,7 +123,7 @@ export class HostAgent implements HostService {
       machine,
       log,
       onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
-      beforeRemove: async (container, engineId) => options.beforeRemove?.(container, engineId),
+      beforeRemove,
       onLost: () => this.#watcher.resyncSoon(),
     });
     this.#checker = new HealthChecker({
@@ -114,6 +135,7 @@ export class HostAgent implements HostService {
       clock,
       perform: (container, effect) =>
         effect.type === 'check' ? this.#checker.check(container, effect) : this.#executor.perform(container, effect),
+      onStep: (container) => this.#extras.follow(container),
       free: (container) => this.#free(container),
       timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
       changed,
@@ -156,6 +178,8 @@ export class HostAgent implements HostService {
     this.#inventoryPoller.stop();
     this.#watcher.stop();
     this.#executor.stop();
+    this.#extras.stop();
+    this.#extraRemover.stop();
     this.#checker.stop();
     this.#supervisor.stop();
     this.#bidder.stop();
@@ -239,6 +263,7 @@ export class HostAgent implements HostService {
       memory: this.#bidder.memory,
       ledger: this.#bidder.ledger,
       containers: this.#supervisor.containers,
+      withExtras: (container) => this.#extras.report(container),
       addressesOf: (containerId) => this.#options.containerNetwork?.()?.addressesOf(containerId) ?? {},
       unmanaged: this.#unmanaged,
       images: this.#images,
@@ -280,7 +305,7 @@ export class HostAgent implements HostService {
   }
 
   #onSnapshot(snapshot: EngineSnapshot, mark: number, isAfterLoss: boolean): void {
-    const { own, unmanaged, unmanagedPorts } = classifyContainers(
+    const { own, extras, unmanaged, unmanagedPorts } = classifyContainers(
       snapshot.containers,
       this.#options.identity.meshId,
       (id) => {
@@ -301,15 +326,17 @@ export class HostAgent implements HostService {
     this.#supervisor.reconcile(new Map([...own].map(([id, { observed }]) => [id, observed])), mark, isAfterLoss);
     for (const { identity, wanted } of stopped)
       if (wanted === 'running') this.#save(this.#wanted.set(identity.containerId, wanted));
-    for (const { identity, observed, addresses } of toAdopt) {
-      this.#options.containerNetwork?.()?.adopt(identity, addresses);
-      this.#supervisor.adopt(
-        identity,
-        observed,
-        this.#wanted.get(identity.containerId),
-        this.#last.wasReady(identity.containerId),
-      );
-    }
+    this.#extras.reconcile(extras, () => {
+      for (const { identity, observed, addresses } of toAdopt) {
+        this.#options.containerNetwork?.()?.adopt(identity, addresses);
+        this.#supervisor.adopt(
+          identity,
+          observed,
+          this.#wanted.get(identity.containerId),
+          this.#last.wasReady(identity.containerId),
+        );
+      }
+    });
     if (this.#engine === 'unknown') this.#save(this.#wanted.retain(new Set(own.keys())));
     // After a full resync all containers are known, so this also deletes files left by an earlier agent process.
     if (snapshot.images !== undefined) this.#collectFiles();
@@ -317,7 +344,9 @@ export class HostAgent implements HostService {
   }
 
   #onEngineEvent(event: EngineEvent): void {
-    const container = this.#containerOf(event);
+    const extra = extraOf(event, this.#options.identity.meshId);
+    if (extra !== undefined && this.#extras.wake(extra.containerId)) return;
+    const container = extra === undefined ? this.#containerOf(event) : undefined;
     if (container === undefined ? event.action !== 'disconnect' : needsList(event, container))
       this.#watcher.resyncSoon();
     const containerEvent = containerEventOf(event);
@@ -351,7 +380,8 @@ export class HostAgent implements HostService {
   #free(container: ContainerIdentity): void {
     this.#bidder.free(container);
     this.#options.containerNetwork?.()?.release(container.containerId);
-    if ((container.spec.files ?? container.spec.secrets) !== undefined) this.#collectFiles();
+    if (fromAllContainers(container.spec, ({ files, secrets }) => [files ?? secrets]).some(Boolean))
+      this.#collectFiles();
     this.#save(this.#wanted.set(container.containerId, 'running'));
   }
 

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
+import { extrasOf, mapExtras } from '../../protocol/extra-containers.ts';
 import type { ContainerId, MeshId } from '../../protocol/ids.ts';
 import { reservationOf } from '../../protocol/memory.ts';
 import { AppName, ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
@@ -27,6 +28,8 @@ export const labelKeys = {
   address: 'shoal.address',
   /** Its address on a macvlan network. */
   lanAddress: 'shoal.lan-address',
+  /** The name of a sidecar, init container or pause container. Such a container has only `mesh` and `container` besides. */
+  extra: 'shoal.extra',
 } as const;
 
 const RESERVED = 'shoal.';
@@ -93,11 +96,35 @@ export function encodeLabels(
     [labelKeys.replica]: String(identity.replica),
     [labelKeys.specHash]: identity.specHash,
     [labelKeys.operation]: identity.operationId,
-    [labelKeys.spec]: JSON.stringify(keptSpec(identity.spec)),
+    [labelKeys.spec]: JSON.stringify(keptReplica(identity.spec)),
     ...(address === undefined ? {} : { [labelKeys.address]: address }),
     ...(lanAddress === undefined ? {} : { [labelKeys.lanAddress]: lanAddress }),
   };
 }
+
+/** Returns the Docker labels of one of a replica's extra containers. */
+export const extraLabels = (
+  { containerId }: ContainerIdentity,
+  name: string,
+  meshId: MeshId,
+): Record<string, string> => ({
+  [labelKeys.mesh]: meshId,
+  [labelKeys.container]: containerId,
+  [labelKeys.extra]: name,
+});
+
+/** Returns the replica that an extra container belongs to, and its name there. Returns undefined for any other container. */
+export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: MeshId) {
+  const [containerId, name] = [labels[labelKeys.container], labels[labelKeys.extra]];
+  if (labels[labelKeys.mesh] !== meshId || !Check(ContainerIdSchema, containerId) || name === undefined)
+    return undefined;
+  return { containerId, name };
+}
+
+const keptReplica = (spec: ResolvedSpec): ResolvedSpec => ({
+  ...keptSpec(spec),
+  ...mapExtras(spec, (extra) => ({ ...keptSpec(extra), name: extra.name })),
+});
 
 /**
  * Selects the spec fields needed for restarts and stops. The environment and command are omitted: Docker already stores them, and
@@ -163,14 +190,13 @@ export function decodeLabels(
   const replica = Number(labels[labelKeys.replica]);
   const spec = parseSpec(labels[labelKeys.spec]);
   const known = engineIdOf(containerId);
-  const isOriginal =
-    known === undefined
-      ? container.name === engineName(group, app, replica, containerId)
-      : known === container.engineId;
+  const originalName = engineName(group, app, replica, containerId);
+  const isOriginal = known === undefined ? container.name === originalName : known === container.engineId;
   if (spec === undefined || !isOriginal) return undefined;
   return {
     containerId,
-    name: container.name.slice(0, NAME_MAX),
+    // The names of extra containers derive from this one, so it does not follow `docker rename` if there are any.
+    name: extrasOf(spec).length > 0 ? originalName : container.name.slice(0, NAME_MAX),
     group,
     app,
     appUid: labels[labelKeys.appUid],

@@ -73,8 +73,8 @@ export interface HostAgentOptions {
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];
-  /** Runs before a container is removed, so that its last log lines can be saved. */
-  readonly beforeRemove?: (container: ContainerIdentity, engineId: string) => Promise<void>;
+  /** Runs before a container is removed, so that its last log lines can be saved. `extra` names a sidecar or init container. */
+  readonly beforeRemove?: (container: ContainerIdentity, engineId: string, extra?: string) => Promise<void>;
 }
 
 /** What the runtime needs from the images module. */

@@ -1,6 +1,13 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { Capacity, HostBlobs, HostRecord, HostTask, UnmanagedContainer } from '../../protocol/schemas/host.ts';
+import type {
+  Capacity,
+  ContainerState,
+  HostBlobs,
+  HostRecord,
+  HostTask,
+  UnmanagedContainer,
+} from '../../protocol/schemas/host.ts';
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -30,6 +37,7 @@ export interface HostRecordInput {
   readonly memory: Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes'>;
   readonly ledger: Ledger;
   readonly containers: readonly ManagedContainer[];
+  readonly withExtras: (container: ContainerState) => ContainerState;
   readonly addressesOf: (containerId: ContainerId) => ContainerAddresses;
   readonly unmanaged: readonly UnmanagedContainer[];
   readonly images: readonly string[];
@@ -55,7 +63,10 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     engine: { state: input.isEngineReady ? 'ready' : 'unreachable', version: input.engineVersion },
     capacity: { ...input.memory, allocatableBytes, promisedBytes, heldBytes, cpuMilli, promisedCpuMilli },
     containers: input.containers
-      .map((container) => ({ ...report(container), ...input.addressesOf(container.identity.containerId) }))
+      .map((container) => ({
+        ...input.withExtras(report(container)),
+        ...input.addressesOf(container.identity.containerId),
+      }))
       .sort((a, b) => (a.id < b.id ? -1 : 1)),
     unmanaged: [...input.unmanaged]
       .sort((a, b) => (a.engineId < b.engineId ? -1 : 1))
@@ -67,12 +78,12 @@ export function buildRecord(input: HostRecordInput): HostRecord {
   };
 }
 
-/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers, inventory and coded messages are omitted. */
+/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers, inventory, extra containers and coded messages are omitted. */
 function encodeRecord(record: HostRecord): string {
   const whole = canonicalJson(record);
   if (whole.length <= limits.hostRecordBytes) return whole;
   const { inventory: _inventory, ...rest } = record;
-  const containers = record.containers.map(({ reason, ...container }) =>
+  const containers = record.containers.map(({ reason, extras: _extras, ...container }) =>
     reason === undefined ? container : { ...container, reason: { code: reason.code, detail: reason.detail } },
   );
   return canonicalJson({ ...rest, containers, images: [], unmanaged: [] });

@@ -26,6 +26,8 @@ const isStartingUp = (lifecycle: Lifecycle): boolean =>
 export interface SupervisorDeps {
   readonly clock: Clock;
   readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'timeline' }>) => void;
+  /** Called after each event, before its effects are performed. */
+  readonly onStep: (container: ManagedContainer) => void;
   /** Releases the container's memory, CPU and ports. */
   readonly free: (identity: ContainerIdentity) => void;
   readonly timelineEvent: (identity: ContainerIdentity, kind: TimelineKind, message: Message) => void;
@@ -139,6 +141,7 @@ export class Supervisor {
     this.#changes += 1;
     if (entry.container.lifecycle.phase === 'removed') this.#forget(entry);
     else this.#arm(entry);
+    this.#deps.onStep(entry.container);
     for (const effect of effects) this.#execute(identity, effect);
     if (entry.container.lifecycle.phase === 'failed') this.#forgetOldestFailed();
     this.#deps.changed(isProgress);

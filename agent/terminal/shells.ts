@@ -11,6 +11,7 @@ import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
+import { requireContainer } from '../runtime/require-container.ts';
 import type { ExecTracker } from './exec-tracker.ts';
 import { findEndReason } from './find-end-reason.ts';
 import type { Recordings } from './recordings/recordings.ts';
@@ -90,7 +91,8 @@ export class Shells {
   /** Starts a process in a container. @throws ShoalError not-found, conflict, rate-limited, engine-unavailable */
   async open(request: OpenShell, signal: AbortSignal): Promise<ShellSessionView> {
     const { find, hostName } = this.#deps;
-    const container = find(request.containerId);
+    const replica = find(request.containerId);
+    const container = replica && requireContainer(replica, request.container);
     if (container?.engineId === undefined)
       throw new ShoalError(
         'not-found',

@@ -267,7 +267,7 @@ export interface RouteTypes {
     response: Schemas['Container'];
   };
   getContainerMetrics: {
-    request: { params: { container: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m' }; body?: never };
+    request: { params: { container: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m'; container?: string }; body?: never };
     response: Schemas['UsageHistory'];
   };
   getFile: {
@@ -566,12 +566,12 @@ export interface RouteTypes {
     response: Schemas['Upstream'];
   };
   readAppLogs: {
-    request: { params: { group: string | number; app: string | number }; query?: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string; replica?: number }; body?: never };
+    request: { params: { group: string | number; app: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string; replica?: number }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };
   readContainerLogs: {
-    request: { params: { container: string | number }; query?: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string }; body?: never };
+    request: { params: { container: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };

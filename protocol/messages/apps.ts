@@ -243,6 +243,10 @@ export const apps = {
   'apps.field-reservation-above-limit': 'must not exceed the memory limit of {limit}',
   'apps.field-reservation-above-group-limit':
     "must not exceed the group's default memory limit of {limit}, unless you also set a higher limit",
+  'apps.field-reserved-container-name': '"{name}" is reserved; choose another name',
+  'apps.field-scratch-alone': 'needs a sidecar or an init container to share it with; use tmpfs or a volume instead',
+  'apps.field-scratch-count': 'a replica can have at most {max} scratch volumes',
+  'apps.field-replica-files': "a replica's containers together can have at most {count} files and {max} bytes",
   'apps.field-duplicate': '{value} is listed twice',
   'apps.field-duplicate-port': 'port {port} is published twice',
   'apps.field-duplicate-host-port': 'host port {port} is used twice',

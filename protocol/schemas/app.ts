@@ -14,7 +14,7 @@ import {
 import { Platforms, ResolvedImageName } from './image.ts';
 import { command, orNull, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
-import { VersionSpec } from './version.ts';
+import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
 
@@ -187,7 +187,12 @@ export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(si
 
 const app = { group: Name, app: AppName };
 /** What the spec's image resolved to, on the member that received the request. */
-const resolved = { resolvedImage: Type.Optional(ResolvedImageName), platforms: Type.Optional(Platforms) };
+const resolved = {
+  resolvedImage: Type.Optional(ResolvedImageName),
+  platforms: Type.Optional(Platforms),
+  extraImages,
+  extraPlatforms,
+};
 
 export const appCommands = [
   command('app.put', { ...app, ...AppChange.properties }),

@@ -18,6 +18,13 @@ export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'Join token id.');
 export const Name = Type.String({ pattern: NAME_PATTERN, maxLength: 63 });
 /** The name of an app or a volume. */
 export const AppName = Type.String({ pattern: APP_NAME_PATTERN, maxLength: 63 });
+/** The name of a sidecar or init container. It is short because it becomes part of a Docker name. */
+export const ExtraName = Type.String({ pattern: NAME_PATTERN, maxLength: 48 });
+/** Creates the parameter that selects one of a replica's containers. */
+export const containerChoice = (defaultText: string) =>
+  Type.Optional(
+    Type.String({ ...ExtraName, description: `The name of a sidecar or init container, or \`main\`. ${defaultText}` }),
+  );
 export const Description = Type.String({ maxLength: 2_048 });
 export const Timestamp = Type.String({ maxLength: 40, description: 'RFC 3339 UTC' });
 export const Bytes = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });

@@ -5,6 +5,7 @@ import {
   Bytes,
   ContainerIdSchema,
   CpuMilli,
+  ExtraName,
   HostIdSchema,
   LabelChanges,
   Labels,
@@ -55,6 +56,26 @@ export const PullProgress = Type.Object({
 });
 export type PullProgress = Type.Static<typeof PullProgress>;
 
+/** A sidecar or init container, as reported by its host. Its Docker name is that of the main container, a dot, and `name`. */
+const ExtraState = Type.Object({
+  name: ExtraName,
+  /** Absent for a sidecar. */
+  isInit: Type.Optional(Type.Literal(true)),
+  phase: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('running'),
+    Type.Literal('backoff'),
+    Type.Literal('stopped'),
+    Type.Literal('completed'),
+    Type.Literal('failed'),
+  ]),
+  /** Absent if 0. */
+  restarts: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** Absent if 0, or while it runs. */
+  exitCode: Type.Optional(Type.Integer()),
+});
+export type ExtraState = Type.Static<typeof ExtraState>;
+
 /** A managed container, as reported by its host. Only that host writes it. */
 export const ContainerState = Type.Object(
   {
@@ -102,6 +123,8 @@ export const ContainerState = Type.Object(
     ),
     /** Present while the image is being pulled. */
     pull: Type.Optional(PullProgress),
+    /** The replica's init containers and sidecars. They are included in its reserved memory and CPU. */
+    extras: Type.Optional(Type.Array(ExtraState, { maxItems: limits.initContainers + limits.sidecars })),
     createdAt: Timestamp,
     startedAt: Type.Optional(Timestamp),
   },

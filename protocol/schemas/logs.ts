@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, containerChoice, ExtraName, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 
 /** One line that a container wrote. */
@@ -8,7 +8,7 @@ export const LogLine = Type.Object(
   {
     type: Type.Literal('line'),
     containerId: ContainerIdSchema,
-    /** The name of the container. */
+    /** The name of the container. That of a sidecar or init container ends in a dot and its name in the spec. */
     container: Type.String({ maxLength: 200 }),
     hostName: Name,
     replica: Type.Integer({ minimum: 0 }),
@@ -54,6 +54,7 @@ const TimeOrAgo = Type.String({
 
 /** The query parameters of both log routes. */
 export const logQuery = {
+  container: containerChoice('Default: all of them.'),
   follow: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')])),
   since: Type.Optional(TimeOrAgo),
   until: Type.Optional(TimeOrAgo),
@@ -83,6 +84,8 @@ export const logQuery = {
 /** A request to a container's host for its log. Times are RFC 3339 UTC. */
 export const LogRequest = Type.Object({
   containerId: ContainerIdSchema,
+  /** A sidecar or init container. Default: the main container. */
+  extra: Type.Optional(ExtraName),
   follow: Type.Boolean(),
   since: Type.Optional(Timestamp),
   /**
@@ -106,6 +109,7 @@ export type LogRequest = Type.Static<typeof LogRequest>;
 /** A removed container whose last output is still kept by its host. */
 export const LastOutput = Type.Object({
   containerId: ContainerIdSchema,
+  extra: Type.Optional(ExtraName),
   /** The name of the container. */
   container: Type.String({ maxLength: 200 }),
   group: Name,

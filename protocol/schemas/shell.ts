@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { ContainerIdSchema, containerChoice, HostIdSchema, Name, Timestamp } from './common.ts';
 
 const Size = Type.Integer({ minimum: 1, maximum: 1_000 });
 export const ShellIdSchema = Type.String({ pattern: '^sh_[0-9A-HJKMNP-TV-Z]{26}$', maxLength: 64 });
@@ -8,6 +8,7 @@ export const ShellIdSchema = Type.String({ pattern: '^sh_[0-9A-HJKMNP-TV-Z]{26}$
 /** The body of `POST /v1/containers/:container/shells`. */
 export const ShellRequest = Type.Object(
   {
+    container: containerChoice('Default: main.'),
     /** Default: bash if the container has it, otherwise sh. */
     command: Type.Optional(
       Type.Array(Type.String({ maxLength: 4_096 }), { minItems: 1, maxItems: limits.commandArgs }),

@@ -1,7 +1,18 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { APP_NAME } from '../names.ts';
-import { AppName, Bytes, Constraint, CpuMilli, Description, memoryLimit, Name, signal, Timestamp } from './common.ts';
+import {
+  AppName,
+  Bytes,
+  Constraint,
+  CpuMilli,
+  Description,
+  ExtraName,
+  memoryLimit,
+  Name,
+  signal,
+  Timestamp,
+} from './common.ts';
 import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
@@ -131,8 +142,8 @@ const RestartPolicy = Type.Union([Type.Literal('always'), Type.Literal('on-failu
     '`never` makes a new app a job. A job with `on-failure` has 3 retries by default. Any other app is restarted after every exit.',
 });
 
-/** The complete configuration of an app's containers. It is immutable once it is stored as a version. */
-export const VersionSpec = Type.Object(
+/** The configuration of a replica and its main container. */
+const MainSpec = Type.Object(
   {
     image: Type.String({
       pattern: IMAGE_PATTERN,
@@ -157,6 +168,12 @@ export const VersionSpec = Type.Object(
     ),
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
+    scratch: Type.Optional(
+      Type.Array(VolumeSpec, {
+        maxItems: limits.scratchVolumes,
+        description: "Empty directories that a replica's containers share by name. They are removed with the replica.",
+      }),
+    ),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
     secrets: Type.Optional(Type.Array(SecretRef, { maxItems: limits.secrets })),
     ...ContainerOptions.properties,
@@ -209,13 +226,68 @@ export const VersionSpec = Type.Object(
     ),
     description: Type.Optional(Description),
   },
+  closed,
+);
+
+/** A replica has one network, so these options are set only on its main container. */
+const {
+  hostname: _hostname,
+  extraHosts: _hosts,
+  dns: _dns,
+  dnsSearch: _search,
+  dnsOptions: _options,
+  ...ownOptions
+} = ContainerOptions.properties;
+
+/** A sidecar or an init container. Its fields mean the same as those of the main container. */
+export const ExtraSpec = Type.Object(
+  {
+    name: ExtraName,
+    ...Type.Pick(MainSpec, [
+      'image',
+      'command',
+      'entrypoint',
+      'env',
+      'memoryBytes',
+      'memoryReservationBytes',
+      'cpuMilli',
+    ]).properties,
+    ...Type.Pick(MainSpec, ['volumes', 'scratch', 'files', 'secrets', 'init', 'stopSignal', 'stopGraceMs']).properties,
+    ...ownOptions,
+  },
+  closed,
+);
+export type ExtraSpec = Type.Static<typeof ExtraSpec>;
+
+const storedFiles = Type.Optional(Type.Array(StoredFile, { maxItems: limits.files }));
+const StoredExtra = Type.Object({ ...ExtraSpec.properties, files: storedFiles }, closed);
+export type StoredExtra = Type.Static<typeof StoredExtra>;
+
+const extraLists = <Extra extends Type.TSchema>(extra: Extra) => ({
+  initContainers: Type.Optional(
+    Type.Array(extra, {
+      maxItems: limits.initContainers,
+      description: 'Containers that run to completion, in order, before the others start.',
+    }),
+  ),
+  sidecars: Type.Optional(
+    Type.Array(extra, {
+      maxItems: limits.sidecars,
+      description: 'Containers that run next to the main container and share its network.',
+    }),
+  ),
+});
+
+/** The complete configuration of an app's containers. It is immutable once it is stored as a version. */
+export const VersionSpec = Type.Object(
+  { ...MainSpec.properties, ...extraLists(ExtraSpec) },
   { ...closed, $id: 'VersionSpec' },
 );
 export type VersionSpec = Type.Static<typeof VersionSpec>;
 
 /** A spec as stored. Files are referenced by digest and sorted by path. It can be submitted again to create the next version. */
 export const StoredSpec = Type.Object(
-  { ...VersionSpec.properties, files: Type.Optional(Type.Array(StoredFile, { maxItems: limits.files })) },
+  { ...MainSpec.properties, files: storedFiles, ...extraLists(StoredExtra) },
   { ...closed, $id: 'StoredSpec' },
 );
 export type StoredSpec = Type.Static<typeof StoredSpec>;
@@ -223,11 +295,22 @@ export type StoredSpec = Type.Static<typeof StoredSpec>;
 /** The digest that the image resolved to when the version was created. If absent, each host resolves the image when it pulls it. */
 const resolvedImage = Type.Optional(ResolvedImageName);
 
+/** The digests that the images of sidecars and init containers resolved to, by container name. */
+export const extraImages = Type.Optional(
+  Type.Record(ExtraName, ResolvedImageName, { maxProperties: limits.sidecars + limits.initContainers }),
+);
+
+/** The platforms that those images are built for. */
+export const extraPlatforms = Type.Optional(
+  Type.Record(ExtraName, Platforms, { maxProperties: limits.sidecars + limits.initContainers }),
+);
+
 /** The spec that a host runs, with the memory defaults and the image resolved. `reservationOf` returns its reservation. */
 export const ResolvedSpec = Type.Object(
   {
     ...StoredSpec.properties,
     resolvedImage,
+    extraImages,
     /** The time within which a new container must become healthy. It comes from the rollout policy, not from the version. */
     healthyDeadlineMs: Type.Optional(Type.Integer({ minimum: 0 })),
   },
@@ -249,6 +332,8 @@ export const Version = Type.Object(
     memoryLimitBytes: Type.Optional(Bytes),
     resolvedImage,
     platforms: Type.Optional(Platforms),
+    extraImages,
+    extraPlatforms,
     /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),
     /** Present if a rolling restart created this version: the number of the version that it copies. */

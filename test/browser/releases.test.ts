@@ -194,6 +194,13 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await page.getByLabel('Size of /dev/shm').fill('8m');
   await page.getByLabel('Dropped capabilities').fill('MKNOD\nCHOWN');
   await page.getByLabel('Keep stdin open').selectOption('On');
+  const image = await page.locator('input[name=image]').inputValue();
+  await page.getByText('Sidecars and init containers').click();
+  await page.getByRole('button', { name: 'Add sidecar' }).click();
+  const sidecar = page.getByRole('group', { name: 'Sidecar', exact: true });
+  await sidecar.getByLabel('Name', { exact: true }).fill('greeter');
+  await sidecar.getByLabel('Image', { exact: true }).fill(image);
+  await sidecar.getByLabel('Command', { exact: true }).fill('sh\n-c\necho from the sidecar; exec sleep 9999');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await title().getByText('succeeded').waitFor();
   const [container] = await containersOf(cluster.host(1), 'shop/cache');
@@ -205,6 +212,9 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   expect(read.Mounts.map(({ Destination }) => Destination)).toContain('/etc/cache.conf');
   expect(read.HostConfig).toMatchObject({ ShmSize: 8 * 1024 ** 2, CapDrop: ['MKNOD', 'CHOWN', 'NET_RAW'] });
   expect(read.Config.OpenStdin).toBe(true);
+  await page.goto(`${proxy.url}/#/containers/${container?.id}/about`);
+  await page.getByRole('link', { name: 'greeter' }).click();
+  await page.getByText('from the sidecar').waitFor();
   await page.goto(`${proxy.url}/#/hosts?tab=clusters`);
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog().getByRole('button', { name: 'Delete' }).click();

@@ -1,3 +1,4 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
@@ -79,4 +80,5 @@ export const stoppedBy = ({ containers }: PlannedState, { actions }: Plan) => [
   ...containers.filter(({ phase }) => phase === 'removing').map(({ hostId, id }) => ({ hostId, containerId: id })),
 ];
 
-export const hasVolume = (version: Version | undefined): boolean => (version?.spec.volumes ?? []).length > 0;
+export const hasVolume = (version: Version | undefined): boolean =>
+  version !== undefined && fromAllContainers(version.spec, ({ volumes }) => volumes).length > 0;

@@ -1,5 +1,6 @@
 import { optionFormats, optionNames } from '../../../protocol/container-options.ts';
 import type { FieldError } from '../../../protocol/errors.ts';
+import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { may } from '../../access/core/access.ts';
@@ -45,10 +46,12 @@ export function refuseHostAccess(
   version: { readonly group: string; readonly app: string; readonly spec: HostAccessSpec },
   actor: Actor,
 ): Refused | undefined {
-  const fields = hostAccessFields(version.spec);
-  if (fields.length === 0) return undefined;
+  const pointers = [{ extra: version.spec, pointer: '/spec' }, ...extrasWithPointers(version.spec)].flatMap(
+    ({ extra, pointer }) => hostAccessFields(extra).map((field) => `${pointer}/${field}`),
+  );
+  if (pointers.length === 0) return undefined;
   const access = may(actor, 'container.host-access', appResource(version));
   if (access.ok) return undefined;
-  const fieldErrors = fields.map((field) => ({ pointer: `/spec/${field}`, detail: msg('apps.field-host-access') }));
+  const fieldErrors = pointers.map((pointer) => ({ pointer, detail: msg('apps.field-host-access') }));
   return refuse('forbidden', access.reason, fieldErrors);
 }

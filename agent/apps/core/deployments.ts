@@ -103,14 +103,16 @@ function chooseVersion(
   context: DecideContext,
 ): ChosenVersion | Refused {
   const { spec, image, resolvedImage, platforms, cluster } = command;
-  if (spec !== undefined) return nextVersion(view, app, { spec, resolvedImage, platforms, cluster }, context);
+  if (spec !== undefined) return nextVersion(view, app, { ...command, spec }, context);
   const latest = latestVersion(view, app);
   const deployed = app.deployments.find((deployment) => deployment.cluster === cluster);
   const base = deployed === undefined ? latest : readVersion(view, app, deployed.version);
   if (image !== undefined && base !== undefined) {
     // The description belongs to the old version, so it is not copied.
     const { description: _old, ...spec } = base.spec;
-    return nextVersion(view, app, { spec: { ...spec, image }, resolvedImage, platforms, cluster }, context);
+    const { extraImages, extraPlatforms } = base;
+    const images = { resolvedImage, platforms, extraImages, extraPlatforms };
+    return nextVersion(view, app, { spec: { ...spec, image }, ...images, cluster }, context);
   }
   // The default is the deployed version rather than the latest, which may have failed.
   const version = command.version === undefined ? (base ?? latest) : readVersion(view, app, command.version);

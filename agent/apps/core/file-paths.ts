@@ -14,9 +14,10 @@ const utf8 = new TextEncoder();
 export const pathParts = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
 /** Lists the container paths of a spec's volumes, bind mounts and tmpfs mounts, each with the pointer of its field. */
-export function mountPointsOf({ volumes = [], binds = [], tmpfs = [] }: VersionSpec) {
+export function mountPointsOf({ volumes = [], scratch = [], binds = [], tmpfs = [] }: VersionSpec) {
   return [
     ...volumes.map(({ target }, index) => ({ pointer: `/spec/volumes/${index}/target`, path: target })),
+    ...scratch.map(({ target }, index) => ({ pointer: `/spec/scratch/${index}/target`, path: target })),
     ...binds.map((bind, index) => ({ pointer: `/spec/binds/${index}`, path: bind.split(':')[1] ?? '' })),
     ...tmpfs.map((mount, index) => ({ pointer: `/spec/tmpfs/${index}`, path: mount.split(':')[0] ?? '' })),
   ].filter(({ path }) => path.startsWith('/'));

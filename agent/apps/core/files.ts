@@ -1,4 +1,5 @@
 import type { FieldError } from '../../../protocol/errors.ts';
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
@@ -78,7 +79,9 @@ export function fileKeysOnlyUsedBy(
   const others = view.list(versionRecords.prefix(group, name)).filter(({ value }) => value.number !== number);
   const named = new Set(
     others.flatMap(({ value }) =>
-      (value.spec.files ?? []).flatMap(({ sha256, sizeBytes }) => chunkKeysOf({ group, app: name, sha256 }, sizeBytes)),
+      fromAllContainers(value.spec, ({ files }) => files).flatMap(({ sha256, sizeBytes }) =>
+        chunkKeysOf({ group, app: name, sha256 }, sizeBytes),
+      ),
     ),
   );
   return view

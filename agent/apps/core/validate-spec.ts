@@ -1,10 +1,12 @@
 import type { FieldError } from '../../../protocol/errors.ts';
+import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
 import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { validateContainerOptions } from './container-options.ts';
+import { atPointer, validateExtras } from './extra-containers.ts';
 import { mountPointsOf, pathParts, validateFilePaths } from './file-paths.ts';
 import { validateMemory } from './memory.ts';
 import { validateSecretRefs } from './secret-refs.ts';
@@ -15,14 +17,14 @@ const RESERVED_LABELS = 'shoal.';
 /** Validates a spec beyond its schema. Returns no errors if it is valid. The pointers start at the command's `spec` field. */
 export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
   return [
-    ...validateImage(spec),
+    ...validateContainer(spec),
+    ...extrasWithPointers(spec).flatMap(({ extra, pointer }) =>
+      atPointer(pointer, [...validateContainer(extra), ...validateMemory(extra, undefined)]),
+    ),
+    ...validateExtras(spec),
     ...validateMemory(spec, groupDefaultMemoryBytes),
     ...validatePorts(spec.ports ?? []),
     ...validateNetworkMode(spec),
-    ...validateContainerOptions(spec),
-    ...validateMounts(spec),
-    ...validateFilePaths(spec),
-    ...validateSecretRefs(spec),
     ...validateMaxPerHost(spec),
     ...validateHealth(spec),
     ...validateConstraints(spec.constraints ?? [], '/spec/constraints'),
@@ -30,6 +32,15 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
     ...validateLabels(spec),
   ];
 }
+
+/** Validates the fields that the main container has in common with sidecars and init containers. */
+const validateContainer = (spec: VersionSpec): FieldError[] => [
+  ...validateImage(spec),
+  ...validateContainerOptions(spec),
+  ...validateMounts(spec),
+  ...validateFilePaths(spec),
+  ...validateSecretRefs(spec),
+];
 
 function validateImage({ image }: VersionSpec): FieldError[] {
   if (parseImageReference(image) !== undefined) return [];

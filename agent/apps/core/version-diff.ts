@@ -24,10 +24,15 @@ export function diffVersions(from: Version, to: Version): VersionDiff {
 
 /** Flattens the resolved spec of a version into values by JSON pointer. */
 function leavesOf(version: Version): Map<string, object | string | number | boolean> {
-  const { files = [], ...rest } = resolvedSpec(version);
+  const { initContainers = [], sidecars = [], ...main } = resolvedSpec(version);
   const leaves = new Map<string, object | string | number | boolean>();
-  collect(rest, '', leaves);
-  for (const { path, ...file } of files) leaves.set(`/files/${pointerPart(path)}`, file);
+  const add = ({ files = [], ...rest }: Pick<Version['spec'], 'files'>, at: string) => {
+    collect(rest, at, leaves);
+    for (const { path, ...file } of files) leaves.set(`${at}/files/${pointerPart(path)}`, file);
+  };
+  add(main, '');
+  for (const { name, ...sidecar } of sidecars) add(sidecar, `/sidecars/${name}`);
+  for (const [index, init] of initContainers.entries()) add(init, `/initContainers/${index}`);
   return leaves;
 }
 

@@ -2,7 +2,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { StoredSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -17,7 +17,8 @@ import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
 import { refuseHostAccess } from './container-options.ts';
-import { fitsAppFileLimits, storeFiles } from './files.ts';
+import { storeSpec } from './extra-containers.ts';
+import { fitsAppFileLimits } from './files.ts';
 import { readGroup, readGroupDefaults } from './groups.ts';
 import { resolveMemory } from './memory.ts';
 import { validateSpec } from './validate-spec.ts';
@@ -45,6 +46,8 @@ export interface VersionRequest {
   readonly spec: VersionSpec;
   readonly resolvedImage?: string | undefined;
   readonly platforms?: string[] | undefined;
+  readonly extraImages?: Version['extraImages'] | undefined;
+  readonly extraPlatforms?: Version['extraPlatforms'] | undefined;
   /** The cluster to deploy to. After a restart several versions are identical, and the one that runs there is preferred. */
   readonly cluster?: string;
 }
@@ -53,20 +56,23 @@ export interface VersionRequest {
 export function nextVersion(
   view: CatalogView,
   app: App,
-  { spec, resolvedImage, platforms, cluster }: VersionRequest,
+  { spec, resolvedImage, platforms, extraImages, extraPlatforms, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
   const group = readGroup(view, app.group);
-  const { files, writes: contents, fieldErrors: fileErrors } = storeFiles(view, app, spec.files, context);
+  const { stored: kept, writes: contents, fieldErrors: fileErrors } = storeSpec(view, app, spec, context);
   const fieldErrors = [...validateSpec(spec, group?.defaultMemoryBytes), ...fileErrors];
   if (fieldErrors.length > 0) {
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
     return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);
   }
-  const { files: _contents, ...others } = spec;
-  const kept: StoredSpec = { ...others, ...(files === undefined ? {} : { files }) };
   const memory = resolveMemory(spec, group, readGroupDefaults(view));
-  const content = { spec: kept, ...memory, ...(resolvedImage === undefined ? {} : { resolvedImage }) };
+  const content = {
+    spec: kept,
+    ...memory,
+    ...(resolvedImage === undefined ? {} : { resolvedImage }),
+    ...(extraImages === undefined ? {} : { extraImages }),
+  };
   const specHash = context.hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
   const deployments = [...app.deployments.filter((each) => each.cluster === cluster), ...app.deployments];
   const deployed = deployments.map(({ version }) => readVersion(view, app, version));
@@ -79,7 +85,12 @@ export function nextVersion(
       [{ pointer: '/spec/files', detail: msg('apps.field-app-files-too-large') }],
     );
   }
-  return addVersion(app, { ...content, ...(platforms && { platforms }), specHash }, contents, context);
+  return addVersion(
+    app,
+    { ...content, ...(platforms && { platforms }), ...(extraPlatforms && { extraPlatforms }), specHash },
+    contents,
+    context,
+  );
 }
 
 /** Creates the app's next version as a copy of another one, for a rolling restart. */

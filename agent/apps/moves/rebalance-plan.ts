@@ -1,3 +1,4 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
@@ -45,7 +46,7 @@ export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: nu
       isJob(app) ||
       version === undefined ||
       selector === undefined ||
-      (version.spec.volumes ?? []).length > 0
+      fromAllContainers(version.spec, ({ volumes }) => volumes).length > 0
     )
       return [];
     const rules = requirementOf(app, container, version, selector);

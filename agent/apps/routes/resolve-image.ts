@@ -1,8 +1,9 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { extrasOf, extrasWithPointers, pinnedImageOf } from '../../../protocol/extra-containers.ts';
 import { resolvedImage } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { ExtraSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { AppsPlatform, ResolvedImage } from '../api.ts';
 
@@ -32,27 +33,56 @@ export function versionToKeep(
   return found;
 }
 
+type Pin = Pick<Version, 'resolvedImage' | 'platforms'>;
+/** An image of an earlier version. */
+type KeptImage = Pin & { readonly image: string };
+
 /**
- * Resolves the image of a request to the `resolvedImage` and `platforms` of a command. Returns no field if the request has no image, or if
- * the image exists only in Docker engines.
+ * Resolves the images of a request to the digests and platforms of a command. An image that exists only in Docker engines has neither.
  *
- * @param kept a version whose digest is used if it names the same image
- * @throws ShoalError like `resolveImage`, with a pointer to `/image` or `/spec/image`
+ * @param kept a version whose digests are used for the containers that name the same image
+ * @throws ShoalError like `resolveImage`, with a pointer to the image
  */
 export async function resolveSpec(
   platform: Pick<AppsPlatform, 'images'>,
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
   signal: AbortSignal,
   kept?: Version,
-): Promise<Pick<Version, 'resolvedImage' | 'platforms'>> {
-  const wanted = image ?? spec?.image;
-  if (kept?.resolvedImage !== undefined && kept.spec.image === wanted)
-    return { resolvedImage: kept.resolvedImage, ...platformsOf(kept) };
-  const pointer = image === undefined ? '/spec/image' : '/image';
-  const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, signal);
-  return found === undefined
-    ? {}
-    : { resolvedImage: resolvedImage(found.repository, found.digest), ...platformsOf(found) };
+): Promise<Pin & Pick<Version, 'extraImages' | 'extraPlatforms'>> {
+  const pin = async (wanted: string | undefined, pointer: string, old: KeptImage | undefined): Promise<Pin> => {
+    if (old?.resolvedImage !== undefined && old.image === wanted)
+      return { resolvedImage: old.resolvedImage, ...platformsOf(old) };
+    const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, signal);
+    return found === undefined
+      ? {}
+      : { resolvedImage: resolvedImage(found.repository, found.digest), ...platformsOf(found) };
+  };
+  const [main, ...extras] = await Promise.all([
+    pin(
+      image ?? spec?.image,
+      image === undefined ? '/spec/image' : '/image',
+      kept && { ...kept, image: kept.spec.image },
+    ),
+    ...extrasWithPointers<ExtraSpec>(spec ?? {}).map(async ({ extra, pointer }) => ({
+      name: extra.name,
+      ...(await pin(extra.image, `${pointer}/image`, kept && keptExtra(kept, extra.name))),
+    })),
+  ]);
+  const images = extras.flatMap(({ name, resolvedImage: digest }) => (digest ? [[name, digest] as const] : []));
+  const platforms = extras.flatMap(({ name, platforms: list }) => (list ? [[name, list] as const] : []));
+  return {
+    ...main,
+    ...(images.length === 0 ? {} : { extraImages: Object.fromEntries(images) }),
+    ...(platforms.length === 0 ? {} : { extraPlatforms: Object.fromEntries(platforms) }),
+  };
+}
+
+function keptExtra(kept: Version, name: string): KeptImage | undefined {
+  const image = extrasOf(kept.spec).find((extra) => extra.name === name)?.image;
+  const digest = pinnedImageOf(kept, name);
+  if (image === undefined || digest === undefined) return undefined;
+  const platforms = new Map(Object.entries(kept.extraPlatforms ?? {})).get(name);
+  return { image, resolvedImage: digest, ...(platforms && { platforms }) };
 }
 
 const platformsOf = ({ platforms }: Pick<Version, 'platforms'>) => (platforms === undefined ? {} : { platforms });

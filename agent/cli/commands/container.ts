@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { portRuns } from '../../../protocol/port-mapping.ts';
-import type { Container } from '../../../protocol/schemas/host.ts';
+import type { Container, ExtraState } from '../../../protocol/schemas/host.ts';
 import { CliError } from '../cli-error.ts';
 import { resolveContainerId } from '../client/resolve-container.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
@@ -72,13 +72,21 @@ function stateOf(container: Container): string {
   return container.phase === 'running' && container.health !== 'none' ? container.health : container.phase;
 }
 
+function describeExtra({ name, phase, exitCode, restarts }: ExtraState): string {
+  const details = [exitCode && `exit code ${exitCode}`, restarts && `restarts: ${restarts}`].filter(Boolean);
+  return `${name} ${phase}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
+}
+
 function noteOf(container: Container): string {
   const why = staleReason(container);
   if (why !== undefined) return why === 'host-lost' ? 'host is unreachable' : 'Docker engine is not responding';
   if (container.phase === 'pulling' && container.pull !== undefined) {
     return amount(container.pull) + sources(container.pull);
   }
-  return container.reason === undefined ? '' : `${container.reason.code}: ${container.reason.detail.slice(0, 80)}`;
+  const extras = (container.extras ?? []).filter(({ phase }) => phase !== 'completed');
+  return container.reason === undefined
+    ? extras.map(describeExtra).join(', ')
+    : `${container.reason.code}: ${container.reason.detail.slice(0, 80)}`;
 }
 
 /** Prints a table of containers. `shoal app show` and `shoal host show` use it too. */
@@ -142,6 +150,9 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['reason', reason === undefined ? undefined : `${reason.code}: ${reason.detail}`],
     ['memory', formatMemory(container)],
     ['cpu', container.cpuMilli === 0 ? undefined : formatCpu(container.cpuMilli)],
+    ...(container.extras ?? []).map(
+      (extra) => [extra.isInit ? 'init container' : 'sidecar', describeExtra(extra)] as const,
+    ),
     ['address', container.address],
     ['lan address', container.lanAddress],
     ['networks', networksOf(container)],

@@ -8,6 +8,7 @@ import { Terminal } from '../terminal.ts';
 interface ExecFlags {
   readonly interactive?: boolean;
   readonly tty?: boolean;
+  readonly container?: string;
   readonly user?: string;
 }
 
@@ -20,6 +21,7 @@ function addExec(program: Command, handle: Handle): void {
       .description("Run a command in a container and exit with the command's exit code")
       .argument('<app-or-container>', APP_OR_CONTAINER)
       .argument('[command...]', 'Command and its arguments (default: a shell)')
+      .option('-c, --container <name>', 'Run it in a sidecar or init container instead of the main container')
       .option('-i, --interactive', 'Pass stdin to the command')
       .option('-t, --tty', 'Allocate a pseudo-TTY')
       .option('-u, --user <user>', 'User name, UID or UID:GID to run as'),
@@ -39,6 +41,7 @@ async function exec(session: Session, flags: ExecFlags, args: readonly string[])
   const body = {
     tty,
     ...(command.length === 0 ? {} : { command }),
+    container: flags.container,
     user: flags.user,
     ...(tty ? { cols: out.columns(), rows: out.rows() } : {}),
   };

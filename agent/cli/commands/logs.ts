@@ -17,6 +17,7 @@ import { printableLine, printableLog } from '../view/format.ts';
 import { hues } from '../view/paint.ts';
 
 interface LogFlags {
+  readonly container?: string;
   readonly follow?: boolean;
   readonly since?: string;
   readonly until?: string;
@@ -44,6 +45,7 @@ function addLogs(program: Command, handle: Handle): void {
       .command('logs')
       .description("Show a container's logs, or the merged logs of an app's containers")
       .argument('<app-or-container>', APP_OR_CONTAINER)
+      .option('-c, --container <name>', "Show only one sidecar or init container, or only 'main' (default: all)")
       .option('-f, --follow', 'Follow log output')
       .addOption(
         option(
@@ -70,9 +72,9 @@ function addLogs(program: Command, handle: Handle): void {
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
   const source = parseSource(positionals(args)[0]);
-  const { since, until, grep, stream, previous } = flags;
+  const { container, since, until, grep, stream, previous } = flags;
   const tail = flags.tail === 'all' ? undefined : (flags.tail ?? (since === undefined ? TAIL_LINES : undefined));
-  const query: Query = { since, until, grep, stream, tail, previous };
+  const query: Query = { container, since, until, grep, stream, tail, previous };
   const api = await session.api();
   const show = printer(session, flags.timestamps === true);
   if (flags.follow === true) {
@@ -119,11 +121,11 @@ async function follow(session: Session, api: Api, source: Source, initial: Query
 function printer(session: Session, hasTimes: boolean): Show {
   const { out, err } = session.io;
   const names = new Map<string, string>();
-  const nameOf = ({ containerId, container }: LogLine): string => {
-    const known = names.get(containerId);
+  const nameOf = ({ container }: LogLine): string => {
+    const known = names.get(container);
     if (known !== undefined) return known;
     const painted = session.paint(hues[names.size % hues.length] ?? 'plain', printableLine(container));
-    names.set(containerId, painted);
+    names.set(container, painted);
     return painted;
   };
   return async (entry) => {

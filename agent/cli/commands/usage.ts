@@ -10,6 +10,7 @@ import { formatBytes, formatCpu } from '../view/format.ts';
 import { rates } from './top.ts';
 
 interface UsageFlags {
+  readonly container?: string;
   /** Milliseconds. */
   readonly since: number;
   readonly step: ApiQuery<'getHostMetrics'>['step'];
@@ -25,6 +26,11 @@ export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'contai
       option('--since <duration>', 'Time range to show, such as 10m or 1h30m', parseDuration).default(3_600_000, '1h'),
     )
     .addOption(new Option('--step <duration>', 'Time between rows').choices(['5s', '30s', '5m']).default('5m'));
+  if (noun === 'container')
+    usage.option(
+      '-c, --container <name>',
+      "Show only one sidecar or init container, or only 'main' (default: their sum)",
+    );
   handle(usage, async (session, flags: UsageFlags, args) => {
     const [name] = positionals(args);
     const api = await session.api();
@@ -32,7 +38,10 @@ export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'contai
     const history =
       noun === 'host'
         ? await api.call('getHostMetrics', { params: { host: name }, query })
-        : await api.call('getContainerMetrics', { params: { container: await resolveContainerId(api, name) }, query });
+        : await api.call('getContainerMetrics', {
+            params: { container: await resolveContainerId(api, name) },
+            query: { ...query, container: flags.container },
+          });
     printHistory(session, history);
   });
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
 import type { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
 import { CliError, hasCode, usageError } from '../cli-error.ts';
@@ -42,7 +43,7 @@ async function listFiles(session: Session, _flags: object, args: readonly string
       { title: 'OWNER', cell: (file) => `${file.uid ?? 0}:${file.gid ?? 0}` },
       { title: 'SHA256', cell: (file) => shortHex(file.sha256) },
     ],
-    spec.files ?? [],
+    fromAllContainers(spec, ({ files }) => files),
     (file) => file.path,
     'this version has no files',
   );
@@ -53,7 +54,7 @@ async function showFile(session: Session, flags: FileFlags, args: readonly strin
   const app = parseApp(text);
   const api = await session.api();
   const version = await findVersion(api, app, number);
-  const file = version.spec.files?.find((each) => each.path === path);
+  const file = fromAllContainers(version.spec, ({ files }) => files).find((each) => each.path === path);
   if (file === undefined) {
     const message = `version ${version.number} of ${text} has no file ${path}`;
     throw new CliError(exitCodes.notFound, message, { next: `shoal version files ${text} ${version.number}` });

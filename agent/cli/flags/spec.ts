@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { limits } from '../../../protocol/limits.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
@@ -18,10 +18,11 @@ import {
 } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { withContainerOptionFlags } from './container-options.ts';
+import { type ExtraFlags, hasExtraFlags, withExtraFlags, withExtras } from './extra-containers.ts';
 import { option, repeatable } from './option.ts';
 
 /** The flags from which a version is created. */
-export interface VersionSource extends SpecFlags {
+export interface VersionSource extends SpecFlags, ExtraFlags {
   readonly file?: string;
   readonly from?: string;
 }
@@ -119,7 +120,7 @@ export function withSpecFlags(command: Command): Command {
     .option('--description <text>', 'Description of the version')
     .option('-f, --file <file>', "Read the spec from a YAML or JSON file ('-' for stdin); flags override it")
     .option('--from <version>', "Start from an existing version (a number or 'latest'); flags override it");
-  return withContainerOptionFlags(command);
+  return withContainerOptionFlags(withExtraFlags(command));
 }
 
 /**
@@ -136,10 +137,13 @@ export async function readVersionSource(
   if (source.file !== undefined && source.from !== undefined)
     throw usageError('--file and --from cannot be used together');
   const file = source.file === undefined ? undefined : await readSpecFile(session, source.file);
-  if (file === undefined && source.from === undefined && !describesVersion(source, command)) return { spec: undefined };
+  if (file === undefined && source.from === undefined && !describesVersion(source, command) && !hasExtraFlags(source))
+    return { spec: undefined };
   const earlier = source.from === undefined ? undefined : await earlierVersion(api, app, source.from);
   const base = earlier?.spec ?? file?.spec ?? {};
-  const spec = specFromFlags(base, source, command, { env: session.io.env, readFile: readSmallFile() });
+  const sources = { env: session.io.env, readFile: readSmallFile() };
+  const mainFlags = () => withSpecFlags(new Command()).options;
+  const spec = withExtras(specFromFlags(base, source, command, sources), source, mainFlags, sources);
   if (spec.image === undefined) {
     throw usageError(
       '--image is required',

@@ -1,3 +1,4 @@
+import { extraFields } from '../../../protocol/extra-containers.ts';
 import type { AppMode } from '../../../protocol/schemas/app.ts';
 import type { AutoscalePolicy } from '../../../protocol/schemas/autoscale.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
@@ -40,8 +41,14 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
     stopGrace: forFlag(`${name}: stopGrace`, parseDuration),
   });
   if (!read.ok) throw usageError(`${name}: ${read.detail}`);
-  const spec: Record<string, unknown> = { ...read.spec };
-  if ('files' in spec) spec.files = filesOfSpec(spec.files, name, readFile);
+  const withFiles = (container: Readonly<Record<string, unknown>>): Record<string, unknown> =>
+    'files' in container ? { ...container, files: filesOfSpec(container.files, name, readFile) } : { ...container };
+  const spec = withFiles(read.spec);
+  for (const field of extraFields) {
+    const extras = spec[field];
+    if (Array.isArray(extras))
+      spec[field] = extras.map((extra: unknown) => (isMapping(extra) ? withFiles(extra) : extra));
+  }
   return {
     spec,
     ...(mode === undefined ? {} : { mode: forFlag(`${name}: mode`, parseMode)(String(mode)) }),

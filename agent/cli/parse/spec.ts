@@ -27,6 +27,7 @@ export interface SpecFlags {
   readonly env?: readonly string[];
   readonly envFile?: readonly string[];
   readonly volume?: readonly string[];
+  readonly scratch?: readonly string[];
   readonly configFile?: readonly string[];
   readonly secret?: readonly string[];
   readonly constraint?: readonly string[];
@@ -84,6 +85,7 @@ const SPEC_FLAGS = [
   'env',
   'envFile',
   'volume',
+  'scratch',
   'configFile',
   'secret',
   'constraint',
@@ -191,6 +193,7 @@ export function specFromFlags(
     if (volumes === undefined) delete spec.volumes;
     else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
   }
+  if (isSet(flags.scratch)) spec.scratch = (flags.scratch ?? []).map(forFlag('--scratch', parseVolume));
   if (isSet(flags.configFile)) {
     const added = (flags.configFile ?? []).flatMap(
       forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),

@@ -12,6 +12,9 @@ const NEVER = '0001-01-01T00:00:00Z';
 /** Normalizes the result of an inspect call: unordered collections are sorted, and the "never" timestamp becomes empty. */
 export function canonical(container: Docker.ContainerInspectInfo): EngineContainer {
   const { State: state, HostConfig: host, Config: config } = container;
+  const volumes = (container.Mounts ?? []).flatMap(({ Name, Destination }) =>
+    Name ? [[Destination, Name] as const] : [],
+  );
   return {
     engineId: container.Id,
     name: container.Name.replace(/^\//, ''),
@@ -36,6 +39,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
     startedAt: timeOf(state.StartedAt),
     finishedAt: timeOf(state.FinishedAt),
     ...(state.Pid > 0 ? { pid: state.Pid } : {}),
+    ...(volumes.length > 0 ? { volumes: sortedByKey(Object.fromEntries(volumes)) } : {}),
   };
 }
 

@@ -5,6 +5,7 @@ import { configOf, hostConfigOf } from './run-options.ts';
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
 const RESOLV_CONF = '/etc/resolv.conf';
+const NO_COPY = { NoCopy: true, Labels: {}, DriverConfig: { Name: 'local', Options: {} } };
 /**
  * The kernel kills the process with the highest score, which is its share of the host's memory in thousandths plus this
  * adjustment (proc_pid_oom_score_adj(5)). Only the maximum puts a container ahead of all others, whatever their size.
@@ -14,7 +15,8 @@ const OOM_SCORE_UNLIMITED = 1_000;
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
   const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver, options = {} } = container;
-  const attachment = typeof network === 'object' ? network : undefined;
+  const attachment = typeof network === 'object' && 'address' in network ? network : undefined;
+  const shared = typeof network === 'object' && 'container' in network ? network : undefined;
   const targets = [...files.map(({ target }) => target), ...(options.binds ?? []).map((bind) => bind.split(':')[1])];
   const resolvConfPath = targets.includes(RESOLV_CONF) ? undefined : resolver?.resolvConfPath;
   return {
@@ -37,9 +39,11 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     HostConfig: {
       ...hostConfigOf(options),
       ...(typeof network === 'string' && { NetworkMode: network }),
-      ...(attachment && { NetworkMode: attachment.network, CapDrop: [...(options.capDrop ?? []), 'NET_RAW'] }),
+      ...(attachment && { NetworkMode: attachment.network }),
+      ...(shared && { NetworkMode: `container:${shared.container}` }),
+      ...((attachment || shared?.isAttached) && { CapDrop: [...(options.capDrop ?? []), 'NET_RAW'] }),
       // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
-      ...(resolver && { Dns: [resolver.address] }),
+      ...(resolver && !shared && { Dns: [resolver.address] }),
       Memory: memoryBytes,
       // Setting this to the memory limit disables swap.
       MemorySwap: memoryBytes,
@@ -49,6 +53,10 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       PortBindings: portBindings(ports),
       Mounts: [
         ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
+        ...(container.scratch ?? []).map(({ name, target, readOnly }) => ({
+          ...mount('volume', name, target, readOnly),
+          VolumeOptions: NO_COPY,
+        })),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target }) => mount('bind', source, target, true)),
         ...(resolvConfPath === undefined ? [] : [mount('bind', resolvConfPath, RESOLV_CONF, true)]),

@@ -1,5 +1,5 @@
 import { Agent } from 'node:http';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import Docker from 'dockerode';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -215,6 +215,16 @@ export class DockerEngine implements Engine {
       clearInterval(stallTimer);
       signal.removeEventListener('abort', end);
     }
+  }
+
+  importImage(reference: string, archive: Uint8Array, signal: AbortSignal): Promise<void> {
+    return this.#call('create', WRITE_MS, signal, async (abortSignal) => {
+      const stream = await this.#docker.importImage(Readable.from([archive]), { repo: reference, abortSignal });
+      for await (const event of jsonLines(stream as Readable)) {
+        const failure = failureOf(event);
+        if (failure !== undefined) throw new ShoalError('create-failed', verbatim(failure));
+      }
+    });
   }
 
   async removeImage(reference: string, signal: AbortSignal): Promise<void> {

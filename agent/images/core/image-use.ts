@@ -1,14 +1,14 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { isImageOperation } from '../../../protocol/schemas/operation.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
 import { appRecords, versionRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
-import { digestsOf } from '../../runtime/core/image-digests.ts';
+import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 
 /** How long a preheated image stays on hosts without being deployed. */
 const PREHEATED_MS = 24 * 3_600_000;
@@ -25,7 +25,7 @@ export function neededOnHosts(view: Pick<CatalogView, 'list'>, nowMs: number): R
   const versions = view
     .list(versionRecords.prefix())
     .filter(({ key }) => wanted.has(key))
-    .map(({ value: { spec, resolvedImage } }) => ({ image: spec.image, resolvedImage }));
+    .flatMap(({ value }) => imagesOf(value));
   const preheated = view
     .list(operationRecords.prefix())
     .filter(({ value }) => nowMs - Date.parse(value.createdAt) < PREHEATED_MS)
@@ -43,17 +43,16 @@ const versionsOf = ({ version, rollout, reached = [] }: Deployment): readonly nu
 export function versionsUsing(view: CatalogView, repository: string): ReadonlyMap<Digest, Message> {
   const users = new Map<Digest, Message>();
   for (const { value } of view.list(versionRecords.prefix())) {
-    const digest = digestUsed(value, repository);
-    if (digest === undefined) continue;
-    users.set(digest, msg('images.dependent-version', { group: value.group, app: value.app, number: value.number }));
+    for (const digest of imagesOf(value).flatMap((use) => digestUsed(use, repository) ?? []))
+      users.set(digest, msg('images.dependent-version', { group: value.group, app: value.app, number: value.number }));
   }
   return users;
 }
 
-function digestUsed({ spec, resolvedImage }: Version, repository: string): Digest | undefined {
+function digestUsed({ image, resolvedImage }: ImageUse, repository: string): Digest | undefined {
   const resolved = resolvedImage === undefined ? undefined : parseResolvedImage(resolvedImage);
   if (resolved !== undefined) return resolved.repository === repository ? resolved.digest : undefined;
-  const written = parseImageReference(spec.image);
+  const written = parseImageReference(image);
   return written !== undefined && refersTo(written.name, repository) ? written.digest : undefined;
 }
 

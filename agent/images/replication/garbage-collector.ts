@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { versionRecords } from '../../apps/records.ts';
@@ -241,7 +242,7 @@ export class GarbageCollector {
 
   #uses(): ImageUse[] {
     const { catalog, view } = this.#deps;
-    const versions = catalog.list(versionRecords.prefix()).map(({ value }) => ({ ...value, image: value.spec.image }));
+    const versions = catalog.list(versionRecords.prefix()).flatMap(({ value }) => imagesOf(value));
     return [...versions, ...view.containers()];
   }
 

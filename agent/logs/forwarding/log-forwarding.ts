@@ -1,8 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { containerKey, extraName } from '../../../protocol/extra-containers.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
-import type { LogRecord } from '../../../protocol/schemas/logs.ts';
+import type { LogRecord, LogRequest } from '../../../protocol/schemas/logs.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import type { Clock } from '../../lib/clock.ts';
@@ -43,7 +44,10 @@ export interface LogForwardingDeps {
 const FINISH_TIMEOUT_MS = 3_000;
 
 /** The container that lines come from. */
-type SourceContainer = Pick<ContainerState, 'id' | 'name' | 'group' | 'app' | 'replica' | 'version'>;
+type SourceContainer = Pick<ContainerState, 'id' | 'name' | 'group' | 'app' | 'replica' | 'version'> &
+  Pick<LogRequest, 'extra'>;
+
+const keyOf = ({ id, extra }: SourceContainer): string => containerKey(id, extra);
 
 /** A container log that is being followed. */
 interface Tail {
@@ -134,15 +138,24 @@ export class LogForwarding {
     return collectors.open({ url, verify, ...(caPem === undefined ? {} : { caPem }), ...header });
   }
 
+  #containers(): readonly SourceContainer[] {
+    return this.#deps
+      .containers()
+      .flatMap((replica) => [
+        replica,
+        ...(replica.extras ?? []).map(({ name }) => ({ ...replica, name: extraName(replica.name, name), extra: name })),
+      ]);
+  }
+
   #syncTails(): void {
-    const containers = this.#deps.containers();
-    const present = new Set<string>(containers.map(({ id }) => id));
+    const containers = this.#containers();
+    const present = new Set<string>(containers.map(keyOf));
     for (const id of [...this.#tails.keys()]) if (!present.has(id)) this.#tails.delete(id);
     for (const container of containers) {
-      if (this.#tails.has(container.id) || this.#destinationsOf(container).length === 0) continue;
+      if (this.#tails.has(keyOf(container)) || this.#destinationsOf(container).length === 0) continue;
       const controller = new AbortController();
       const ended = this.#tail(container, AbortSignal.any([controller.signal, this.#stopped.signal]));
-      this.#tails.set(container.id, { controller, ended });
+      this.#tails.set(keyOf(container), { controller, ended });
     }
   }
 
@@ -150,11 +163,11 @@ export class LogForwarding {
   async finish(container: SourceContainer, engineId: string): Promise<void> {
     if (this.#destinationsOf(container).length === 0) return;
     const { clock, log } = this.#deps;
-    const tail = this.#tails.get(container.id);
+    const tail = this.#tails.get(keyOf(container));
     const timeout = new AbortController();
     const cancel = clock.after(FINISH_TIMEOUT_MS, () => timeout.abort());
     // Keep an entry until the container is gone, so that polling does not start a new tail for it.
-    this.#tails.set(container.id, { controller: timeout, ended: Promise.resolve() });
+    this.#tails.set(keyOf(container), { controller: timeout, ended: Promise.resolve() });
     tail?.controller.abort();
     try {
       await tail?.ended;
@@ -168,7 +181,7 @@ export class LogForwarding {
   }
 
   #prunePositions(): void {
-    const present = new Set<string>(this.#deps.containers().map(({ id }) => id));
+    const present = new Set<string>(this.#containers().map(keyOf));
     // If a spool cannot be opened, its forwarder reports the error.
     for (const { forwarder } of this.#destinations.values()) forwarder.retain(present).catch(() => {});
   }
@@ -204,15 +217,16 @@ export class LogForwarding {
   /** Reads a container's log, and gives each destination the lines after its own position. */
   async #spoolLog(container: SourceContainer, follow: boolean, signal: AbortSignal, engineId?: string): Promise<void> {
     const destinations = this.#destinationsOf(container);
-    const positions = await Promise.all(destinations.map((destination) => positionOf(destination, container.id)));
+    const positions = await Promise.all(destinations.map((destination) => positionOf(destination, keyOf(container))));
     const after = [...positions].sort()[0] ?? '';
-    const request = { containerId: container.id, follow, after };
+    const { id: containerId, extra } = container;
+    const request = { containerId, follow, after, ...(extra === undefined ? {} : { extra }) };
     for await (const records of this.#deps.source.tail(request, signal, engineId)) {
       const lines = records.flatMap((record) => this.#lineOf(container, record) ?? []);
       await Promise.all(
         destinations.map(({ forwarder }, index) => {
           const newLines = lines.filter(({ at }) => at > (positions[index] ?? ''));
-          return newLines.length === 0 ? undefined : forwarder.add(container.id, newLines);
+          return newLines.length === 0 ? undefined : forwarder.add(keyOf(container), newLines);
         }),
       );
     }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { selectContainer } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { LogEntry, LogLine, LogMissing, logQuery } from '../../../protocol/schemas/logs.ts';
@@ -11,6 +12,7 @@ import { requires } from '../../http/permission.ts';
 import { resolveTime } from '../../http/resolve-time.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { containerParams, eventStream, query, ref, responses } from '../../http/schemas.ts';
+import { requireContainer } from '../../runtime/require-container.ts';
 import type { LogsPlatform, LogTarget } from '../api.ts';
 import type { LogOptions } from '../log-reader.ts';
 
@@ -51,6 +53,7 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       const container = platform.container(request.params.container);
       if (container === undefined)
         throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
+      requireContainer(container, request.query.container);
       return send(context, reply, { container: container.id }, request.query);
     },
   );
@@ -82,6 +85,10 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       if (platform.app(group, name) === undefined)
         throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${group}/${name}` }));
       const { replica, ...params } = request.query;
+      // During a rollout, only some replicas may have the container.
+      const replicas = platform.containers({ group, app: name });
+      if (replicas[0] !== undefined && !replicas.some((each) => selectContainer(each, params.container)))
+        requireContainer(replicas[0], params.container);
       return send(context, reply, { group, app: name, ...(replica === undefined ? {} : { replica }) }, params);
     },
   );

@@ -25,3 +25,10 @@ export function sampleOf(before: Counters, now: Counters, elapsedMs: number): Us
     perS('writtenBytes'),
   ];
 }
+
+/** Adds up the samples of a replica's containers. They all report the traffic of their shared network, so it counts once. */
+export function sumOf(samples: readonly UsageSample[]): UsageSample {
+  const column = (index: number) => samples.map((sample) => sample[index] ?? 0);
+  const sum = (index: number) => column(index).reduce((total, value) => total + value, 0);
+  return [sum(0), sum(1), Math.max(0, ...column(2)), Math.max(0, ...column(3)), sum(4), sum(5)];
+}

@@ -6,7 +6,7 @@ import type { Host } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { platformMismatch } from './platforms.ts';
+import { extraPlatformMismatch, platformMismatch } from './platforms.ts';
 import { cpuMessage, memoryMessage } from './slot-limits.ts';
 import type { Requirement } from './types.ts';
 
@@ -92,7 +92,7 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
 /** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, or has the wrong CPU. */
 export function refuseAsUnsuitable(
   host: Pick<HostView, 'id' | 'name' | 'labels'>,
-  { cluster, constraints, platforms }: Requirement,
+  { cluster, constraints, platforms, extraPlatforms = {} }: Requirement,
   selector: HostLimits['selector'],
 ): Refusal | undefined {
   const inCluster = match(host.labels, selector);
@@ -100,7 +100,7 @@ export function refuseAsUnsuitable(
     return refusal(host, 'not-in-cluster', msg('placement.not-in-cluster', { cluster, mismatch: inCluster.detail }));
   const matched = match(host.labels, constraints);
   if (!matched.ok) return refusal(host, 'constraint', matched.detail);
-  const mismatch = platformMismatch(host.labels, platforms);
+  const mismatch = platformMismatch(host.labels, platforms) ?? extraPlatformMismatch(host.labels, extraPlatforms);
   return mismatch && refusal(host, 'platform', mismatch);
 }
 

@@ -1,5 +1,5 @@
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
-import { reservationOf } from '../../../protocol/memory.ts';
+import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { countedBytes } from './memory-use.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
@@ -102,8 +102,8 @@ export function award(
   if (reservation === undefined || hasExpired(reservation, nowMs)) return { ok: false, reason: 'reservation-expired' };
   const isAsReserved =
     reservation.appUid === appUid &&
-    reservation.memoryBytes === reservationOf(spec) &&
-    reservation.cpuMilli === (spec.cpuMilli ?? 0) &&
+    reservation.memoryBytes === replicaReservationOf(spec).memoryBytes &&
+    reservation.cpuMilli === replicaReservationOf(spec).cpuMilli &&
     reservation.slots.every((ports) => fitsSpecs(ports, spec.ports ?? []));
   const ids = new Set(assignments.map((assignment) => assignment.containerId));
   if (!isAsReserved || ids.size !== assignments.length || ids.size > reservation.slots.length) {

@@ -22,3 +22,15 @@ export function platformMismatch(
   const canRun = (platform: string) => architectures.some((each) => `${platform}/`.startsWith(`${os}/${each}/`));
   return platforms.some(canRun) ? undefined : msg('placement.platform', { platforms, host: `${os}/${arch}` });
 }
+
+/** Like {@link platformMismatch}, for the images of sidecars and init containers. The message names the container. */
+export function extraPlatformMismatch(
+  labels: Parameters<typeof platformMismatch>[0],
+  platformsByName: Readonly<Record<string, readonly string[]>>,
+): Message | undefined {
+  for (const [label, platforms] of Object.entries(platformsByName)) {
+    const text = platformMismatch(labels, platforms);
+    if (text !== undefined) return msg('common.labelled', { label, text });
+  }
+  return undefined;
+}

@@ -7,11 +7,13 @@ export const resolvedSpec = ({
   memoryBytes,
   memoryLimitBytes = spec.memoryBytes,
   resolvedImage,
-}: Pick<Version, 'spec' | 'memoryBytes' | 'memoryLimitBytes' | 'resolvedImage'>): ResolvedSpec => ({
+  extraImages,
+}: Pick<Version, 'spec' | 'memoryBytes' | 'memoryLimitBytes' | 'resolvedImage' | 'extraImages'>): ResolvedSpec => ({
   ...spec,
   ...(memoryLimitBytes === undefined ? {} : { memoryBytes: memoryLimitBytes }),
   ...(memoryBytes === memoryLimitBytes ? {} : { memoryReservationBytes: memoryBytes }),
   ...(resolvedImage === undefined ? {} : { resolvedImage }),
+  ...(extraImages === undefined ? {} : { extraImages }),
 });
 
 /** Returns the health deadline of a version's containers, if a deploy or the app's policy has set one. */

@@ -15,6 +15,8 @@ export interface Requirement {
   readonly resolvedImage?: string;
   /** The platforms that the image is built for. The auctioneer checks them, so they are not sent to hosts. */
   readonly platforms?: readonly string[];
+  /** The same for the image of each sidecar and init container, by its name. */
+  readonly extraPlatforms?: Readonly<Record<string, readonly string[]>>;
   readonly memoryBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PortSpec[];

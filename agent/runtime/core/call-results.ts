@@ -101,7 +101,7 @@ function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Cont
         c,
         {
           code: code === 'disk-full' ? code : 'image-not-found',
-          detail: msg('runtime.pull-failed', { image: c.identity.spec.image, reason: detail }),
+          detail,
         },
         ctx,
       );
@@ -112,7 +112,12 @@ function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Cont
         ctx,
       );
     case 'starting':
-      return onStartRefused(c, lifecycle.engineId, detail, ctx);
+      return onStartRefused(
+        c,
+        lifecycle.engineId,
+        { code: code === 'container-exited' ? code : 'create-failed', detail },
+        ctx,
+      );
     // The call is retried if the next container list shows that it is still needed.
     case 'stopping':
     case 'discarding':
@@ -128,11 +133,10 @@ function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Cont
 }
 
 /**
- * Handles a start that Docker rejected. A container that was never ready fails at once: the cause (a missing executable, a port
+ * Handles a start that Docker rejected or an init container prevented. A container that was never ready fails at once: the cause (a missing executable, a port
  * in use) is rarely temporary, and another host may succeed. A container that was ready before is retried a few times.
  */
-function onStartRefused(c: ManagedContainer, engineId: string, detail: Message, ctx: Context): Effect[] {
-  const reason: Reason = { code: 'create-failed', detail };
+function onStartRefused(c: ManagedContainer, engineId: string, reason: Reason, ctx: Context): Effect[] {
   const mayRestart = restartDecision(c.identity.spec.restart ?? 'always', 1) === 'restart';
   if (!c.hasBeenReady || !mayRestart) return toDiscarding(c, engineId, reason);
   c.failuresAfterReady += 1;

@@ -1,6 +1,6 @@
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { PullProgress } from '../../../protocol/schemas/host.ts';
-import type { Call, Health } from './container.ts';
+import type { Call, Health, Reason } from './container.ts';
 
 /** The state of a container as observed in a container list from the engine. */
 export interface ObservedState {
@@ -64,6 +64,8 @@ export type ContainerEvent =
   // Results of a container list. `isAfterLoss` marks the first list after the engine was unreachable.
   | { readonly type: 'observed'; readonly observed: ObservedState; readonly isAfterLoss: boolean }
   | { readonly type: 'absent' }
+  /** One of the replica's extra containers has failed for good. */
+  | { readonly type: 'fail'; readonly reason: Reason }
   // User requests
   | { readonly type: 'power'; readonly action: Exclude<PowerAction, 'remove'>; readonly signal?: string }
   /** `why` is shown in the timeline, for example `surplus`. */

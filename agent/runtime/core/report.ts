@@ -1,5 +1,5 @@
-import { reservationOf } from '../../../protocol/memory.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { replicaLimitOf, replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ContainerIdentity, Lifecycle, ManagedContainer, Reason } from './container.ts';
 import { withLastCheck } from './health.ts';
@@ -52,12 +52,14 @@ const described = (identity: ContainerIdentity) => ({
   createdAt: new Date(identity.createdAtMs).toISOString(),
 });
 
-const held = ({ spec, ports }: ContainerIdentity) => ({
-  memoryBytes: reservationOf(spec),
-  ...(spec.memoryBytes === undefined ? {} : { memoryLimitBytes: spec.memoryBytes }),
-  cpuMilli: spec.cpuMilli ?? 0,
-  ports: [...ports],
-});
+function held({ spec, ports }: ContainerIdentity) {
+  const memoryLimitBytes = replicaLimitOf(spec);
+  return {
+    ...replicaReservationOf(spec),
+    ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
+    ports: [...ports],
+  };
+}
 
 /** A container that is being discarded shows as `backoff`. It shows as `failed` only once its reason includes the last output. */
 function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {

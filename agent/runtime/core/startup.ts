@@ -7,7 +7,7 @@ export const HEALTHY_DEADLINE_MS = 5 * 60_000;
 const RESTART_FACTOR = 2;
 
 /** Returns the container's health deadline. The default never ends before the start period of its health check. */
-export const healthyDeadlineMs = ({ identity: { spec } }: ManagedContainer): number =>
+export const healthyDeadlineMs = ({ identity: { spec } }: Pick<ManagedContainer, 'identity'>): number =>
   spec.healthyDeadlineMs ?? Math.max(HEALTHY_DEADLINE_MS, spec.health?.startPeriodMs ?? 0);
 
 /**

@@ -8,7 +8,15 @@ import type { ContainerEvent, Effect } from './messages.ts';
 import { onAbsent, onObserved } from './observed.ts';
 import { onPaused } from './pause.ts';
 import { onPower, onRemove } from './power.ts';
-import { timelineEvent, toFetching, toReady, toRemoved, toRunningExternally, toStarting } from './transitions.ts';
+import {
+  timelineEvent,
+  toDiscarding,
+  toFetching,
+  toReady,
+  toRemoved,
+  toRunningExternally,
+  toStarting,
+} from './transitions.ts';
 
 /**
  * Applies one event to a container: updates `c` in place and returns the effects to perform. Events that do not match the
@@ -51,6 +59,10 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return onObserved(c, event.observed, event.isAfterLoss, ctx);
     case 'absent':
       return onAbsent(c, ctx);
+    case 'fail':
+      return c.lifecycle.phase === 'running' || c.lifecycle.phase === 'backoff'
+        ? toDiscarding(c, c.lifecycle.engineId, event.reason)
+        : [];
     case 'power':
       return onPower(c, event.action, event.signal, ctx);
     case 'remove':

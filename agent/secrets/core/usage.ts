@@ -1,4 +1,5 @@
 import { type FieldError, ShoalError } from '../../../protocol/errors.ts';
+import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
@@ -13,7 +14,8 @@ import { secretRecords } from '../records.ts';
 /** The most apps or secrets that a message names. */
 export const NAMES_LISTED_MAX = 5;
 
-type SpecWithSecrets = Pick<VersionSpec, 'secrets'>;
+type WithSecrets = Pick<VersionSpec, 'secrets'>;
+type SpecWithSecrets = WithSecrets & Pick<VersionSpec, 'sidecars' | 'initContainers'>;
 
 /** Returns a secret unless it is missing or deleted. */
 export function liveSecret(view: CatalogView, group: string, name: string): SecretRecord | undefined {
@@ -28,8 +30,10 @@ export const liveSecrets = (view: CatalogView, group?: string): readonly SecretR
     .flatMap(({ value }) => (value.deletedAt === undefined ? value : []));
 
 /** Lists the secrets that a spec refers to, each with the pointer of its field. */
-const referencesOf = ({ secrets = [] }: SpecWithSecrets) =>
-  secrets.map(({ name }, index) => ({ name, pointer: `/spec/secrets/${index}/name` }));
+const referencesOf = (spec: SpecWithSecrets) =>
+  [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers<WithSecrets>(spec)].flatMap(({ extra, pointer }) =>
+    (extra.secrets ?? []).map(({ name }, index) => ({ name, pointer: `${pointer}/secrets/${index}/name` })),
+  );
 
 /** Returns the numbers of the versions from which an app may still start containers. */
 function activeVersions(view: CatalogView, app: App): number[] {

@@ -14,6 +14,7 @@ import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
+import { ContainerChoice } from '../containers/extra-containers.tsx';
 import { LazyLogs } from '../logs/lazy-logs.tsx';
 import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
 import { AddRouteButton } from '../network/add-route-button.tsx';
@@ -139,6 +140,7 @@ function AppView({ app, containers, section }: AppViewProps) {
         </div>
       )}
       {tab === 'network' && <AppNetwork app={name} containers={containers} />}
+      {tab === 'logs' && <ContainerChoice replicas={containers} hasAll />}
       {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}
       {tab === 'metrics' && <LazyAppMetrics containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}

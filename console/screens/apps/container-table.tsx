@@ -12,6 +12,7 @@ import { openMenu } from '../../ui/menu.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ContainerAddress } from '../containers/container-address.tsx';
+import { ExtraStates } from '../containers/extra-containers.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
@@ -51,6 +52,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
           <span>
             <Status tone={tone}>{t(label)}</Status>
             {container.reason !== undefined && <span class="muted small wrap"> {detailText(container.reason)}</span>}
+            <ExtraStates {...container} />
           </span>
         );
       },

@@ -18,6 +18,7 @@ import { LazyContainerMetrics } from '../metrics/lazy-metrics.tsx';
 import { LazyShell } from '../terminal/lazy-shell.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 import { ContainerAddress } from './container-address.tsx';
+import { ContainerChoice, ExtrasPanel } from './extra-containers.tsx';
 
 interface ContainerScreenProps {
   readonly id: string;
@@ -101,11 +102,13 @@ function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
           href: linkTo(['containers', id, one]),
         }))}
       />
-      {tab === 'logs' && <LazyLogs source={{ container: id }} name={name} />}
+      {(tab === 'logs' || tab === 'metrics') && <ContainerChoice replicas={[container]} hasAll />}
+      {tab === 'logs' && <LazyLogs source={{ container: id }} name={name} hasExtras={container.extras !== undefined} />}
       {tab === 'shell' && <LazyShell container={container} isRemoved={isRemoved} />}
       {tab === 'metrics' && <LazyContainerMetrics container={container} />}
       {tab === 'events' && <ContainerEvents id={id} />}
       {tab === 'about' && <AboutContainer container={container} />}
+      {tab === 'about' && <ExtrasPanel container={container} />}
     </>
   );
 }

@@ -32,6 +32,7 @@ import {
   writeVolume,
 } from '../../format/rules.ts';
 import { parseMatch, parsePercent, writeMatch } from '../../format/traffic.ts';
+import { type ExtraDraft, extraDraftsOf, extraListsOf, extraOf } from './extra-draft.ts';
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
 import { type OptionDraft, optionDraftOf, parseOption } from './option-draft.ts';
 import { parseRouteLines, writeRouteLines } from './route-entries.ts';
@@ -59,6 +60,8 @@ export interface Form extends OptionDraft {
   readonly restart: '' | 'always' | 'on-failure' | 'never';
   readonly description: string;
   readonly files: readonly FileDraft[];
+  readonly extras: readonly ExtraDraft[];
+  readonly scratch: string;
   readonly constraints: string;
   readonly affinity: string;
   readonly spread: string;
@@ -86,10 +89,10 @@ export interface Form extends OptionDraft {
   readonly onFailure: '' | 'rollback' | 'pause';
 }
 
-export type Field = Exclude<keyof Form, 'files'>;
+export type Field = Exclude<keyof Form, 'files' | 'extras'>;
 
 /** The fields whose text cannot be parsed. The request keeps their previous values. */
-export type UnparsedFields = ReadonlySet<Field>;
+export type UnparsedFields = ReadonlySet<Field | 'extras'>;
 
 const text = (value: number | undefined): string => (value === undefined ? '' : String(value));
 const size = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
@@ -120,6 +123,8 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic,
     restart: spec?.restart ?? '',
     description: spec?.description ?? '',
     files: files.map(fileDraftOf),
+    extras: extraDraftsOf(spec),
+    scratch: (spec?.scratch ?? []).map(writeVolume).join('\n'),
     constraints: (spec?.constraints ?? []).map(writeConstraint).join('\n'),
     affinity: (spec?.affinity ?? []).map(writeAffinity).join('\n'),
     spread: (spec?.spread ?? []).map(writeSpread).join('\n'),
@@ -162,7 +167,8 @@ export function requestOf(
   form: Form,
   before: Request,
 ): { readonly request: Request; readonly unparsed: UnparsedFields } {
-  const unparsed = new Set<Field>();
+  const unparsed = new Set<Field | 'extras'>();
+  if (form.extras.some((draft) => extraOf(draft).unparsed.length > 0)) unparsed.add('extras');
   const untouched = formOf(before);
   const read: Read = (field, parse, kept) => {
     if (kept !== undefined && form[field] === untouched[field]) return kept;
@@ -218,6 +224,7 @@ const writtenKeys = [
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
   'secrets' as const,
   'memoryReservationBytes' as const,
+  ...(['scratch', 'sidecars', 'initContainers'] as const),
   ...optionNames,
 ];
 
@@ -239,6 +246,8 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('restart', form.restart || undefined),
     ...defined('description', form.description.trim() || undefined),
     ...(files.length === 0 ? {} : { files }),
+    ...defined('scratch', read('scratch', eachLine(parseVolume), before.scratch)),
+    ...extraListsOf(form.extras),
     ...healthOf(form, before.health, read),
     ...defined('constraints', read('constraints', eachLine(parseConstraint), before.constraints)),
     ...defined('affinity', read('affinity', eachLine(parseAffinity), before.affinity)),

@@ -35,6 +35,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   secrets: '/spec/secrets',
   command: '/spec/command',
   volumes: '/spec/volumes',
+  scratch: '/spec/scratch',
   description: '/spec/description',
   constraints: '/spec/constraints',
   affinity: '/spec/affinity',
@@ -60,7 +61,8 @@ const pointers: Partial<Record<FieldName, string>> = {
 };
 
 /** Returns a field's JSON pointer, or `/name` for a field that has none. */
-export const pointerOf = (field: FieldName): string => pointers[field] ?? `/${field}`;
+export const pointerOf = (field: FieldName | 'extras'): string =>
+  field === 'extras' ? '/spec' : (pointers[field] ?? `/${field}`);
 
 /** Returns the first error at or below one of the pointers. */
 export function errorAt(errors: FieldErrors, ...candidates: readonly string[]): string | undefined {

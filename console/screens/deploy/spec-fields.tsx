@@ -3,6 +3,7 @@ import { t } from '../../text/text.ts';
 import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import type { Form } from './draft.ts';
+import { ExtraFields } from './extra-fields.tsx';
 import { FilesFields } from './files-fields.tsx';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 import { HealthFields } from './health-fields.tsx';
@@ -61,6 +62,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
         </div>
       </Collapsible>
       <FilesFields {...props} app={app} />
+      <ExtraFields {...props} />
       <OptionFields {...props} />
       <PlacementFields {...props} />
       <RolloutFields {...props} />

@@ -9,6 +9,7 @@ export interface LogFilters {
   readonly tail: string;
   readonly stream: string;
   readonly replica: string;
+  readonly container: string;
   /** `true` shows the last output of containers that were removed in the past hour. */
   readonly previous: string;
 }
@@ -21,6 +22,7 @@ const names = [
   'tail',
   'stream',
   'replica',
+  'container',
   'previous',
 ] as const satisfies readonly (keyof LogFilters)[];
 
@@ -37,7 +39,7 @@ export const filtersOf = (query: URLSearchParams): LogFilters =>
 
 /** Converts the filters to the API's query. A download gets all lines, and the screen gets the last lines of each container. */
 export function logQueryOf(
-  { q, since, from, to, tail, stream, replica, previous }: LogFilters,
+  { q, since, from, to, tail, stream, replica, container, previous }: LogFilters,
   isFile = false,
 ): ApiQuery<'readAppLogs'> {
   const isCustom = since === 'custom';
@@ -48,6 +50,7 @@ export function logQueryOf(
     tail: isFile || tail === '' ? undefined : Number(tail),
     stream: stream === 'stdout' || stream === 'stderr' ? stream : undefined,
     replica: replica === '' ? undefined : Number(replica),
+    container: container || undefined,
     previous: previous === 'true' || undefined,
   };
 }

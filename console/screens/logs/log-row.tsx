@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { extraNameIn } from '../../../protocol/extra-containers.ts';
 import type { LogLine, LogMissing } from '../../../protocol/schemas/logs.ts';
 import { formatDateTime } from '../../format/time.ts';
 import type { LogRow } from '../../store/log-buffer.ts';
@@ -56,7 +57,7 @@ function LineRow({ seq, line, hasTimes, hasNames, isOpen, onToggle, onMeasure }:
         {hasTimes && <time dateTime={at}>{clockTime(at)}</time>}
         {hasNames && (
           <span class={`source source-${replicaColour(line)}`}>
-            #{replica} {hostName}
+            #{replica} {hostName} {extraNameIn(line.container)}
           </span>
         )}
         {stream === 'stderr' && (

@@ -20,10 +20,12 @@ export interface LogsViewProps {
   readonly name: string;
   /** The replicas that the user can filter by. Omit it for a single container. */
   readonly replicas?: readonly number[];
+  /** True if a single replica has several containers, so that each line needs a name. */
+  readonly hasExtras?: boolean;
 }
 
 /** Shows the log of one container, or the logs of all containers of an app merged by time. */
-export function LogsView({ source, name, replicas }: LogsViewProps) {
+export function LogsView({ source, name, replicas, hasExtras = false }: LogsViewProps) {
   const filters = filtersOf(route.value.query);
   const query = logQueryOf(filters);
   const streamKey = JSON.stringify([source, query]);
@@ -60,7 +62,7 @@ export function LogsView({ source, name, replicas }: LogsViewProps) {
             key={streamKey}
             stream={stream}
             hasTimes={hasTimes}
-            hasNames={replicas !== undefined}
+            hasNames={replicas !== undefined || hasExtras}
             isFollowed={isFollowed}
             onFollow={setFollowed}
           />

@@ -2,6 +2,7 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { type ResourceState, useItem } from '../../store/resource.ts';
+import { chosenContainer } from '../containers/extra-containers.tsx';
 import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
@@ -65,10 +66,16 @@ export function ContainerMetrics({ container }: { readonly container: Container 
   const range = chosenRange();
   const result = useItem('getContainerMetrics', {
     params: { container: container.id },
-    query: { since: range },
+    query: { since: range, container: chosenContainer() },
     pollMs: POLL_MS[range],
   });
-  return <MetricsView result={result} range={range} memoryLimitBytes={container.memoryLimitBytes ?? 0} />;
+  return (
+    <MetricsView
+      result={result}
+      range={range}
+      memoryLimitBytes={chosenContainer() === undefined ? (container.memoryLimitBytes ?? 0) : 0}
+    />
+  );
 }
 
 /** Shows a usage history as charts and as a table. */

@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
+import { selectContainer } from '../../../protocol/extra-containers.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
+import { splitCommand } from '../../../protocol/split-command.ts';
 import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
 import { useList } from '../../store/resource.ts';
@@ -13,8 +15,8 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { ContainerChoice, chosenContainer } from '../containers/extra-containers.tsx';
 import { RecordingsPanel } from './recordings-panel.tsx';
-import { splitCommand } from './split-command.ts';
 
 interface ChooserProps {
   readonly container: Container;
@@ -34,6 +36,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
   const args = splitCommand(command);
+  const isRunning = selectContainer(container, chosenContainer())?.phase === 'running';
   const isUser = USER.test(user);
   const open = async (event: Event): Promise<void> => {
     event.preventDefault();
@@ -43,6 +46,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
     try {
       const body = {
         tty: true,
+        container: chosenContainer(),
         ...(args.length === 0 ? {} : { command: [...args] }),
         ...(user === '' ? {} : { user }),
       };
@@ -61,6 +65,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
       </div>
       <Panel title={t('terminal.new')}>
         <form class="stack" onSubmit={(event) => void open(event)}>
+          <ContainerChoice replicas={[container]} hasAll={false} />
           <Field
             label={t('deploy.command')}
             hint={t('terminal.commandHint')}
@@ -96,14 +101,10 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
             )}
           </Field>
           {problem !== undefined && <ProblemBox problem={problem} />}
-          <button
-            type="submit"
-            class="primary"
-            disabled={isBusy || args === undefined || !isUser || container.phase !== 'running'}
-          >
+          <button type="submit" class="primary" disabled={isBusy || args === undefined || !isUser || !isRunning}>
             {isBusy ? t('state.working') : t('terminal.openIt')}
           </button>
-          {container.phase !== 'running' && <p class="muted small">{t('terminal.notRunning')}</p>}
+          {!isRunning && <p class="muted small">{t('terminal.notRunning')}</p>}
         </form>
       </Panel>
     </div>

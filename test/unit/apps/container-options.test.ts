@@ -55,6 +55,12 @@ describe('access to the host', () => {
     expect(refusal(options, 'guest')).toMatchObject({ code: 'forbidden', fieldErrors });
   });
 
+  it.each(['sidecars', 'initContainers'])('by one of the %s needs the same permission', (list) => {
+    const options = { [list]: [{ name: 'a', image: 'a', privileged: true }] };
+    expect(refusal(options, 'admin')).toBeUndefined();
+    expect(refusal(options, 'guest')).toMatchObject({ fieldErrors: [{ pointer: `/spec/${list}/0/privileged` }] });
+  });
+
   it('is not given by options that restrict the container', () => {
     const options = { capDrop: ['ALL'], privileged: false, securityOpt: ['no-new-privileges'], ipc: 'none', binds: [] };
     expect(refusal(options, 'guest')).toBeUndefined();

@@ -3,10 +3,10 @@ import { sparkPath } from '../../../console/format/spark-path.ts';
 import { alignHistories, sumHistories } from '../../../console/screens/metrics/align-histories.ts';
 import { seriesOf, summaryOf } from '../../../console/screens/metrics/series-of.ts';
 import { eventsBetween, parseCast, parseSize } from '../../../console/screens/terminal/cast.ts';
-import { splitCommand } from '../../../console/screens/terminal/split-command.ts';
 import { appendSample, backfill, RECENT_SAMPLES } from '../../../console/store/recent-usage.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/usage.ts';
+import { splitCommand } from '../../../protocol/split-command.ts';
 
 describe('sparkline', () => {
   const box = { slots: 5, max: 10, width: 40, height: 20 };

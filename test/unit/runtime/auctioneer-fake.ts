@@ -2,7 +2,7 @@ import type { Clock } from '../../../agent/lib/clock.ts';
 import type { Award, Bid } from '../../../agent/placement/core/types.ts';
 import type { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { type ContainerId, newId, type OperationId } from '../../../protocol/ids.ts';
-import { reservationOf } from '../../../protocol/memory.ts';
+import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 
@@ -16,9 +16,9 @@ export abstract class FakeAuctioneer {
   readonly image: string = 'app:1';
 
   ask(spec: ResolvedSpec, replicas = 1): Promise<Bid> {
-    const { image, cpuMilli = 0, ports = [], constraints = [] } = spec;
+    const { image, ports = [], constraints = [] } = spec;
     const app = { group: 'shop', app: 'web', appUid: 'ap_1', cluster: 'default' };
-    const requirement = { ...app, image, memoryBytes: reservationOf(spec), cpuMilli, ports, constraints };
+    const requirement = { ...app, image, ...replicaReservationOf(spec), ports, constraints };
     return this.agent.ask({ auctionId: this.#id('operation'), requirement, replicas });
   }
 

@@ -1,0 +1,29 @@
+import { type MemorySpec, reservationOf } from './memory.ts';
+
+interface Resources extends MemorySpec {
+  readonly cpuMilli?: number | undefined;
+}
+
+interface ReplicaResources extends Resources {
+  readonly initContainers?: readonly Resources[];
+  readonly sidecars?: readonly Resources[];
+}
+
+/** Adds up the main container and the sidecars. Init containers run alone, so one counts only if it needs more than that sum. */
+function peakOf(spec: ReplicaResources, amountOf: (container: Resources) => number): number {
+  const { initContainers = [], sidecars = [] } = spec;
+  const together = sidecars.reduce((sum, sidecar) => sum + amountOf(sidecar), amountOf(spec));
+  return Math.max(together, ...initContainers.map(amountOf));
+}
+
+/** Returns the memory and CPU that a host reserves for a replica, given its resolved spec. */
+export const replicaReservationOf = (spec: ReplicaResources): { memoryBytes: number; cpuMilli: number } => ({
+  memoryBytes: peakOf(spec, reservationOf),
+  cpuMilli: peakOf(spec, ({ cpuMilli = 0 }) => cpuMilli),
+});
+
+/** Returns the memory limit of a running replica, or undefined if its main container or a sidecar has none. */
+export function replicaLimitOf({ initContainers: _ended, ...spec }: ReplicaResources): number | undefined {
+  const limitBytes = peakOf(spec, ({ memoryBytes = Number.POSITIVE_INFINITY }) => memoryBytes);
+  return Number.isFinite(limitBytes) ? limitBytes : undefined;
+}
